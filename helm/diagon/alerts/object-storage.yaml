@@ -1,4 +1,4 @@
-# Repositories and uploads.
+# Repositories, uploads and scrubs.
 groups:
   - name: diagon-object-storage
     rules:
@@ -22,3 +22,13 @@ groups:
           summary: Uploads fall behind
           description: A primary on data node {{ $labels.node }} of cluster {{ $labels.cluster }} has not uploaded a change for {{ $value | humanizeDuration }}.
           runbook_url: https://diagon.io/docs/guides/runbooks/DiagonUploadLag.md
+      # `for` leaves other nodes the time to repair or replace the copy.
+      - alert: DiagonDataDamaged
+        expr: max by (cluster, namespace, node) (diagon_scrub_damaged_copies) > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: Damaged data are not repaired
+          description: Data node {{ $labels.node }} of cluster {{ $labels.cluster }} has {{ $value }} copies with a damaged file or blob.
+          runbook_url: https://diagon.io/docs/guides/runbooks/DiagonDataDamaged.md

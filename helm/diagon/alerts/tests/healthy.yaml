@@ -5,6 +5,8 @@ tests:
   - name: healthy
     interval: 1m
     input_series:
+      - series: 'diagon_scrub_damaged_copies{cluster="good", namespace="search", node="data-0"}'
+        values: '0x480'
       - series: 'diagon_upload_lag_seconds{cluster="good", namespace="search", node="data-0"}'
         values: '300x480'
       - series: 'diagon_repository_failures_total{cluster="good", namespace="search", node="data-0"}'
@@ -275,4 +277,7 @@ tests:
         exp_alerts: []
       - eval_time: 8h
         alertname: DiagonUploadLag
+        exp_alerts: []
+      - eval_time: 8h
+        alertname: DiagonDataDamaged
         exp_alerts: []

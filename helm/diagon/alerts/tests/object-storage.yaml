@@ -48,3 +48,26 @@ tests:
               summary: Uploads fall behind
               description: A primary on data node data-0 of cluster bad has not uploaded a change for 45m 0s.
               runbook_url: https://diagon.io/docs/guides/runbooks/DiagonUploadLag.md
+  - name: DiagonDataDamaged
+    interval: 1m
+    input_series:
+      - series: 'diagon_scrub_damaged_copies{cluster="bad", namespace="search", node="data-0"}'
+        values: '2x30'
+      - series: 'diagon_scrub_damaged_copies{cluster="good", namespace="search", node="data-0"}'
+        values: '1x5 0x25'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: DiagonDataDamaged
+        exp_alerts: []
+      - eval_time: 11m
+        alertname: DiagonDataDamaged
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              cluster: bad
+              namespace: search
+              node: data-0
+            exp_annotations:
+              summary: Damaged data are not repaired
+              description: Data node data-0 of cluster bad has 2 copies with a damaged file or blob.
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonDataDamaged.md

@@ -43,6 +43,7 @@ import io.diagon.datanode.rpc.RepositoryGrpcService;
 import io.diagon.datanode.rpc.ShardAdminGrpcService;
 import io.diagon.datanode.rpc.ShardSearchGrpcService;
 import io.diagon.datanode.rpc.ShardWriteGrpcService;
+import io.diagon.datanode.scrub.Scrubber;
 import io.diagon.datanode.search.FetchPhase;
 import io.diagon.datanode.search.OpenReaders;
 import io.diagon.datanode.search.QueryPhase;
@@ -94,6 +95,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -139,6 +141,7 @@ public final class DataNode implements AutoCloseable {
     private final ShardSweep sweep;
     private final Repositories repositories;
     private final FileCache fileCache;
+    private final Scrubber scrubber;
     private final RemoteShards remote;
     private final SnapshotRunner snapshots;
     private final Splits splits;
@@ -220,6 +223,17 @@ public final class DataNode implements AutoCloseable {
         this.connections =
                 new GrpcReplicaConnections(address -> channels.apply(NodeRole.DATA, address), virtualThreads);
         this.groups = new PrimaryGroups(identity.id(), state::current, shards, connections, master, pools.write());
+        this.scrubber = new Scrubber(new Scrubber.Context(
+                identity.id(),
+                state::current,
+                store,
+                shards,
+                master,
+                repositories,
+                fileCache,
+                diskSpace,
+                connections::readSegment,
+                new LongAdder()));
         RemoteShards.Context parts = new RemoteShards.Context(
                 state::current,
                 shards,
@@ -229,6 +243,7 @@ public final class DataNode implements AutoCloseable {
                 repositories,
                 fileCache,
                 diskSpace,
+                scrubber,
                 pools);
         this.remote = new RemoteShards(parts);
         PeerCaches peers = new PeerCaches(identity.id(), state::current, fileCache, connections::listCachedFiles);
@@ -240,6 +255,7 @@ public final class DataNode implements AutoCloseable {
                 state,
                 store,
                 shards,
+                key -> scrubber.of(key).mayDelete(),
                 commands,
                 pools.recovery()::execute,
                 new ShardAssignmentReconciler.Opening(
@@ -250,6 +266,7 @@ public final class DataNode implements AutoCloseable {
         this.replication = new ReplicationGrpcService(
                 closed -> new ReplicaSession(shards, pools.write(), diskSpace, closed),
                 fileCache::files,
+                scrubber::readSegment,
                 virtualThreads);
         IndexingPressure pressure = new IndexingPressure(settings.limits().writeBytes(), diskSpace);
         MetricSources sources = new MetricSources(
@@ -288,7 +305,7 @@ public final class DataNode implements AutoCloseable {
                 new StartupReadiness(identity.id(), identity.ephemeralId(), onDisk, this::shardState, System::nanoTime);
         this.openSearchMetrics = new OpenSearchMetrics(settings.name(), identity.id(), sources, statistics);
         this.gauges = new NodeGauges(meters, sources);
-        RepositoryMetrics.register(gauges, shards, repositories.counters(), fileCache, remote);
+        RepositoryMetrics.register(gauges, shards, repositories.counters(), fileCache, remote, scrubber);
         gauges.gauge(
                 "diagon.master.connected",
                 "1 while a master answers heartbeats",
@@ -426,6 +443,9 @@ public final class DataNode implements AutoCloseable {
         nodeStatistics.sample(() -> RepositoryMetrics.sample(repositories.counters(), fileCache, remote));
         sweep.next();
         remote.tick();
+        if (membership.connected()) {
+            scrubber.tick();
+        }
         splits.reconcile();
         repositories.retain(state.current().snapshots().getRepositoriesMap());
         readers.closeExpired();
@@ -527,6 +547,7 @@ public final class DataNode implements AutoCloseable {
         stateWatcher.close();
         reconciler.stop();
         snapshots.close();
+        scrubber.close();
         repositories.close();
         stopServing();
         periodic.forEach(task -> task.cancel(false));

@@ -56,6 +56,9 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
     private final ShardRegistry registry;
     private final ShardReports reports;
     private final Executor executor;
+    /** Whether the repository is proven to have the data of a closed copy. It does not wait. */
+    private final Predicate<ShardKey> mayDelete;
+
     private final Opening opening;
     private final Predicate<IndexShard> hasReaders;
     /** When each open shard stopped being assigned to this node, by {@link System#nanoTime}. */
@@ -73,6 +76,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
             AppliedState state,
             ShardStore store,
             ShardRegistry registry,
+            Predicate<ShardKey> mayDelete,
             LeaderClient master,
             Executor executor,
             Opening opening,
@@ -80,6 +84,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         this.nodeId = nodeId;
         this.state = state;
         this.store = store;
+        this.mayDelete = mayDelete;
         this.registry = registry;
         this.reports = new ShardReports(master, nodeId, busy::size);
         this.executor = executor;
@@ -247,7 +252,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
     }
 
     private void delete(ShardKey key) {
-        if (confirmed && !busy.contains(key) && registry.find(key) == null) {
+        if (confirmed && !busy.contains(key) && registry.find(key) == null && mayDelete.test(key)) {
             inBackground(key, executor, () -> {
                 store.delete(key);
                 forgetDelay(key);

@@ -56,6 +56,11 @@ public final class DiskSpace {
         return Math.min(totalBytes() / RESERVED_FRACTION, MAX_RESERVED_BYTES);
     }
 
+    /** How much a cache may grow; negative: it must shrink. It leaves the reserve, and as much for writes. */
+    public long spareBytes() {
+        return freeBytes() - 2 * reservedBytes();
+    }
+
     /**
      * Fails if the bytes do not fit beside the reserved space. Costs one system call.
      *

@@ -3,6 +3,7 @@ package io.diagon.datanode.metrics;
 import io.diagon.datanode.remote.RemoteShards;
 import io.diagon.datanode.repository.FileCache;
 import io.diagon.datanode.repository.RepositoryCounters;
+import io.diagon.datanode.scrub.Scrubber;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.protocol.shard.NodeSample;
 import io.diagon.storage.BlobStore;
@@ -10,7 +11,7 @@ import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
-/** The metrics of a node's repositories, its uploads, and its cache of remote segments. */
+/** The metrics of a node's repositories, its uploads, its scrubs, and its cache of remote segments. */
 public final class RepositoryMetrics {
     private RepositoryMetrics() {}
 
@@ -19,7 +20,18 @@ public final class RepositoryMetrics {
             ShardRegistry shards,
             RepositoryCounters counters,
             FileCache cache,
-            RemoteShards remote) {
+            RemoteShards remote,
+            Scrubber scrubber) {
+        meters.counter(
+                "diagon.scrub.repairs",
+                "damaged files that were written again, on the disk or in a repository",
+                scrubber,
+                Scrubber::repairs);
+        meters.gauge(
+                "diagon.scrub.damaged.copies",
+                "copies with a damaged file or blob that the node cannot repair",
+                scrubber,
+                Scrubber::damagedCopies);
         for (BlobStore.Request kind : BlobStore.Request.values()) {
             meters.counter(
                     "diagon.repository.requests",

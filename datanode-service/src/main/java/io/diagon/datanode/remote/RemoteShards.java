@@ -10,6 +10,8 @@ import io.diagon.datanode.replication.PrimaryGroups;
 import io.diagon.datanode.repository.FileCache;
 import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.repository.Repositories;
+import io.diagon.datanode.scrub.ScrubbedCopy;
+import io.diagon.datanode.scrub.Scrubber;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.OnDemandEngine;
 import io.diagon.datanode.shard.RemoteState;
@@ -54,6 +56,7 @@ public final class RemoteShards {
             Repositories repositories,
             FileCache cache,
             DiskSpace disk,
+            Scrubber scrubber,
             ThreadPools pools) {}
 
     private final Context node;
@@ -65,7 +68,7 @@ public final class RemoteShards {
 
     /** Must be called every second. A suspended shard costs a few comparisons. */
     public void tick() {
-        node.cache.trim(node.cache.maxBytes());
+        node.cache.trim(Math.clamp(node.cache.stats().getBytes() + node.disk.spareBytes(), 0, node.cache.maxBytes()));
         copies.keySet().removeIf(shard -> shard.state() == ShardState.CLOSED || shard.state() == ShardState.FAILED);
         for (IndexShard shard : node.shards.all()) {
             try {
@@ -87,14 +90,27 @@ public final class RemoteShards {
         return copyOf(shard).uploader(shard.assignment().primaryTerm());
     }
 
-    /** Returns a recorded manifest with everything that the primary has acknowledged. It makes no request for an idle shard. */
+    /** Returns a recorded manifest with everything that the primary has acknowledged. All its blobs are present. */
     public ShardUpload uploadNow(IndexShard shard) {
+        ScrubbedCopy scrub = node.scrubber.of(shard.key());
+        for (boolean isRetry = false; ; isRetry = true) {
+            ShardUpload upload = newestUpload(shard, scrub.isManifestLost());
+            if (scrub.hasBlobs(upload.getManifest())) {
+                return upload;
+            }
+            if (isRetry) {
+                throw scrub.failure();
+            }
+        }
+    }
+
+    private ShardUpload newestUpload(IndexShard shard, boolean isManifestLost) {
         ShardUpload recorded = node.state
                 .get()
                 .indexByUuid(shard.id().getIndexUuid())
                 .map(index -> Uploads.of(index, shard.id().getNumber()))
                 .orElse(ShardUpload.getDefaultInstance());
-        if (recorded.getMark().getIdle()) {
+        if (recorded.getMark().getIdle() && !(isManifestLost && Uploads.isEnabled(shard.index()))) {
             return recorded;
         }
         Manifest manifest = copyOf(shard)
@@ -179,7 +195,7 @@ public final class RemoteShards {
 
         synchronized Uploader uploader(long term) {
             if (uploader == null || uploader.term() < term) {
-                uploader = new Uploader(shard, term, node.state, node.repositories, node.master);
+                uploader = new Uploader(shard, term, node.state, node.repositories, node.master, scrub());
             }
             return uploader;
         }
@@ -187,7 +203,7 @@ public final class RemoteShards {
         synchronized UploadSchedule schedule(PrimaryGroup group) {
             UploadSchedule known = schedule;
             if (known == null || !known.belongsTo(group)) {
-                known = new UploadSchedule(shard, group, uploader(group.term()), node.pools.upload());
+                known = new UploadSchedule(shard, group, uploader(group.term()), scrub(), node.pools.upload());
                 schedule = known;
             }
             return known;
@@ -217,7 +233,7 @@ public final class RemoteShards {
             } else if (shard.settings().isPartial()
                     && !shard.assignment().primary()
                     && locatedBytes(installed) > shard.recentStats().getRemoteBytes()) {
-                placing.start(() -> inPool(() -> shard.maintenance().releaseFiles(installed)));
+                placing.start(() -> inPool(() -> shard.maintenance().releaseFiles(scrub().releasable(installed))));
             } else if (shard.remote().isIdle() && engine().unusedFor().compareTo(suspendAfter()) >= 0) {
                 placing.start(() -> inPool(this::suspend));
             }
@@ -280,6 +296,10 @@ public final class RemoteShards {
                 engine().suspend();
                 shard.readStats();
             }
+        }
+
+        private ScrubbedCopy scrub() {
+            return node.scrubber.of(shard.key());
         }
 
         private OnDemandEngine engine() {

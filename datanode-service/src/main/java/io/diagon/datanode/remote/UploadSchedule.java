@@ -3,6 +3,7 @@ package io.diagon.datanode.remote;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.replication.PrimaryGroup;
 import io.diagon.datanode.repository.Manifest;
+import io.diagon.datanode.scrub.ScrubbedCopy;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.engine.EngineView;
 import io.diagon.engine.ViewFiles;
@@ -26,6 +27,7 @@ final class UploadSchedule {
     private final IndexShard shard;
     private final PrimaryGroup group;
     private final Uploader uploader;
+    private final ScrubbedCopy scrub;
     private final WorkerPool pool;
     /** Since when the shard has had a change that is not uploaded, by {@link System#nanoTime}; null: it has none. */
     private volatile @Nullable Long behindSince;
@@ -37,10 +39,11 @@ final class UploadSchedule {
     /** The index at the last upload of an idle shard. An idle shard that starts here assumes the present one, which spares it a request. */
     private volatile IndexMetadata idleIndex;
 
-    UploadSchedule(IndexShard shard, PrimaryGroup group, Uploader uploader, WorkerPool pool) {
+    UploadSchedule(IndexShard shard, PrimaryGroup group, Uploader uploader, ScrubbedCopy scrub, WorkerPool pool) {
         this.shard = shard;
         this.group = group;
         this.uploader = uploader;
+        this.scrub = scrub;
         this.pool = pool;
         this.idleIndex = shard.index();
     }
@@ -60,6 +63,10 @@ final class UploadSchedule {
         Map<String, String> settings = index.getSettingsMap();
         Duration interval = IndexSettings.UPLOAD_INTERVAL.in(settings);
         Duration idleAfter = IndexSettings.IDLE_AFTER.in(settings);
+        if (scrub.isManifestLost()) {
+            shard.remote().resume();
+            pool.run(() -> upload(true));
+        }
         if (shard.remote().isIdle()) {
             whileIdle(index);
             return;
@@ -89,16 +96,16 @@ final class UploadSchedule {
             aging = manifest.view();
             agingSince = System.nanoTime();
         }
-        if (isQuiet) {
+        if (isQuiet && pool.call(scrub::mayBecomeIdle)) {
             idleIndex = index;
             pool.run(shard.maintenance()::flush);
             group.idle().markIdle(manifest.view().getCheckpoint(), idleAfter);
         }
     }
 
-    /** An idle shard has work only after a change of its index. */
+    /** An idle shard has work only after a change of its index, or the loss of its manifest. */
     boolean hasWork() {
-        return !shard.remote().isIdle() || mustWake() || hasFilesToRelease() || isRedefined();
+        return !shard.remote().isIdle() || mustWake() || hasFilesToRelease() || isRedefined() || scrub.isManifestLost();
     }
 
     private boolean isRedefined() {
@@ -163,7 +170,7 @@ final class UploadSchedule {
     }
 
     private void release(ShardView uploaded) {
-        pool.run(() -> shard.maintenance().releaseFiles(uploaded));
+        pool.run(() -> shard.maintenance().releaseFiles(scrub.releasable(uploaded)));
     }
 
     private static Duration since(long nanos) {

@@ -8,6 +8,7 @@ import io.diagon.datanode.repository.BlobRepository;
 import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.repository.Repositories;
 import io.diagon.datanode.repository.UploadName;
+import io.diagon.datanode.scrub.ScrubbedCopy;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardState;
 import io.diagon.datanode.shard.SharedView;
@@ -33,6 +34,7 @@ public final class Uploader {
     private final Supplier<ClusterState> state;
     private final Repositories repositories;
     private final MasterGateway master;
+    private final ScrubbedCopy scrub;
     private final ReentrantLock lock = new ReentrantLock();
     private long number;
     private @Nullable Manifest recorded;
@@ -44,12 +46,14 @@ public final class Uploader {
             long term,
             Supplier<ClusterState> state,
             Repositories repositories,
-            MasterGateway master) {
+            MasterGateway master,
+            ScrubbedCopy scrub) {
         this.shard = shard;
         this.term = term;
         this.state = state;
         this.repositories = repositories;
         this.master = master;
+        this.scrub = scrub;
     }
 
     long term() {
@@ -63,7 +67,9 @@ public final class Uploader {
             if (recorded == null) {
                 ShardUpload known = Uploads.of(index(), shard.id().getNumber());
                 number = known.getPrimaryTerm() == term ? known.getNumber() : 0;
-                recorded = repository().files().manifest(known.getManifest());
+                recorded = scrub.isManifestLost()
+                        ? remoteSegments()
+                        : repository().files().manifest(known.getManifest());
             }
             if (unconfirmed != null) {
                 confirm(unconfirmed);
@@ -86,6 +92,7 @@ public final class Uploader {
             Manifest last = recorded();
             try (SharedView view = views.get()) {
                 if (!last.has(view.files().description())
+                        || scrub.isManifestLost()
                         || last.lacksDefinition(index(), shard.id().getNumber())) {
                     IndexMetadata definition =
                             ClusterStateBuilder.withShards(index(), IndexMetadata.getDefaultInstance()).toBuilder()
@@ -106,6 +113,16 @@ public final class Uploader {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Stands for a lost manifest. Only the locations of the remote segments are known, so the others go up again. */
+    private Manifest remoteSegments() {
+        shard.remote().resume();
+        ShardManifest.Builder known = ShardManifest.newBuilder();
+        shard.engine().describe().getSegmentsList().stream()
+                .filter(ViewFile::hasLocation)
+                .forEach(known.getViewBuilder()::addSegments);
+        return new Manifest("", known.build());
     }
 
     private void confirm(Manifest manifest) {

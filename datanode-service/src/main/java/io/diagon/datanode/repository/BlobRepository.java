@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * garbage/…                          see {@link GarbageRecords}
  * </pre>
  *
- * No blob ever changes, and no blob lists the snapshots. So a crash at any point leaves only blobs that no snapshot uses. A message is stored with
+ * Only a repair writes a blob again, and no blob lists the snapshots. So a crash at any point leaves only blobs that no snapshot uses. A message is stored with
  * a byte before it, and the CRC-32C of both after it. The lowest bit of the byte tells whether the message is compressed, and the others are its version.
  */
 public final class BlobRepository {

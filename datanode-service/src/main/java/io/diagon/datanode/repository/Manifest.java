@@ -3,12 +3,18 @@ package io.diagon.datanode.repository;
 import io.diagon.engine.ViewFiles;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.repository.ShardManifest;
+import io.diagon.protocol.view.BlobLocation;
 import io.diagon.protocol.view.ShardView;
+import io.diagon.protocol.view.ViewFile;
 import io.diagon.settings.IndexSettings;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +25,27 @@ import java.util.stream.Stream;
  */
 public record Manifest(String name, ShardManifest content) {
     public static final Manifest NONE = new Manifest("", ShardManifest.getDefaultInstance());
+
+    private static final Pattern NAME = Pattern.compile("(.+)#(\\d{1,18})\\+(\\d{1,9})");
+
+    /** The place of a manifest and of its length in their blob. Fails with {@code REPOSITORY} for a malformed name. */
+    public static ViewFile file(String name) {
+        Matcher place = NAME.matcher(name);
+        if (!place.matches()) {
+            throw ShardFiles.malformed(name);
+        }
+        return ViewFile.newBuilder()
+                .setName(fileName(name))
+                .setBytes(Long.parseLong(place.group(3)) + Integer.BYTES)
+                .setLocation(
+                        BlobLocation.newBuilder().setBlob(place.group(1)).setOffset(Long.parseLong(place.group(2))))
+                .build();
+    }
+
+    /** The name of a local copy of {@link #file}. */
+    public static String fileName(String name) {
+        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)) + ".manifest";
+    }
 
     static String name(String blob, long offset, long length) {
         return blob + "#" + offset + "+" + length;

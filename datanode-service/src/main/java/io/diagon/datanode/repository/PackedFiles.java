@@ -3,10 +3,6 @@ package io.diagon.datanode.repository;
 import com.google.protobuf.ByteString;
 import io.diagon.engine.ViewTransfer;
 import io.diagon.protocol.view.ViewFile;
-import io.diagon.storage.BlobStore;
-import java.io.InputStream;
-import java.io.SequenceInputStream;
-import java.util.Enumeration;
 import java.util.List;
 
 /**
@@ -15,7 +11,7 @@ import java.util.List;
  * @param checkCancelled throws to end the upload
  */
 record PackedFiles(ViewTransfer transfer, List<ViewFile> files, ByteString trailer, Runnable checkCancelled)
-        implements BlobStore.Content {
+        implements PartContent {
     private static final int PART_BYTES = 256 << 10;
 
     @Override
@@ -24,30 +20,9 @@ record PackedFiles(ViewTransfer transfer, List<ViewFile> files, ByteString trail
     }
 
     @Override
-    @SuppressWarnings("JdkObsolete") // SequenceInputStream takes only an Enumeration
-    public InputStream open(long from, long to) {
-        return new SequenceInputStream(new Enumeration<InputStream>() {
-            private long position = from;
-
-            @Override
-            public boolean hasMoreElements() {
-                return position < to;
-            }
-
-            @Override
-            public InputStream nextElement() {
-                checkCancelled.run();
-                ByteString part = read(position, (int) Math.min(PART_BYTES, to - position));
-                position += part.size();
-                return part.newInput();
-            }
-        }) {
-            @Override
-            public void close() {} // the superclass would read all remaining parts
-        };
-    }
-
-    private ByteString read(long position, int maxBytes) {
+    public ByteString part(long position, long limit) {
+        checkCancelled.run();
+        int maxBytes = (int) Math.min(PART_BYTES, limit);
         long offset = position;
         for (ViewFile file : files) {
             if (offset < file.getBytes()) {

@@ -26,7 +26,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,8 +34,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +49,6 @@ public final class ShardFiles {
     /** Smaller files share a blob, which saves requests. But the blob stays until merges have replaced the last of them. */
     private static final long LARGE_BYTES = 32 << 20;
 
-    private static final Pattern MANIFEST_NAME = Pattern.compile("(.+)#(\\d{1,18})\\+(\\d{1,9})");
     private static final int BUFFER_BYTES = 256 << 10;
     private static final int READ_ATTEMPTS = 5;
     private static final long LONGEST_PAUSE_NANOS = 200_000_000;
@@ -136,7 +133,7 @@ public final class ShardFiles {
         return located(Manifest.name(pack, small.size(), encoded.length), manifest);
     }
 
-    private void write(String blob, PackedFiles content, LongConsumer beforePart) {
+    void write(String blob, BlobStore.Content content, LongConsumer beforePart) {
         try {
             store.write(blob, content, beforePart);
         } catch (IOException e) {
@@ -150,14 +147,23 @@ public final class ShardFiles {
         if (name.isEmpty()) {
             return Manifest.NONE;
         }
-        Matcher place = MANIFEST_NAME.matcher(name);
-        if (!place.matches()) {
-            throw malformed(name);
+        ViewFile file = Manifest.file(name);
+        String blob = file.getLocation().getBlob();
+        byte[] bytes =
+                read(blob, file.getLocation().getOffset(), file.getBytes()).toByteArray();
+        return repository.call(blob, _ -> parse(name, bytes));
+    }
+
+    /**
+     * @param bytes of {@link Manifest#file}
+     * @throws IOException if they are damaged
+     */
+    public Manifest parse(String name, byte[] bytes) throws IOException {
+        int length = bytes.length - Integer.BYTES;
+        if (length < 0 || ByteBuffer.wrap(bytes).getInt(length) != length) {
+            throw new IOException("length of the manifest does not match");
         }
-        byte[] bytes = read(place.group(1), Long.parseLong(place.group(2)), Long.parseLong(place.group(3)))
-                .toByteArray();
-        return located(
-                name, repository.call(place.group(1), _ -> BlobRepository.decode(name, bytes, ShardManifest.parser())));
+        return located(name, BlobRepository.decode(name, Arrays.copyOf(bytes, length), ShardManifest.parser()));
     }
 
     /** The manifest at the end of a listed blob; empty if it is damaged or gone. Fails if the repository does. */
@@ -186,20 +192,13 @@ public final class ShardFiles {
     }
 
     /** Whether all blobs of the manifest exist, and are long enough. */
-    boolean isComplete(Manifest manifest) {
-        Map<String, Long> sizes = new HashMap<>();
-        manifest.blobs()
-                .map(blob -> blob.substring(0, Math.max(0, blob.lastIndexOf('/'))))
-                .distinct()
-                .forEach(directory -> repository
-                        .call(directory, _ -> store.list(directory))
-                        .forEach(blob -> sizes.put(blob.name(), blob.bytes())));
-        return ViewFiles.all(manifest.view()).stream()
-                .allMatch(file -> sizes.getOrDefault(file.getLocation().getBlob(), 0L)
-                        >= file.getLocation().getOffset() + file.getBytes());
+    public boolean isComplete(Manifest manifest) {
+        return new BlobRanges(repository, () -> {}, _ -> {})
+                .missing(ViewFiles.all(manifest.view()))
+                .isEmpty();
     }
 
-    private ByteString read(String blob, long offset, long length) {
+    ByteString read(String blob, long offset, long length) {
         try {
             return repository.readRange(blob, offset, length).join();
         } catch (CompletionException e) {
@@ -225,7 +224,7 @@ public final class ShardFiles {
                         .build());
     }
 
-    private static SearchException malformed(String name) {
+    static SearchException malformed(String name) {
         return new SearchException(
                 ErrorCode.REPOSITORY, "manifest is malformed, or has an older format [" + name + "]");
     }
@@ -289,7 +288,8 @@ public final class ShardFiles {
         }
     }
 
-    private static void writePart(Path path, long position, ByteBuffer bytes) {
+    /** Creates the file if it is missing. Fails with {@code IO} or {@code DISK_FULL}. */
+    public static void writePart(Path path, long position, ByteBuffer bytes) {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             file.position(position);
             while (bytes.hasRemaining()) {

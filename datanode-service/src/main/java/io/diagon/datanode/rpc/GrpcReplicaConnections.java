@@ -5,6 +5,8 @@ import io.diagon.error.GrpcFailures;
 import io.diagon.protocol.cache.CachedFiles;
 import io.diagon.protocol.cache.CachedFilesRequest;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.replication.FileChunk;
+import io.diagon.protocol.replication.ReadSegmentRequest;
 import io.diagon.protocol.replication.ReplicateRequest;
 import io.diagon.protocol.replication.ReplicateResponse;
 import io.diagon.protocol.replication.ReplicationServiceGrpc;
@@ -22,6 +24,8 @@ import java.util.stream.Collectors;
 
 /** Keeps one channel to each node that holds copies. */
 public final class GrpcReplicaConnections implements ReplicaConnections, AutoCloseable {
+    private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(20);
+
     private final Function<String, ManagedChannel> channelFactory;
     private final Executor executor;
     private final Map<String, ManagedChannel> channels = new HashMap<>();
@@ -44,6 +48,16 @@ public final class GrpcReplicaConnections implements ReplicaConnections, AutoClo
             return ReplicationServiceGrpc.newBlockingStub(channel(address(node)))
                     .withDeadlineAfter(timeout)
                     .listCachedFiles(request);
+        } catch (StatusRuntimeException e) {
+            throw GrpcFailures.fromStatus(e);
+        }
+    }
+
+    public FileChunk readSegment(Node node, ReadSegmentRequest request) {
+        try {
+            return ReplicationServiceGrpc.newBlockingStub(channel(address(node)))
+                    .withDeadlineAfter(CHUNK_TIMEOUT)
+                    .readSegment(request);
         } catch (StatusRuntimeException e) {
             throw GrpcFailures.fromStatus(e);
         }

@@ -7,8 +7,10 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cache.CachedFiles;
 import io.diagon.protocol.cache.CachedFilesRequest;
 import io.diagon.protocol.replication.CopyProgress;
+import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.replication.FileProgress;
 import io.diagon.protocol.replication.FilesWanted;
+import io.diagon.protocol.replication.ReadSegmentRequest;
 import io.diagon.protocol.replication.ReplicateRequest;
 import io.diagon.protocol.replication.ReplicateResponse;
 import io.diagon.protocol.replication.ReplicationServiceGrpc;
@@ -24,6 +26,7 @@ import java.util.function.Supplier;
 public final class ReplicationGrpcService extends ReplicationServiceGrpc.ReplicationServiceImplBase {
     private final Function<Runnable, ReplicaSession> sessions;
     private final Function<CachedFilesRequest, CachedFiles> cache;
+    private final Function<ReadSegmentRequest, FileChunk> segments;
     private final Executor executor;
     /** One for each primary that writes to a copy here. */
     private final Set<Session> streams = ConcurrentHashMap.newKeySet();
@@ -35,8 +38,10 @@ public final class ReplicationGrpcService extends ReplicationServiceGrpc.Replica
     public ReplicationGrpcService(
             Function<Runnable, ReplicaSession> sessions,
             Function<CachedFilesRequest, CachedFiles> cache,
+            Function<ReadSegmentRequest, FileChunk> segments,
             Executor executor) {
         this.cache = cache;
+        this.segments = segments;
         this.sessions = sessions;
         this.executor = executor;
     }
@@ -51,6 +56,11 @@ public final class ReplicationGrpcService extends ReplicationServiceGrpc.Replica
     @Override
     public void listCachedFiles(CachedFilesRequest request, StreamObserver<CachedFiles> observer) {
         Calls.answer(observer, () -> cache.apply(request));
+    }
+
+    @Override
+    public void readSegment(ReadSegmentRequest request, StreamObserver<FileChunk> observer) {
+        Calls.answer(observer, () -> segments.apply(request));
     }
 
     /** Ends the streams. They do not end by themselves. */

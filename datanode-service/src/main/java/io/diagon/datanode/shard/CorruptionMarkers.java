@@ -87,8 +87,8 @@ public final class CorruptionMarkers {
         return List.copyOf(copies.values());
     }
 
-    /** Removes the marker, because another copy has replaced the marked one. */
-    void remove(ShardKey key) {
+    /** Removes the marker, because another copy has replaced the marked one, or its damage is repaired. */
+    public void remove(ShardKey key) {
         CorruptionMarker copy = copies.remove(key);
         if (copy != null) {
             try {

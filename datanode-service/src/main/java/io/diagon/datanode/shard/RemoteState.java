@@ -8,12 +8,16 @@ import io.diagon.protocol.shard.MayMatchRequest;
 import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.protocol.view.ViewFile;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The part of a copy that is in a repository. Without one it is empty. Thread-safe. */
 public final class RemoteState {
     private final IndexShard shard;
     private volatile Supplier<List<ViewFile>> recordedSegments = List::of;
+    private final AtomicReference<@Nullable SearchException> readFailure = new AtomicReference<>();
 
     RemoteState(IndexShard shard) {
         this.shard = shard;
@@ -28,10 +32,22 @@ public final class RemoteState {
         return recorded().getMark().getIdle();
     }
 
-    /** The segments of the recorded manifest; none if the repository does not answer. */
+    void onReadFailure(SearchException failure) {
+        readFailure.set(failure);
+    }
+
+    /** The message of the last failure of the repository since the last call. */
+    public Optional<String> takeReadFailure() {
+        return Optional.ofNullable(readFailure.getAndSet(null)).map(SearchException::getMessage);
+    }
+
+    /**
+     * The segments that a new copy may read from the repository; none if that does not answer or is in doubt. An idle
+     * shard that moves takes its files along: no write waits for them, and no other disk has them.
+     */
     public List<ViewFile> recordedSegments() {
         try {
-            return recordedSegments.get();
+            return isIdle() || recorded().hasCheck() ? List.of() : recordedSegments.get();
         } catch (SearchException unavailable) {
             return List.of();
         }

@@ -398,10 +398,12 @@ public final class ShardMaintenance {
         }
     }
 
-    /** Fails the shard if the failure leaves the engine or the log unusable. */
+    /** Fails the shard if the failure leaves the engine or the log unusable. A failed read of a blob starts its scrub. */
     public static void failIfFatal(IndexShard shard, SearchException e) {
         if (fatal(e)) {
             shard.fail(e);
+        } else if (e.code() == ErrorCode.REPOSITORY) {
+            shard.remote().onReadFailure(e);
         }
     }
 

@@ -55,7 +55,11 @@ final class ShardOpener {
         ShardRecord known = store.record(key);
         if (known != null
                 && assignment.discards(known, createEmpty, shard.remote().recorded())) {
-            store.delete(key);
+            if (assignment.searchOnly()) {
+                store.delete(key);
+            } else {
+                store.discard(key);
+            }
             known = null;
         }
         assignment.requireUsable(known, createEmpty);

@@ -233,6 +233,42 @@ public final class ShardStore {
         }
     }
 
+    /** Directory for the files of a replaced copy. They serve repairs until the new copy is proven. */
+    public Path spare(ShardKey key) {
+        return directory(key).resolve("spare");
+    }
+
+    /** Links the files of the engine into {@link #spare}. */
+    private void keepSpare(ShardKey key) throws IOException {
+        if (!Files.exists(engine(key))) {
+            return;
+        }
+        DurableFiles.createDirectories(spare(key));
+        try (Stream<Path> files = Files.list(engine(key))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path link = spare(key).resolve(file.getFileName());
+                if (!Files.exists(link)) {
+                    Files.createLink(link, file);
+                }
+            }
+        }
+        DurableFiles.sync(spare(key));
+    }
+
+    /** Makes room for a copy that starts from the repository. The record goes last, so a crash repeats this. */
+    void discard(ShardKey key) {
+        try {
+            keepSpare(key);
+            wipe(key);
+            Files.deleteIfExists(directory(key).resolve(Salvage.RECORD));
+            DurableFiles.sync(directory(key));
+            Files.deleteIfExists(directory(key).resolve(RECORD));
+            records.remove(key);
+        } catch (IOException e) {
+            throw DurableFiles.failure("copy can not be replaced [" + directory(key) + "]", e);
+        }
+    }
+
     /** Deletes the content of the shard. Its record stays. */
     void wipe(ShardKey key) {
         try {
@@ -250,6 +286,7 @@ public final class ShardStore {
     void moveAside(ShardKey key) {
         Path aside = directory(key).resolve(DAMAGED);
         try {
+            keepSpare(key);
             Files.createDirectories(aside);
             for (Path damaged : List.of(engine(key), translog(key))) {
                 Path target = aside.resolve(damaged.getFileName());

@@ -4,7 +4,10 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Snapshots;
 import io.diagon.datanode.repository.BlobRepository;
 import io.diagon.datanode.repository.BlobUsage;
+import io.diagon.datanode.repository.ShardFiles;
 import io.diagon.datanode.repository.UploadSweep;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.RepositoryOperation;
@@ -49,6 +52,12 @@ final class OperationEnd {
                         .addAllIndices(source.getIndicesList().stream()
                                 .filter(index -> names.contains(index.getName()))
                                 .toList());
+                ShardFiles files = repository.files();
+                if (!Snapshots.shards(snapshot.build())
+                        .allMatch(shard -> files.isComplete(files.manifest(shard.getManifest())))) {
+                    throw new SearchException(
+                            ErrorCode.REPOSITORY, "a blob of the snapshot is missing [" + source.getName() + "]");
+                }
                 SnapshotMetadata all = repository.metadata(source.getUuid());
                 metadata = all.toBuilder()
                         .clearIndices()

@@ -1,6 +1,7 @@
 package io.diagon.datanode.snapshot;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Uploads;
 import io.diagon.datanode.admission.WorkerPool;
@@ -12,6 +13,7 @@ import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.repository.Repositories;
 import io.diagon.datanode.repository.ShardFiles;
 import io.diagon.datanode.repository.UploadName;
+import io.diagon.datanode.scrub.Scrubber;
 import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.OnDemandEngine;
@@ -46,6 +48,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Opens the engine of a copy from the newest of its sources: its commit, the recorded manifest, or the {@link RecoverySource} of a new primary. An
@@ -60,6 +63,7 @@ public final class RecoverySources implements ShardSource {
     private final EngineProvider engines;
     private final RemoteShards remote;
     private final PeerCaches peers;
+    private final Scrubber scrubber;
 
     public RecoverySources(RemoteShards.Context node, EngineProvider engines, RemoteShards remote, PeerCaches peers) {
         this.state = node.state();
@@ -70,6 +74,7 @@ public final class RecoverySources implements ShardSource {
         this.engines = engines;
         this.remote = remote;
         this.peers = peers;
+        this.scrubber = node.scrubber();
     }
 
     @Override
@@ -88,6 +93,12 @@ public final class RecoverySources implements ShardSource {
         }
         if (shard.assignment().searchOnly()) {
             peers.warm(shard);
+        }
+        if (state.get().shards(index.getUuid()).stream()
+                .anyMatch(copy -> ShardCopies.isRelocationTarget(copy)
+                        && copy.getAllocationId().equals(shard.assignment().allocationId()))) {
+            scrubber.of(shard.key())
+                    .requireFiles(); // the recovery reuses old files, and then the source deletes its own
         }
         long maxSeqNo = shard.replicationState().maxSeqNo();
         Optional<EngineStats> idle = shard.remote().isIdle()
@@ -145,8 +156,25 @@ public final class RecoverySources implements ShardSource {
                             .setCommitted(config.getCommitted() && maxSeqNo >= 0)
                             .build());
         }
+        ShardView view = recordedManifest(shard.index(), shard.id().getNumber()).view();
+        if (isCommitted(view, commit)) {
+            return engines.open(directory, config); // it writes nothing, so a cold search works on a full disk
+        }
         return cache.withTemporaryDirectory(
-                incoming -> openView(shard, config, fetchRecorded(shard, incoming), incoming));
+                incoming -> openView(shard, config, fetchDeletions(shard, view, incoming), incoming));
+    }
+
+    /** Whether the commit has the same operations in the same segments, and its remote ones are in the same blobs. */
+    private static boolean isCommitted(ShardView view, ShardView commit) {
+        return commit.getCheckpoint() == view.getCheckpoint()
+                && commit.getSegmentsCount() == view.getSegmentsCount()
+                && IntStream.range(0, view.getSegmentsCount()).allMatch(i -> {
+                    ViewFile own = commit.getSegments(i);
+                    return own.getName().equals(view.getSegments(i).getName())
+                            && (!own.hasLocation()
+                                    || own.getLocation()
+                                            .equals(view.getSegments(i).getLocation()));
+                });
     }
 
     /** Commits the view, so that the log can continue after it. */
@@ -169,7 +197,11 @@ public final class RecoverySources implements ShardSource {
 
     @Override
     public ShardView fetchRecorded(IndexShard shard, Path incoming) {
-        ShardView view = recordedManifest(shard.index(), shard.id().getNumber()).view();
+        return fetchDeletions(
+                shard, recordedManifest(shard.index(), shard.id().getNumber()).view(), incoming);
+    }
+
+    private ShardView fetchDeletions(IndexShard shard, ShardView view, Path incoming) {
         if (view.hasDeletions()) {
             files(Uploads.repository(shard.index())).download(view.getDeletions(), createDirectory(incoming), _ -> {});
         }

@@ -30,6 +30,7 @@ import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
+import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.script.Scripts;
 import io.diagon.storage.DurableFiles;
@@ -77,6 +78,7 @@ final class RecordedCopies implements AutoCloseable {
         ReplicationGrpcService replication = new ReplicationGrpcService(
                 closed -> new ReplicaSession(there, pool, diskSpace, closed),
                 _ -> CachedFiles.getDefaultInstance(),
+                _ -> FileChunk.getDefaultInstance(),
                 executor);
         this.groups = new PrimaryGroups(
                 PRIMARY,

@@ -45,7 +45,10 @@ public record FeatureGate(Map<String, Integer> levels) {
             // An older coordinator ignores it.
             Map.entry("diagon.v1.ExplainAllocationResponse.rebalancing_refused", 1),
             // An older master creates the index without its history. `diagon migrate` notices that, and stops.
-            Map.entry("diagon.v1.CreateIndexCommand.history", 1)));
+            Map.entry("diagon.v1.CreateIndexCommand.history", 1),
+            Map.entry("diagon.v1.ShardUpload.check", Uploads.SCRUB_LEVEL),
+            Map.entry("diagon.v1.UploadReports.Report.check", Uploads.SCRUB_LEVEL),
+            Map.entry("diagon.v1.ReplicationService.ReadSegment", Uploads.SCRUB_LEVEL)));
 
     /**
      * Reads the message only while an upgrade is unfinished.

@@ -15,6 +15,9 @@ public final class Uploads {
     public static final List<Setting<?>> DEPENDENT_SETTINGS = List.of(
             IndexSettings.SEARCH_REPLICAS, IndexSettings.AUTO_EXPAND_SEARCH_REPLICAS, IndexSettings.DATA_LOCALITY);
 
+    /** From this feature level on, the masters record damaged blobs, and nodes repair segments from each other. */
+    public static final int SCRUB_LEVEL = 2;
+
     private Uploads() {}
 
     /** Empty if the index has none. */

@@ -143,6 +143,15 @@ public final class ClusterSettings {
     /** How long garbage stays in a repository. A longer time costs space, and leaves more time to notice an accident. */
     public static final Setting<Duration> SWEEP_GRACE_PERIOD =
             Setting.dynamic("cluster.remote_store.sweep_grace_period", "6h", ValueType.duration("0s"));
+    /** The time between two scrubs of a copy; -1: none. */
+    public static final Setting<Duration> SCRUB_INTERVAL =
+            Setting.dynamic("cluster.scrub.interval", "7d", ValueType.duration("-1"));
+    /** The requests of one node's scrubs to repositories. */
+    public static final Setting<Integer> SCRUB_REQUESTS =
+            Setting.dynamic("cluster.scrub.max_requests_per_sec", "10", ValueType.integer(1));
+    /** The reads of one node's scrubs, from all sources. The default covers 12 TB a week. */
+    public static final Setting<Long> SCRUB_BYTES =
+            Setting.dynamic("cluster.scrub.max_bytes_per_sec", "20mb", ValueType.size("1mb"));
     /** Whether the searches of an index with search replicas fail rather than go to its other copies. */
     public static final Setting<Boolean> STRICT_SEARCH_REPLICAS =
             Setting.dynamic("cluster.routing.search_replica.strict", "true", ValueType.bool());
@@ -214,6 +223,9 @@ public final class ClusterSettings {
                                     SWEEP_INTERVAL,
                                     SWEEP_GRACE_PERIOD,
                                     STRICT_SEARCH_REPLICAS,
+                                    SCRUB_INTERVAL,
+                                    SCRUB_REQUESTS,
+                                    SCRUB_BYTES,
                                     CLOSE_ENABLED,
                                     SEARCH_TIMEOUT,
                                     REPORTED_VERSION,

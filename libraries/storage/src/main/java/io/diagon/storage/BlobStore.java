@@ -56,6 +56,9 @@ public interface BlobStore extends AutoCloseable {
     /** Uploads that were never completed. They take space, but are no blobs. */
     List<Blob> listUploads() throws IOException;
 
+    /** Fails if a store that had blobs is away as a whole. Its blobs then look missing, but are not lost. */
+    default void requireMounted() throws IOException {}
+
     /** Missing blobs are ignored. */
     void delete(List<Blob> blobs) throws IOException;
 

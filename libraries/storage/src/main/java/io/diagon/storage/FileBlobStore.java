@@ -154,5 +154,12 @@ public final class FileBlobStore implements BlobStore {
     }
 
     @Override
+    public void requireMounted() throws IOException {
+        if (!Files.isDirectory(root)) {
+            throw new IOException("directory of the repository is missing [" + root + "]");
+        }
+    }
+
+    @Override
     public void close() {}
 }

@@ -2,6 +2,7 @@ package io.diagon.master.allocation;
 
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.upload.ShardUpload;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -90,6 +91,15 @@ final class MutableIndexRouting {
     /** Every new primary gets a new term, so that requests of the previous primary are rejected. */
     void incrementPrimaryTerm(int number) {
         metadata.setPrimaryTerms(number, metadata.getPrimaryTerms(number) + 1);
+    }
+
+    /** An uploaded shard is not green until a node has found its blobs. */
+    void requestBlobCheck(int number) {
+        if (metadata.containsUploads(number)) {
+            ShardUpload.Builder upload = metadata.getUploadsOrThrow(number).toBuilder();
+            upload.getCheckBuilder().setPending(true);
+            metadata.putUploads(number, upload.build());
+        }
     }
 
     void removeFromRecoverySource(int number) {

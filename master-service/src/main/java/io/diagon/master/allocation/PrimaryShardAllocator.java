@@ -51,6 +51,9 @@ final class PrimaryShardAllocator {
     }
 
     static void createEmpty(AllocationRound round, MutableIndexRouting index, ShardRouting primary, String nodeId) {
+        if (!index.isNewPrimary(primary) && round.state().featureLevel() >= Uploads.SCRUB_LEVEL) {
+            index.requestBlobCheck(primary.getShard());
+        }
         index.incrementPrimaryTerm(primary.getShard());
         index.initialize(primary, nodeId, round.allocationIds().get(), true);
     }

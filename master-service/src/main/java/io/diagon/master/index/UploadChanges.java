@@ -11,6 +11,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexMetadataOrBuilder;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.snapshot.Repository;
+import io.diagon.protocol.upload.BlobCheck;
 import io.diagon.protocol.upload.IdleMark;
 import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.protocol.upload.UploadReports;
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
 
 /**
  * Records manifests and idle marks. Only the primary of the current term is heard, so a repository needs no conditional writes.
+ * Any node may report damaged blobs.
  */
 public final class UploadChanges {
     private static final Comparator<ShardUpload> UPLOAD_ORDER =
@@ -39,17 +41,16 @@ public final class UploadChanges {
         Map<String, List<UploadReports.Report>> byIndex = command.getReportsList().stream()
                 .collect(Collectors.groupingBy(report -> report.getShard().getIndexUuid()));
         List<ClusterRecord> records = new ArrayList<>();
-        byIndex.forEach((uuid, reports) -> state.indexByUuid(uuid)
-                .filter(Uploads::isEnabled)
-                .ifPresent(index -> {
-                    IndexMetadata.Builder changed = index.toBuilder();
-                    reports.stream()
-                            .filter(report -> isFromPrimary(state, index, report))
-                            .forEach(report -> apply(changed, report));
-                    if (!changed.getUploadsMap().equals(index.getUploadsMap())) {
-                        records.addAll(ReplicaCounts.apply(state, changed.build(), nowMillis));
-                    }
-                }));
+        byIndex.forEach((uuid, reports) -> state.indexByUuid(uuid).ifPresent(index -> {
+            IndexMetadata.Builder changed = index.toBuilder();
+            reports.stream()
+                    .filter(report ->
+                            report.hasCheck() || (Uploads.isEnabled(index) && isFromPrimary(state, index, report)))
+                    .forEach(report -> apply(changed, report));
+            if (!changed.getUploadsMap().equals(index.getUploadsMap())) {
+                records.addAll(ReplicaCounts.apply(state, changed.build(), nowMillis));
+            }
+        }));
         return new Decision(records);
     }
 
@@ -69,13 +70,18 @@ public final class UploadChanges {
     private static void apply(IndexMetadata.Builder index, UploadReports.Report report) {
         int shard = report.getShard().getNumber();
         ShardUpload known = index.getUploadsOrDefault(shard, ShardUpload.getDefaultInstance());
-        if (UPLOAD_ORDER.compare(report.getUpload(), known) > 0) {
+        if (report.hasCheck() && index.containsUploads(shard)) {
+            index.putUploads(shard, withCheck(known.toBuilder(), report.getCheck()));
+        } else if (UPLOAD_ORDER.compare(report.getUpload(), known) > 0) {
             index.putUploads(
-                    shard,
-                    report.getUpload().toBuilder().setMark(known.getMark()).build());
+                    shard, withCheck(report.getUpload().toBuilder().setMark(known.getMark()), known.getCheck()));
         } else if (index.containsUploads(shard) && MARK_ORDER.compare(report.getMark(), known.getMark()) > 0) {
             index.putUploads(shard, known.toBuilder().setMark(report.getMark()).build());
         }
+    }
+
+    private static ShardUpload withCheck(ShardUpload.Builder upload, BlobCheck check) {
+        return (check.equals(BlobCheck.getDefaultInstance()) ? upload.clearCheck() : upload.setCheck(check)).build();
     }
 
     /** @throws SearchException ILLEGAL_ARGUMENT if the index cannot use its repository, or has settings that need one */

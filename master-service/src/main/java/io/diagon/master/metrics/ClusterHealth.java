@@ -6,14 +6,15 @@ import io.diagon.cluster.Uploads;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.upload.ShardUpload;
 import java.util.List;
 
 /**
  * Counts shards with missing copies, including those of closed indices.
  *
- * @param withoutPrimary shards whose primary is not active
+ * @param withoutPrimary shards whose primary is not active, or lacks a blob
  * @param underReplicated shards with fewer active in-sync copies than the index is configured to have
- * @param incomplete shards with an unassigned or initializing copy
+ * @param incomplete shards with an unassigned or initializing copy, or with blobs in doubt
  * @param atRisk shards whose active in-sync copies are all on nodes that are shutting down
  */
 record ClusterHealth(int withoutPrimary, int underReplicated, int incomplete, int atRisk) {
@@ -32,7 +33,8 @@ record ClusterHealth(int withoutPrimary, int underReplicated, int incomplete, in
         List<String> inSync =
                 shard < index.getInSyncCount() ? index.getInSync(shard).getAllocationIdsList() : List.of();
         boolean primary = false;
-        boolean incomplete = false;
+        ShardUpload upload = Uploads.of(index, shard);
+        boolean incomplete = upload.hasCheck();
         int activeInSync = 0;
         int onStayingNodes = 0;
         for (ShardRouting copy : copies) {
@@ -40,7 +42,7 @@ record ClusterHealth(int withoutPrimary, int underReplicated, int incomplete, in
                 continue;
             }
             boolean active = ShardCopies.isActive(copy);
-            primary |= active && copy.getPrimary();
+            primary |= active && copy.getPrimary() && !upload.getCheck().getUnreadable();
             incomplete |= !active && !ShardCopies.isRelocationTarget(copy);
             if (active && inSync.contains(copy.getAllocationId())) {
                 activeInSync++;

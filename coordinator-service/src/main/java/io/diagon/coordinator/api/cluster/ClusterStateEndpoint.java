@@ -25,6 +25,7 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.StoredCode;
+import io.diagon.protocol.upload.ShardUpload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -322,6 +323,15 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeBooleanProperty("searchOnly", copy.getSearchOnly());
         if (Uploads.isIdle(index, copy.getShard())) {
             json.writeBooleanProperty("idle", true);
+        }
+        ShardUpload upload = Uploads.of(index, copy.getShard());
+        if (copy.getPrimary() && upload.hasCheck()) {
+            json.writeObjectPropertyStart("blob_check");
+            json.writeBooleanProperty("pending", upload.getCheck().getPending());
+            json.writeArrayPropertyStart("damaged");
+            upload.getCheck().getDamagedList().forEach(json::writeString);
+            json.writeEndArray();
+            json.writeEndObject();
         }
         nullable("node", copy.getNodeId(), json);
         nullable("relocating_node", copy.getRelocatingNodeId(), json);

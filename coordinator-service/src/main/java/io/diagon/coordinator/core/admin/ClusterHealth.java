@@ -2,16 +2,18 @@ package io.diagon.coordinator.core.admin;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Uploads;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.settings.IndexSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
 /**
- * The health of some indices, computed from the routing table.
+ * The health of some indices, computed from the routing table and the checks of their blobs.
  *
  * @param indices in the order of the request
  */
@@ -109,7 +111,8 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
 
     private static ShardHealth shard(IndexMetadata index, List<ShardRouting> copies, int number) {
         Counts counts = Counts.NONE;
-        boolean missing = false;
+        ShardUpload upload = Uploads.of(index, number);
+        boolean missing = upload.hasCheck();
         for (ShardRouting copy : copies) {
             if (copy.getShard() != number) {
                 continue;
@@ -126,7 +129,7 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
             missing |= copyCounts.unassigned + copyCounts.initializing > 0;
         }
         Status status = counts.activePrimary == 0 ? Status.RED : missing ? Status.YELLOW : Status.GREEN;
-        return new ShardHealth(number, status, counts);
+        return new ShardHealth(number, upload.getCheck().getUnreadable() ? Status.RED : status, counts);
     }
 
     /** A replica whose node left is not allocated elsewhere for a while, since most nodes return soon. */

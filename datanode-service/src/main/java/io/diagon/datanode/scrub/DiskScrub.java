@@ -1,0 +1,118 @@
+package io.diagon.datanode.scrub;
+
+import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Uploads;
+import io.diagon.datanode.repository.BlobRanges;
+import io.diagon.datanode.repository.ShardFiles;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.replication.FileChunk;
+import io.diagon.protocol.replication.ReadSegmentRequest;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Verifies the committed files of one copy. The name of a segment means the same bytes everywhere, so the repository or
+ * any other node can supply a damaged one. Needs a platform thread.
+ */
+record DiskScrub(Scrubber.Context node, LocalFiles local) {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskScrub.class);
+    private static final int CHUNK_BYTES = 1 << 20;
+
+    /** Returns the number of repaired files. Fails with {@code CORRUPT_INDEX} if a chosen file stays damaged. */
+    int run(Predicate<String> isChosen) {
+        int repaired = 0;
+        if (node.cache().handle() == 0) {
+            return repaired; // the engine in Java has other files
+        }
+        for (String name : local.committed()) {
+            Path path = local.engine().resolve(name);
+            if (isChosen.test(name)
+                    && !local.isIntact(path)
+                    && local.committed().contains(name)) {
+                if (!name.endsWith(".seg") || !repair(name) || !local.isIntact(path)) {
+                    if (local.committed().contains(name)) {
+                        throw new SearchException(ErrorCode.CORRUPT_INDEX, "file is damaged or missing [" + path + "]");
+                    }
+                } else {
+                    LOG.warn("damaged file was repaired [{}]", path);
+                    node.repairs().increment();
+                    repaired++;
+                }
+            }
+        }
+        return repaired;
+    }
+
+    private boolean repair(String name) {
+        ClusterState state = node.state().get();
+        return attempt(() -> copyFromRepository(name))
+                || (state.featureLevel() >= Uploads.SCRUB_LEVEL
+                        && state.nodes().values().stream()
+                                .filter(peer -> peer.getRolesList().contains(NodeRole.DATA))
+                                .filter(peer -> !peer.getId().equals(node.nodeId()))
+                                .anyMatch(peer -> attempt(() -> copyFrom(peer, name))));
+    }
+
+    private boolean attempt(BooleanSupplier source) {
+        try {
+            return source.getAsBoolean();
+        } catch (SearchException unavailable) {
+            local.budget().spend(0, 0); // the end of the scrub is no failure of the source
+            LOG.debug("source of a repair has failed [{}]", local.key(), unavailable);
+            return false;
+        }
+    }
+
+    private boolean copyFromRepository(String name) {
+        CopyStorage storage = new CopyStorage(node, local);
+        String manifest = storage.recorded();
+        return !manifest.isEmpty()
+                && storage.savedManifest(manifest).or(() -> storage.readManifest(manifest)).stream()
+                        .flatMap(view -> view.getSegmentsList().stream())
+                        .filter(file -> file.getName().equals(name))
+                        .anyMatch(file -> storage.download(file, path -> local.overwrite(name, path)));
+    }
+
+    private boolean copyFrom(Node peer, String name) {
+        ReadSegmentRequest.Builder request = ReadSegmentRequest.newBuilder().setName(name);
+        request.getShardBuilder()
+                .setIndexUuid(local.key().indexUuid())
+                .setNumber(local.key().number());
+        return node.cache().withTemporaryDirectory(directory -> {
+            Path path = directory.resolve(name);
+            ByteString chunk;
+            do {
+                chunk = node.peers().apply(peer, request.build()).getContent();
+                local.budget().spend(0, chunk.size());
+                node.disk().requireFree(chunk.size());
+                ShardFiles.writePart(path, request.getOffset(), chunk.asReadOnlyByteBuffer());
+                request.setOffset(request.getOffset() + chunk.size());
+            } while (!chunk.isEmpty());
+            boolean isIntact = LocalFiles.matchesChecksums(path);
+            if (isIntact) {
+                local.overwrite(name, path);
+            }
+            return isIntact;
+        });
+    }
+
+    /** The other side of {@link #copyFrom}. */
+    FileChunk read(String name, long offset) {
+        if (local.store().record(local.key()) == null || !name.matches("[\\w-]+\\.seg")) {
+            return FileChunk.getDefaultInstance();
+        }
+        ByteString content = local.find(name)
+                .findFirst()
+                .map(path -> BlobRanges.readLocal(
+                        path, offset, Math.clamp(path.toFile().length() - offset, 0, CHUNK_BYTES)))
+                .orElse(ByteString.EMPTY);
+        return FileChunk.newBuilder().setContent(content).build();
+    }
+}

@@ -1,0 +1,269 @@
+package io.diagon.datanode.scrub;
+
+import io.diagon.cluster.ShardKey;
+import io.diagon.cluster.Uploads;
+import io.diagon.datanode.repository.Manifest;
+import io.diagon.datanode.shard.IndexShard;
+import io.diagon.datanode.shard.ShardState;
+import io.diagon.datanode.shard.ShardStore;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.shard.CorruptionMarker;
+import io.diagon.protocol.shard.ShardRecord;
+import io.diagon.protocol.upload.BlobCheck;
+import io.diagon.protocol.upload.ShardUpload;
+import io.diagon.protocol.upload.UploadReports;
+import io.diagon.protocol.view.ShardView;
+import io.diagon.protocol.view.ViewFile;
+import io.diagon.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects the {@link CopyScrub} of one copy with its node. It lives as long as the directory of the copy. Thread-safe.
+ * Methods that read need a platform thread.
+ */
+public final class ScrubbedCopy {
+    /** The reconciler asks again within seconds. An older proof says too little about the repository. */
+    private static final Duration PROOF_LIFE = Duration.ofMinutes(1);
+
+    private record Proof(ShardRecord copy, long nanos) {}
+
+    private final Scrubber.Context node;
+    private final ScrubThreads threads;
+    private final ShardKey key;
+    private final CopyScrub scrub;
+    private final ScrubTask checking = new ScrubTask();
+    private final ScrubTask proving = new ScrubTask();
+    private final ScrubTask reading = new ScrubTask();
+    private final ScrubTask reviving = new ScrubTask();
+    private volatile @Nullable Proof proof;
+    private volatile long lastRoundMillis;
+    /** The allocation id of the last copy that had no spare files, so that a tick needs no system call. */
+    private volatile String withoutSpare = "";
+
+    ScrubbedCopy(Scrubber.Context node, ScrubThreads threads, ShardKey key) {
+        this.node = node;
+        this.threads = threads;
+        this.key = key;
+        String manifest = recorded().getManifest();
+        boolean isSaved =
+                !manifest.isEmpty() && Files.exists(files(false).saved().resolve(Manifest.fileName(manifest)));
+        this.scrub = new CopyScrub(isSaved ? manifest : "");
+        this.lastRoundMillis = roundFile().toFile().lastModified();
+    }
+
+    /** Its time is the end of the last round, so that restarts neither repeat nor postpone rounds. */
+    private Path roundFile() {
+        return node.store().directory(key).resolve("scrubbed");
+    }
+
+    private Optional<IndexMetadata> index() {
+        return node.state().get().indexByUuid(key.indexUuid());
+    }
+
+    private ShardUpload recorded() {
+        return index().map(index -> Uploads.of(index, key.number())).orElse(ShardUpload.getDefaultInstance());
+    }
+
+    /** Work on these files ends when the copy opens or closes. */
+    private LocalFiles files(boolean isPaced) {
+        IndexShard shard = node.shards().find(key);
+        return new LocalFiles(
+                node.store(),
+                key,
+                threads.budget(isPaced, () -> Objects.equals(node.shards().find(key), shard) && index().isPresent()));
+    }
+
+    private CopyStorage storage(boolean isPaced) {
+        return new CopyStorage(node, files(isPaced));
+    }
+
+    private Optional<IndexShard> started() {
+        return Optional.ofNullable(node.shards().find(key)).filter(shard -> shard.state() == ShardState.STARTED);
+    }
+
+    private Optional<CorruptionMarker> marker() {
+        return Optional.ofNullable(node.store().corruptionMarkers().find(key))
+                .filter(marker -> marker.getCause() == CorruptionMarker.Cause.DAMAGED);
+    }
+
+    boolean isDamaged() {
+        return scrub.damagedBlobs() > 0 || marker().isPresent();
+    }
+
+    void tick(Duration interval) {
+        Optional<IndexShard> shard = started();
+        shard.ifPresentOrElse(open -> whileStarted(open, interval), this::whileClosed);
+        ShardUpload recorded = recorded();
+        if (scrub.needsCheck(
+                recorded, shard.filter(open -> !open.assignment().searchOnly()).isPresent())) {
+            boolean isPaced = scrub.suspectsDamage(recorded);
+            checking.start(
+                    key,
+                    List.of(recorded, shard.map(IndexShard::assignment)),
+                    isPaced ? threads.repairs : threads.checks,
+                    () -> check(isPaced));
+        }
+    }
+
+    private void whileStarted(IndexShard shard, Duration interval) {
+        proof = null;
+        shard.remote().takeReadFailure().ifPresent(scrub::onReadFailure);
+        String id = shard.assignment().allocationId();
+        if (withoutSpare.equals(id) || !Files.exists(node.store().spare(key))) {
+            withoutSpare = id;
+        } else if (scrub.damagedBlobs() == 0) {
+            proving.start(key, id, threads.proofs, this::deleteSpare);
+        }
+        long last = Math.max(lastRoundMillis, shard.index().getCreationMillis());
+        if (!interval.isNegative() && System.currentTimeMillis() - last >= interval.toMillis()) {
+            reading.start(key, last, threads.rounds, () -> started().ifPresent(this::round));
+        }
+    }
+
+    /** No primary asks for help while damage keeps it from starting. The reason of its failure names the file. */
+    private void whileClosed() {
+        node.state()
+                .get()
+                .primary(key.indexUuid(), key.number())
+                .filter(primary -> primary.getState() == ShardRouting.State.UNASSIGNED)
+                .ifPresent(primary -> {
+                    if (primary.getUnassignedDetails().startsWith(ErrorCode.REPOSITORY.type())) {
+                        scrub.onReadFailure(primary.getUnassignedDetails());
+                    }
+                    marker().ifPresent(marker -> reviving.start(key, marker, threads.repairs, () -> revive(marker)));
+                });
+    }
+
+    private void revive(CorruptionMarker marker) {
+        if (new DiskScrub(node, files(true)).run(marker.getReason()::contains) > 0
+                && marker().equals(Optional.of(marker))) {
+            node.store().corruptionMarkers().remove(key);
+        }
+    }
+
+    private void check(boolean isPaced) {
+        ShardUpload recorded = recorded();
+        if (recorded.getManifest().isEmpty()) {
+            return;
+        }
+        Optional<IndexShard> primary =
+                started().filter(shard -> shard.assignment().primary());
+        Predicate<ViewFile> isRemote =
+                file -> primary.orElseThrow().engine().stats().getRemoteBytes() > 0
+                        && !Files.exists(node.store().engine(key).resolve(file.getName()));
+        Optional<BlobCheck> report = scrub.check(storage(isPaced), recorded, primary.isPresent(), isRemote);
+        if (report.isPresent() && node.state().get().featureLevel() >= Uploads.SCRUB_LEVEL) {
+            index().ifPresent(index -> node.master()
+                    .report(UploadReports.Report.newBuilder()
+                            .setShard(ShardKey.id(index, key.number()))
+                            .setCheck(report.get())
+                            .build()));
+        }
+    }
+
+    /** Each copy reads its disk. Only the primary reads the repository. */
+    private void round(IndexShard shard) {
+        try {
+            new DiskScrub(node, files(true)).run(_ -> true);
+        } catch (SearchException e) {
+            if (e.code() == ErrorCode.CORRUPT_INDEX) {
+                shard.fail(e);
+            }
+            throw e;
+        }
+        if (shard.assignment().primary()) {
+            scrub.prove(storage(true), recorded(), _ -> true);
+        }
+        lastRoundMillis = System.currentTimeMillis();
+        try {
+            Files.setLastModifiedTime(Files.write(roundFile(), new byte[0]), FileTime.fromMillis(lastRoundMillis));
+        } catch (IOException e) {
+            throw DurableFiles.failure("file can not be written [" + roundFile() + "]", e);
+        }
+    }
+
+    private void deleteSpare() {
+        Path spare = node.store().spare(key);
+        Optional<IndexShard> shard = started();
+        if (shard.isPresent()
+                && scrub.prove(storage(false), recorded(), file -> Files.exists(spare.resolve(file.getName())))
+                && started().equals(shard)) {
+            ShardStore.deleteUnused(spare);
+        }
+    }
+
+    /**
+     * Whether the directory of a closed copy may go. The copies that replace it may have started from the repository
+     * without a read. If no proof has just ended, this begins one and returns false. It does not wait.
+     */
+    public boolean mayDelete() {
+        ShardRecord copy = node.store().record(key);
+        if (copy == null || recorded().getManifest().isEmpty()) {
+            return true;
+        }
+        if (scrub.suspectsDamage(recorded())) {
+            proof = null;
+            return false;
+        }
+        Proof last = proof;
+        if (last != null && last.copy.equals(copy) && System.nanoTime() - last.nanos < PROOF_LIFE.toNanos()) {
+            return true;
+        }
+        LocalFiles files = files(false);
+        proving.start(key, copy, threads.proofs, () -> {
+            if (scrub.prove(new CopyStorage(node, files), recorded(), files.mayHave())) {
+                proof = new Proof(copy, System.nanoTime());
+            }
+        });
+        return false;
+    }
+
+    /** Returns the uploaded segments of the view whose files may leave the disk; see {@link CopyScrub#releasable}. */
+    public ShardView releasable(ShardView uploaded) {
+        List<ViewFile> local = uploaded.getSegmentsList().stream()
+                .filter(file -> file.hasLocation()
+                        && Files.exists(node.store().engine(key).resolve(file.getName())))
+                .toList();
+        return ShardView.newBuilder()
+                .addAllSegments(scrub.releasable(storage(false), recorded(), local))
+                .build();
+    }
+
+    /** Whether the repository has all blobs, so that the shard may give up its replicas. */
+    public boolean mayBecomeIdle() {
+        return !scrub.suspectsDamage(recorded()) && hasBlobs(recorded().getManifest());
+    }
+
+    /** Whether all blobs of the manifest are present, and none is known to be damaged, after their repair. */
+    public boolean hasBlobs(String manifest) {
+        return scrub.prove(
+                storage(false), recorded().toBuilder().setManifest(manifest).build(), _ -> false);
+    }
+
+    /** Tells why {@link #hasBlobs} has returned false. */
+    public SearchException failure() {
+        return scrub.failure();
+    }
+
+    /** Reads and repairs the committed files. Fails with {@code CORRUPT_INDEX} if one stays damaged. */
+    public void requireFiles() {
+        new DiskScrub(node, files(false)).run(_ -> true);
+    }
+
+    /** Whether the recorded manifest is beyond repair, so that the primary has to upload another one. */
+    public boolean isManifestLost() {
+        return scrub.isLost(recorded().getManifest());
+    }
+}

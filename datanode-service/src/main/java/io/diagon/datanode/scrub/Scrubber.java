@@ -1,0 +1,85 @@
+package io.diagon.datanode.scrub;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.cluster.MasterGateway;
+import io.diagon.datanode.disk.DiskSpace;
+import io.diagon.datanode.repository.FileCache;
+import io.diagon.datanode.repository.Repositories;
+import io.diagon.datanode.shard.ShardRegistry;
+import io.diagon.datanode.shard.ShardStore;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.replication.FileChunk;
+import io.diagon.protocol.replication.ReadSegmentRequest;
+import io.diagon.settings.ClusterSettings;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/**
+ * Runs the scrubs of all copies on this disk, open or not, and the proofs that come before a deletion. Thread-safe.
+ * Methods that read need a platform thread.
+ */
+public final class Scrubber implements AutoCloseable {
+    /**
+     * The parts of a node that scrubs use.
+     *
+     * @param repairs counts the repaired files
+     */
+    public record Context(
+            String nodeId,
+            Supplier<ClusterState> state,
+            ShardStore store,
+            ShardRegistry shards,
+            MasterGateway master,
+            Repositories repositories,
+            FileCache cache,
+            DiskSpace disk,
+            BiFunction<Node, ReadSegmentRequest, FileChunk> peers,
+            LongAdder repairs) {}
+
+    private final Context node;
+    private final ScrubThreads threads;
+    private final Map<ShardKey, ScrubbedCopy> copies = new ConcurrentHashMap<>();
+
+    public Scrubber(Context node) {
+        this.node = node;
+        this.threads = new ScrubThreads(node.state);
+    }
+
+    /** Must be called every second while the node has a master. An old state may name blobs that are swept. */
+    public void tick() {
+        Duration interval = ClusterSettings.SCRUB_INTERVAL.in(node.state.get().settings());
+        Set<ShardKey> keys = node.store.records().keySet();
+        copies.keySet().removeIf(key -> !keys.contains(key) && node.shards.find(key) == null);
+        keys.forEach(key -> of(key).tick(interval));
+    }
+
+    public ScrubbedCopy of(ShardKey key) {
+        return copies.computeIfAbsent(key, _ -> new ScrubbedCopy(node, threads, key));
+    }
+
+    /** Answers another node that repairs its copy. */
+    public FileChunk readSegment(ReadSegmentRequest request) {
+        return new DiskScrub(node, new LocalFiles(node.store, ShardKey.of(request.getShard()), (_, _) -> {}))
+                .read(request.getName(), request.getOffset());
+    }
+
+    /** The copies with a damaged blob or file that this node could not repair. */
+    public long damagedCopies() {
+        return copies.values().stream().filter(ScrubbedCopy::isDamaged).count();
+    }
+
+    public long repairs() {
+        return node.repairs.sum();
+    }
+
+    @Override
+    public void close() {
+        threads.close();
+    }
+}
