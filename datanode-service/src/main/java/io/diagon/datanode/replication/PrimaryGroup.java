@@ -70,6 +70,7 @@ public final class PrimaryGroup {
 
     /** The caller holds the write lock of the shard. */
     PrimaryGroup(IndexShard shard, long term, Collection<String> inSync, Context context) {
+assert shard.writeLock().isHeldByCurrentThread();
         this.shard = shard;
         this.active = new ActiveCopies(shard.id());
         this.context = context;
@@ -221,6 +222,7 @@ public final class PrimaryGroup {
 
     /** Fails the shard if the engine has operations that the log can not take: only reopening the shard makes them equal again. */
     private long log(Batch batch) {
+assert shard.writeLock().isHeldByCurrentThread();
         try {
             batch.requireAllApplied(shard.replicationState().maxSeqNo());
             return shard.translog().append(batch.applied());
@@ -293,7 +295,7 @@ public final class PrimaryGroup {
     }
 
     private void completeWaiters() {
-        shard.replicationState().globalCheckpoint().advance(tracker.globalCheckpoint());
+shard.replicationState().globalCheckpoint().advance(tracker.globalCheckpoint());
         for (Waiter waiter : waiters) {
             if (acknowledged(waiter.seqNo())) {
                 waiter.done().complete(tracker.countCopiesWith(waiter.seqNo()));

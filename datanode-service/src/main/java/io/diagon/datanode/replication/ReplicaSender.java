@@ -105,7 +105,8 @@ final class ReplicaSender implements Runnable {
         try (ReplicaStream stream = new ReplicaStream(group.context().connections(), target, wakeup)) {
             stream.send(ReplicateRequest.newBuilder().setOpen(open()));
             long position = stream.take().getOpened().getLocalCheckpoint();
-            if (!group.resetCheckpoint(allocationId, position)) {
+            assert position <= group.shard().replicationState().maxSeqNo() : "the copy is ahead of its primary";
+if (!group.resetCheckpoint(allocationId, position)) {
                 throw new SearchException(ErrorCode.ILLEGAL_STATE, "copy has lost acknowledged operations");
             }
             sessionsWithoutView++;

@@ -137,6 +137,7 @@ final class ViewSender implements AutoCloseable {
     }
 
     private ShardView send(ViewStream stream, EngineView view) throws InterruptedException {
+assert view.checkpoint() <= group.shard().replicationState().globalCheckpoint().get() : view;
         try (ViewTransfer transfer = group.shard().engine().transfer(view, base)) {
             ShardView description = base == null && usesRepository
                     ? ViewFiles.withLocations(

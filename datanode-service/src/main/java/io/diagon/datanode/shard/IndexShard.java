@@ -204,6 +204,8 @@ public final class IndexShard {
     }
 
     private void becomePrimary(ShardAssignment wanted) {
+assert writeLock.isHeldByCurrentThread();
+assert wanted.primary() && !wanted.searchOnly() : wanted;
         replicationState.becomePrimary(wanted);
         ShardStore.deleteUnused(store.incoming(key()));
         if (lifecycle.start()) {
@@ -228,6 +230,7 @@ public final class IndexShard {
 
     /** Closes the shard and deletes its content, so that it is reopened empty. The caller holds the write lock. */
     public void closeAndWipe() {
+assert writeLock.isHeldByCurrentThread();
         OpenedShard open = openedCopy();
         lifecycle.stopServing(() -> opened = null);
         replicationState.markInSync(0);
