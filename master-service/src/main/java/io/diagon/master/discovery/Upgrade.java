@@ -5,7 +5,7 @@ import io.diagon.cluster.FeatureLevels;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
-import io.diagon.master.state.RaftNode;
+import io.diagon.master.state.ReplicatedLog;
 import io.diagon.master.state.RaftPeers;
 import io.diagon.membership.MasterVersions;
 import io.diagon.protocol.cluster.ClusterVersions;
@@ -23,11 +23,11 @@ import java.util.stream.Stream;
 public final class Upgrade {
     private static final Duration MAX_SILENCE = Duration.ofSeconds(5);
 
-    private final RaftNode raft;
+    private final ReplicatedLog raft;
     private final MasterVersions versions;
     private volatile int configured;
 
-    public Upgrade(RaftNode raft, MasterVersions versions) {
+    public Upgrade(ReplicatedLog raft, MasterVersions versions) {
         this.raft = raft;
         this.versions = versions;
     }

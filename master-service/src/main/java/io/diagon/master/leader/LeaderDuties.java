@@ -15,7 +15,7 @@ import io.diagon.master.snapshot.RepositoryOperations;
 import io.diagon.master.state.CommandQueue;
 import io.diagon.master.state.Decision;
 import io.diagon.master.state.Decision.Decider;
-import io.diagon.master.state.RaftNode;
+import io.diagon.master.state.ReplicatedLog;
 import io.diagon.master.state.RaftPeers;
 import io.diagon.membership.MasterAddresses;
 import io.diagon.metrics.LatencyBuckets;
@@ -63,7 +63,7 @@ public final class LeaderDuties implements AutoCloseable {
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
     private static final long NOT_LEADER = -1;
 
-    private final RaftNode raft;
+    private final ReplicatedLog raft;
     private final CommandQueue commands;
     private final NodeRegistry registry;
     private final Allocator allocator;
@@ -91,7 +91,7 @@ public final class LeaderDuties implements AutoCloseable {
 
     /** @param clock milliseconds since the epoch */
     public LeaderDuties(
-            RaftNode raft,
+            ReplicatedLog raft,
             CommandQueue commands,
             NodeRegistry registry,
             Allocator allocator,

@@ -34,7 +34,7 @@ import io.diagon.master.state.ClusterStateMachine;
 import io.diagon.master.state.CommandQueue;
 import io.diagon.master.state.Decision;
 import io.diagon.master.state.Decision.Decider;
-import io.diagon.master.state.RaftNode;
+import io.diagon.master.state.ReplicatedLog;
 import io.diagon.master.state.RaftPeers;
 import io.diagon.master.state.SecurityChanges;
 import io.diagon.protocol.cluster.ClusterCommand;
@@ -93,7 +93,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
 
     private final StateLimits limits;
     private final PublishedStates published;
-    private final RaftNode raft;
+    private final ReplicatedLog raft;
     private final CommandQueue queue;
     private final DefinitionChecks checks;
     private final NodeRegistry registry;
@@ -104,7 +104,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     private final LongSupplier clock;
 
     public MasterGrpcService(
-            RaftNode raft,
+            ReplicatedLog raft,
             CommandQueue queue,
             NodeRegistry registry,
             Adoption adoption,

@@ -273,7 +273,8 @@ public final class ClusterStateMachine {
         }
     }
 
-    private void publish(ClusterState state) {
+    /** Makes a committed state the current one. Only the {@link ReplicatedLog} calls it. */
+    public void publish(ClusterState state) {
         lock.lock();
         try {
             current = state;

@@ -33,7 +33,7 @@ public final class CommandQueue implements AutoCloseable {
     private static final int CAPACITY = 1000;
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
-    private final RaftNode raft;
+    private final ReplicatedLog raft;
     private final Timer succeeded;
     private final Timer failed;
     private final ThreadPoolExecutor executor;
@@ -43,7 +43,7 @@ public final class CommandQueue implements AutoCloseable {
 
     private record Submitted(String source, long nanoTime) {}
 
-    public CommandQueue(RaftNode raft, MeterRegistry registry) {
+    public CommandQueue(ReplicatedLog raft, MeterRegistry registry) {
         this.raft = raft;
         this.succeeded = timer(registry, "done");
         this.failed = timer(registry, "failed");

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /**
  * This master as a member of the Raft group. It replicates records; {@link ClusterStateMachine} applies them when a majority has them.
  */
-public final class RaftNode implements AutoCloseable {
+public final class RaftNode implements ReplicatedLog, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
     /** Limits one batch of records. The log's buffers are larger, since the log adds its own headers. */
     private static final int MAX_ENTRY_BYTES = 30 << 20;
@@ -80,20 +80,14 @@ public final class RaftNode implements AutoCloseable {
         ratis.start();
     }
 
-    /** See {@link RatisServer#restartIfStopped}. The master calls it periodically. */
+    @Override
     public void restartIfStopped() {
         if (ratis.restartIfStopped()) {
             lastReply = CompletableFuture.completedFuture(null); // the old server does not answer any more
         }
     }
 
-    /**
-     * Starts the next step towards the wanted group: adds one master, or removes one. Ratis counts a new master only when it has caught up. Does
-     * not wait. For one thread.
-     *
-     * @param maxSilence a master that has not answered for longer counts as lost
-     * @throws SearchException ILLEGAL_STATE if the last step has failed, or the next one would lose the majority
-     */
+    @Override
     public void reconfigure(List<RaftPeers.Peer> wanted, Duration maxSilence) {
         List<RaftPeer> next = new ArrayList<>(ratis.group());
         Set<RaftPeerId> ids =
@@ -143,19 +137,22 @@ public final class RaftNode implements AutoCloseable {
         }
     }
 
+    @Override
     public boolean isSecure() {
         return isSecure;
     }
 
+    @Override
     public ClusterStateMachine stateMachine() {
         return stateMachine;
     }
 
-    /** Whether this master is the leader and has applied all entries of earlier terms. Only then may it decide commands. */
+    @Override
     public boolean leads() {
         return info().map(info -> info.isLeader() && info.isLeaderReady()).orElse(false);
     }
 
+    @Override
     public long term() {
         return info().map(DivisionInfo::getCurrentTerm).orElse(0L);
     }
@@ -175,31 +172,29 @@ public final class RaftNode implements AutoCloseable {
                 .orElse(-1L);
     }
 
-    /** The ids of the masters in the Raft group. */
+    @Override
     public List<String> members() {
         return ratis.group().stream().map(peer -> peer.getId().toString()).toList();
     }
 
+    @Override
     public String id() {
         return peers.self().id();
     }
 
-    /** Empty also on a master that does not vote. Such a master would never notice the loss of the leader. */
+    @Override
     public Optional<RaftPeers.Peer> leader() {
         return info().filter(_ -> ratis.votes())
                 .map(DivisionInfo::getLeaderId)
                 .flatMap(id -> peers.find(id.toString(), stateMachine.current()));
     }
 
-    /**
-     * Whether a node with this cluster state should ask another master for newer ones. A master without a leader learns of no changes, and the
-     * others may go on without it, as after its restart. It still hands out the state that it has.
-     */
+    @Override
     public boolean hasNoNewsFor(String clusterUuid, long term, long version) {
         return leader().isEmpty() && !ClusterStateMachine.differs(stateMachine.current(), clusterUuid, term, version);
     }
 
-    /** The other masters that answered this leader within the given time, the most recent answer first. Empty if this master is not the leader. */
+    @Override
     public List<RaftPeers.Peer> followers(Duration maxSilence) {
         return info().map(DivisionInfo::getRoleInfoProto).stream()
                 .flatMap(role -> role.getLeaderInfo().getFollowerInfoList().stream())
@@ -214,16 +209,12 @@ public final class RaftNode implements AutoCloseable {
         return ratis.division().map(RaftServer.Division::getInfo);
     }
 
-    /** Whether the result of the last replication is still unknown. No command may be decided until it is known. */
+    @Override
     public boolean hasPendingChange() {
         return !lastReply.isDone();
     }
 
-    /**
-     * Replicates the records and returns when this master has applied them. After a failure they may still take effect.
-     *
-     * @throws SearchException NOT_MASTER, PROCESS_CLUSTER_EVENT_TIMEOUT; ILLEGAL_ARGUMENT if the batch is too large
-     */
+    @Override
     public void replicate(RecordBatch batch, Duration timeout) throws InterruptedException {
         if (batch.getSerializedSize() > MAX_ENTRY_BYTES) {
             throw new SearchException(
