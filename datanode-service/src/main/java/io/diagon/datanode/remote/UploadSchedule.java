@@ -96,7 +96,8 @@ final class UploadSchedule {
             aging = manifest.view();
             agingSince = System.nanoTime();
         }
-        if (isQuiet && pool.call(scrub::mayBecomeIdle)) {
+        // An idle shard sends no views, so a refresh would return before the search replicas have its view.
+        if (isQuiet && pool.call(scrub::mayBecomeIdle) && !group.views().hasWaiters()) {
             idleIndex = index;
             pool.run(shard.maintenance()::flush);
             group.idle().markIdle(manifest.view().getCheckpoint(), idleAfter);

@@ -135,7 +135,7 @@ final class IncomingSegments {
 
     /** Installs the view, and deletes the files that no later view needs. The caller holds the write lock. */
     void install(long primaryTerm, ShardView view) {
-assert copy.writeLock().isHeldByCurrentThread();
+        assert copy.writeLock().isHeldByCurrentThread();
         for (ViewFile file : notInstalled(ViewFiles.all(view))) {
             if (!Files.exists(path(file.getName()))) {
                 throw missing(file);

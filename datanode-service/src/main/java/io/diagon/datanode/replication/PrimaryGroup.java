@@ -70,7 +70,7 @@ public final class PrimaryGroup {
 
     /** The caller holds the write lock of the shard. */
     PrimaryGroup(IndexShard shard, long term, Collection<String> inSync, Context context) {
-assert shard.writeLock().isHeldByCurrentThread();
+        assert shard.writeLock().isHeldByCurrentThread();
         this.shard = shard;
         this.active = new ActiveCopies(shard.id());
         this.context = context;
@@ -222,7 +222,7 @@ assert shard.writeLock().isHeldByCurrentThread();
 
     /** Fails the shard if the engine has operations that the log can not take: only reopening the shard makes them equal again. */
     private long log(Batch batch) {
-assert shard.writeLock().isHeldByCurrentThread();
+        assert shard.writeLock().isHeldByCurrentThread();
         try {
             batch.requireAllApplied(shard.replicationState().maxSeqNo());
             return shard.translog().append(batch.applied());
@@ -295,7 +295,7 @@ assert shard.writeLock().isHeldByCurrentThread();
     }
 
     private void completeWaiters() {
-shard.replicationState().globalCheckpoint().advance(tracker.globalCheckpoint());
+        shard.replicationState().globalCheckpoint().advance(tracker.globalCheckpoint());
         for (Waiter waiter : waiters) {
             if (acknowledged(waiter.seqNo())) {
                 waiter.done().complete(tracker.countCopiesWith(waiter.seqNo()));
@@ -361,7 +361,7 @@ shard.replicationState().globalCheckpoint().advance(tracker.globalCheckpoint());
             senders.values().forEach(ReplicaSender::close);
             senders.clear();
             waiters.forEach(waiter -> waiter.done().completeExceptionally(cause));
-            inSyncChanged();
+            views.stop(cause);
         }
     }
 
@@ -424,7 +424,7 @@ shard.replicationState().globalCheckpoint().advance(tracker.globalCheckpoint());
         Set<String> others = tracker.inSync();
         others.remove(tracker.ownId());
         others.addAll(searching);
-        views.setInSync(stopped == null ? others : Set.of());
+        views.setInSync(others);
         completeWaiters();
     }
 

@@ -149,7 +149,7 @@ public final class PrimaryHandoff {
     }
 
     private boolean handOffLocked(IndexShard shard, PrimaryGroup group, String target, long requiredFreeBytes) {
-assert shard.writeLock().isHeldByCurrentThread();
+        assert shard.writeLock().isHeldByCurrentThread();
         if (!shard.assignment().primary() || shard.assignment().primaryTerm() != group.term()) {
             return true;
         }

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,15 +24,20 @@ import org.slf4j.LoggerFactory;
 public final class PrimaryViews implements ViewListener {
     private static final Logger LOG = LoggerFactory.getLogger(PrimaryViews.class);
 
+    private record Position(long generation, long checkpoint) {
+        static final Position NONE = new Position(0, -1);
+    }
+
     private final IndexShard shard;
     private final WorkerPool pool;
     private final List<ViewSender> senders = new CopyOnWriteArrayList<>();
 
-    /** The generation of the last view, by allocation id. */
-    private final Map<String, Long> installed = new HashMap<>();
+    /** The last view, by allocation id. */
+    private final Map<String, Position> installed = new HashMap<>();
 
     private Set<String> inSync = Set.of();
     private int waiters;
+    private @Nullable SearchException stopped;
 
     /** @param pool runs refreshes */
     PrimaryViews(IndexShard shard, WorkerPool pool) {
@@ -65,37 +72,55 @@ public final class PrimaryViews implements ViewListener {
         if (inSync.isEmpty()) {
             return;
         }
-        long generation = generation();
+        Position wanted = current();
         waiters++;
         try {
             if (!Monitors.await(
                     this,
                     Duration.ofMillis(timeoutMillis),
-                    () -> inSync.stream().allMatch(copy -> installed.getOrDefault(copy, 0L) >= generation))) {
+                    () -> stopped != null || copies().allMatch(copy -> copy.generation >= wanted.generation))) {
                 LOG.warn("a copy did not install a view in time [{}] [{}ms]", shard.key(), timeoutMillis);
             }
         } finally {
             waiters--;
         }
+        if (stopped != null && copies().anyMatch(copy -> copy.checkpoint < wanted.checkpoint)) {
+            throw stopped;
+        }
+    }
+
+    private Stream<Position> copies() {
+        return inSync.stream().map(copy -> installed.getOrDefault(copy, Position.NONE));
+    }
+
+    /** No view is sent any more. So a wait fails unless the copies already show its operations. */
+    synchronized void stop(SearchException cause) {
+        stopped = cause;
+        notifyAll();
     }
 
     /** Of the current view. */
     long generation() {
+        return current().generation;
+    }
+
+    private Position current() {
         try (EngineView view = shard.engine().acquireView()) {
-            return view.generation();
+            return new Position(view.generation(), view.checkpoint());
         }
     }
 
     /** Whether the copy has installed a view of this term, but not the current one. */
     synchronized boolean isBehind(String copy) {
         try {
-            return installed.getOrDefault(copy, Long.MAX_VALUE) < generation();
+            return installed.get(copy) instanceof Position last && last.generation < generation();
         } catch (SearchException closed) {
             return false;
         }
     }
 
-    synchronized boolean hasWaiters() {
+    /** Whether a refresh waits for a copy. */
+    public synchronized boolean hasWaiters() {
         return waiters > 0;
     }
 
@@ -105,8 +130,11 @@ public final class PrimaryViews implements ViewListener {
         notifyAll();
     }
 
-    synchronized void onInstalled(String copy, long generation) {
-        installed.merge(copy, generation, Math::max);
+    synchronized void onInstalled(String copy, EngineView view) {
+        installed.merge(
+                copy,
+                new Position(view.generation(), view.checkpoint()),
+                (last, next) -> last.generation > next.generation ? last : next);
         notifyAll();
     }
 

@@ -106,7 +106,7 @@ final class ReplicaSender implements Runnable {
             stream.send(ReplicateRequest.newBuilder().setOpen(open()));
             long position = stream.take().getOpened().getLocalCheckpoint();
             assert position <= group.shard().replicationState().maxSeqNo() : "the copy is ahead of its primary";
-if (!group.resetCheckpoint(allocationId, position)) {
+            if (!group.resetCheckpoint(allocationId, position)) {
                 throw new SearchException(ErrorCode.ILLEGAL_STATE, "copy has lost acknowledged operations");
             }
             sessionsWithoutView++;

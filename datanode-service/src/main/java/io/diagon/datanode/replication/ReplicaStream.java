@@ -85,7 +85,7 @@ final class ReplicaStream implements AutoCloseable {
     ReplicateResponse poll() {
         ReplicateResponse answer = answers.poll();
         if (answer != null) {
-assert underWay > 0 || answer.hasRefreshWanted() : "an answer has no request";
+            assert underWay > 0 || answer.hasRefreshWanted() : "an answer has no request";
             if (!answer.hasRefreshWanted() && --underWay == 0) {
                 timeout = TIMEOUT;
             }

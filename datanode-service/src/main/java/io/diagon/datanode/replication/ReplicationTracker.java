@@ -123,7 +123,7 @@ public final class ReplicationTracker {
     }
 
     private void update() {
-assert isInSync(own) : "the primary bounds the global checkpoint";
+        assert isInSync(own) : "the primary bounds the global checkpoint";
         long smallest = Long.MAX_VALUE;
         for (Copy copy : copies.values()) {
             if (copy.inSync) {

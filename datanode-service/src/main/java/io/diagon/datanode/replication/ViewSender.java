@@ -126,7 +126,7 @@ final class ViewSender implements AutoCloseable {
             installed = send(stream, view);
             behindSince = start;
             replaceBase(view);
-            group.views().onInstalled(allocationId, view.generation());
+            group.views().onInstalled(allocationId, view);
             session.signal();
             return true;
         } finally {
@@ -137,7 +137,9 @@ final class ViewSender implements AutoCloseable {
     }
 
     private ShardView send(ViewStream stream, EngineView view) throws InterruptedException {
-assert view.checkpoint() <= group.shard().replicationState().globalCheckpoint().get() : view;
+        assert view.checkpoint()
+                        <= group.shard().replicationState().globalCheckpoint().get()
+                : view;
         try (ViewTransfer transfer = group.shard().engine().transfer(view, base)) {
             ShardView description = base == null && usesRepository
                     ? ViewFiles.withLocations(

@@ -94,7 +94,7 @@ final class ViewStream implements AutoCloseable {
 
     /** Sends the next part of the file. A damaged file fails the primary, so no copy gets it. */
     void sendChunk(ViewTransfer transfer, ViewFile file, int maxBytes) {
-assert unsentBytes(file) > 0 : file;
+        assert unsentBytes(file) > 0 : file;
         await(() -> stream.underWay() < CHUNKS_UNDER_WAY);
         long offset = file.getBytes() - unsentBytes(file);
         ByteString content = shard.maintenance().guarded(() -> transfer.read(file.getName(), offset, maxBytes));

@@ -204,8 +204,8 @@ public final class IndexShard {
     }
 
     private void becomePrimary(ShardAssignment wanted) {
-assert writeLock.isHeldByCurrentThread();
-assert wanted.primary() && !wanted.searchOnly() : wanted;
+        assert writeLock.isHeldByCurrentThread();
+        assert wanted.primary() && !wanted.searchOnly() : wanted;
         replicationState.becomePrimary(wanted);
         ShardStore.deleteUnused(store.incoming(key()));
         if (lifecycle.start()) {
@@ -230,7 +230,7 @@ assert wanted.primary() && !wanted.searchOnly() : wanted;
 
     /** Closes the shard and deletes its content, so that it is reopened empty. The caller holds the write lock. */
     public void closeAndWipe() {
-assert writeLock.isHeldByCurrentThread();
+        assert writeLock.isHeldByCurrentThread();
         OpenedShard open = openedCopy();
         lifecycle.stopServing(() -> opened = null);
         replicationState.markInSync(0);

@@ -12,7 +12,7 @@ public final class Monitors {
 
     /** Returns whether the condition has become true in time. The caller holds the monitor. Fails with {@code TASK_CANCELLED} on an interrupt. */
     public static boolean await(Object monitor, Duration timeout, BooleanSupplier condition) {
-assert Thread.holdsLock(monitor);
+        assert Thread.holdsLock(monitor);
         long end = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
         try {
             while (!condition.getAsBoolean()) {

@@ -46,7 +46,7 @@ public final class ReplicationState {
 
     /** Takes an assignment of the same copy in the same term. Needs no lock. */
     void renew(ShardAssignment wanted) {
-assert wanted.allocationId().equals(assignment.allocationId()) : wanted;
+        assert wanted.allocationId().equals(assignment.allocationId()) : wanted;
         assignment = wanted;
     }
 
@@ -72,8 +72,8 @@ assert wanted.allocationId().equals(assignment.allocationId()) : wanted;
 
     /** Takes over the history of the primary. The log of this replica is a prefix of the primary's log. */
     public void adoptHistory(TermHistory primary) {
-assert !assignment.primary() : assignment;
-assert primary.lastTerm() >= history().lastTerm() : "the primary is older than the log";
+        assert !assignment.primary() : assignment;
+        assert primary.lastTerm() >= history().lastTerm() : "the primary is older than the log";
         if (!record.history().equals(primary) || !record.allocationId().equals(assignment.allocationId())) {
             record.adopt(assignment, primary);
         }
@@ -91,7 +91,7 @@ assert primary.lastTerm() >= history().lastTerm() : "the primary is older than t
 
     /** Records the first commit of the engine, before the log is trimmed. Needs no lock. */
     void committed(long seqNo) {
-assert seqNo <= globalCheckpoint.get() : "a later primary could undo the commit";
+        assert seqNo <= globalCheckpoint.get() : "a later primary could undo the commit";
         if (seqNo >= 0 && !record.committed()) {
             record.require(assignment, true);
         }

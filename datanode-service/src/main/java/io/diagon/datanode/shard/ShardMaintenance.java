@@ -155,8 +155,8 @@ public final class ShardMaintenance {
      * it. The caller holds the write lock.
      */
     public void install(long primaryTerm, ShardView view) {
-assert shard.writeLock().isLocked(); // its holder may wait for a pool that runs this
-assert !shard.assignment().primary() : "a primary makes its own views";
+        assert shard.writeLock().isLocked(); // its holder may wait for a pool that runs this
+        assert !shard.assignment().primary() : "a primary makes its own views";
         try {
             engine.install(view, shard.store().incoming(shard.key()));
             shard.replicationState().globalCheckpoint().advance(view.getCheckpoint());
@@ -198,7 +198,7 @@ assert !shard.assignment().primary() : "a primary makes its own views";
 
     /** Returns the checkpoint. It is never above the global checkpoint, so no later primary undoes a commit. Needs the flush lock. */
     private long commit() {
-assert flushLock.isHeldByCurrentThread();
+        assert flushLock.isHeldByCurrentThread();
         long seen = segmentChanges.get();
         refreshUncounted();
         try (EngineView view = engine.acquireView()) {
