@@ -1,40 +1,81 @@
 package io.diagon.cluster.simulation;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.testing.Suite;
-import java.util.EnumSet;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
 
-/** The simulation detects every broken rule. That shows that its invariants can fail. */
+/** The simulation finds each change of the product that breaks a {@link Rule}. So its checks can fail. */
 class BrokenRulesTest {
-    private static final int SEEDS = 10_000;
+    private static final int RUNS = Integer.getInteger("diagon.simulation.runs", 5000);
 
-    /** The search for a rare violation begins where it last ended, which saves 2,000 runs. After a change of the simulation it only takes longer. */
-    private static final Map<Rule, Integer> FIRST_SEEDS =
-            Map.of(Rule.OPEN_ONLY_THE_ASSIGNED_COPY, 1315, Rule.ACCEPT_STARTED_ONLY_IN_ITS_TERM, 744);
+    @Test
+    void everyChangeFitsTheProduct() throws IOException {
+        for (Rule rule : Rule.values()) {
+            assertThat(rule.brokenSource()).isNotEqualTo(Files.readString(rule.source()));
+        }
+    }
 
-    /**
-     * The first needs a rare sequence of events: a primary that writes after a loss of power before the master has noticed it. With the second,
-     * a single run takes a minute.
-     */
-    private static final Set<Rule> SLOW = EnumSet.of(Rule.NEW_TERM_AFTER_REOPENING, Rule.NEW_TERM_FOR_A_NEW_PRIMARY);
+    /** Without assertions, which could only repeat a rule. {@code -Ddiagon.rules=PATTERN} selects some. */
+    @TestFactory
+    @Tag("full")
+    Stream<DynamicTest> aBrokenRuleIsFound(@TempDir Path directory) throws IOException {
+        SimulationJvm jvm = new SimulationJvm(SimulationJvm.FEW_RUNS, "-da:io.diagon...");
+        return Stream.of(Rule.values())
+                .filter(rule -> rule.name().matches(System.getProperty("diagon.rules", ".*")))
+                .map(rule ->
+                        DynamicTest.dynamicTest(rule.name(), () -> find(rule, jvm, directory.resolve(rule.name()))))
+                .onClose(jvm::close);
+    }
 
-    @ParameterizedTest
-    @EnumSource
-    void aBrokenRuleIsFound(Rule broken) {
-        assumeTrue(Suite.isFull() || !SLOW.contains(broken), "make test-full looks for it");
-        for (long seed = FIRST_SEEDS.getOrDefault(broken, 0); seed < SEEDS; seed++) {
-            try {
-                new SimulatedCluster(seed, broken, null).run();
-            } catch (RuntimeException | AssertionError found) {
-                System.out.printf("%s: seed %d: %s%n", broken, seed, found.getMessage());
-                return;
+    private static void find(Rule rule, SimulationJvm jvm, Path directory) throws IOException {
+        Map<String, byte[]> broken = compile(rule, directory);
+        broken.forEach(jvm::redefine);
+        Optional<SimulationJvm.Result> found = LongStream.range(0, RUNS)
+                .mapToObj(jvm::run)
+                .filter(result -> !result.violation().isEmpty())
+                .findFirst();
+        for (String name : broken.keySet()) {
+            try (InputStream intact = ClassLoader.getSystemResourceAsStream(name.replace('.', '/') + ".class")) {
+                jvm.redefine(name, intact.readAllBytes());
             }
         }
-        throw new AssertionError("not found [" + broken + "]");
+        System.out.printf("%s: %.200s%n", rule, found);
+        assertThat(found).as(rule.name()).isPresent();
+        assertThat(jvm.run(found.get().seed()).violation())
+                .as("without the change")
+                .isEmpty();
+    }
+
+    /** Returns the classes by name. */
+    private static Map<String, byte[]> compile(Rule rule, Path directory) throws IOException {
+        Path source = Files.writeString(
+                Files.createDirectory(directory).resolve(rule.source().getFileName()), rule.brokenSource());
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-d", directory.toString(), source.toString()))
+                .isZero();
+        try (Stream<Path> files = Files.walk(directory.resolve("io"))) {
+            return files.filter(Files::isRegularFile)
+                    .collect(Collectors.toMap(
+                            file -> directory
+                                    .relativize(file)
+                                    .toString()
+                                    .replace(".class", "")
+                                    .replace('/', '.'),
+                            file -> Unchecked.call(() -> Files.readAllBytes(file))));
+        }
     }
 }

@@ -3,83 +3,62 @@ package io.diagon.cluster.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.Suite;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Runs many simulated clusters, each with another seed. {@code -Ddiagon.simulation=SEED} runs one and prints its events. */
+/**
+ * Runs many simulated clusters, each with another seed. {@code -Ddiagon.simulation=SEED} runs one and prints its
+ * events. {@code -Ddiagon.simulation.runs} sets their number.
+ */
 class ClusterSimulationTest {
-    private static final int SEEDS = Suite.volume(200, 10_000);
-    private static final int TRACED = 400;
+    private static final int RUNS = Integer.getInteger("diagon.simulation.runs", Suite.volume(24, 10_000));
+    /** One of so many runs is repeated, and must be the same again. */
+    private static final int REPEAT_EVERY = 25;
 
     @Test
-    void acknowledgedWritesSurviveAllFaultsAndTheClusterBecomesGreen() {
+    void acknowledgedWritesSurviveAllFaultsAndTheClusterRecovers() throws IOException {
         Long one = Long.getLong("diagon.simulation");
         if (one != null) {
-            new SimulatedCluster(one, null, System.out::println).run();
+            try (SimulationJvm jvm = new SimulationJvm(SimulationJvm.FEW_RUNS, "-Ddiagon.trace=true")) {
+                assertThat(jvm.run(one).violation()).isEmpty();
+            }
             return;
         }
-        LongAdder acknowledged = new LongAdder();
-        LongAdder terms = new LongAdder();
-        Map<String, Integer> faults = new ConcurrentSkipListMap<>();
-        LongAdder events = new LongAdder();
-        long start = System.nanoTime();
-        long first = Suite.seed();
-        LongStream.range(first, first + SEEDS).parallel().forEach(seed -> {
-            SimulatedCluster cluster = new SimulatedCluster(seed, null, null);
-            try {
-                cluster.run();
-            } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError("-Ddiagon.simulation=" + seed + "\n" + trace(seed, null), e);
+        int jvms = Math.clamp(RUNS / 1000, 1, Runtime.getRuntime().availableProcessors());
+        Map<String, Long> counts = new ConcurrentSkipListMap<>();
+        List<String> violations = new CopyOnWriteArrayList<>();
+        AtomicInteger next = new AtomicInteger();
+        IntStream.range(0, jvms)
+                .parallel()
+                .forEach(_ -> Unchecked.call(() -> run(next, violations))
+                        .forEach((what, count) -> counts.merge(what, count, Long::sum)));
+        System.out.println("runs " + RUNS + ", violations " + violations.size() + ", " + counts);
+        assertThat(violations).isEmpty();
+        assertThat(Faults.Kind.values()).allMatch(kind -> counts.containsKey(kind.name()));
+        assertThat(counts.get("acknowledged writes")).isGreaterThan(20L * RUNS);
+        assertThat(counts.get("terms")).isGreaterThan(3L * RUNS);
+    }
+
+    private static Map<String, Long> run(AtomicInteger next, List<String> violations) throws IOException {
+        try (SimulationJvm jvm = RUNS < 500 ? new SimulationJvm(SimulationJvm.FEW_RUNS) : new SimulationJvm()) {
+            for (int run; (run = next.getAndIncrement()) < RUNS; ) {
+                SimulationJvm.Result result = jvm.run(Suite.seed() + run);
+                boolean differs = run % REPEAT_EVERY == 0
+                        && !jvm.run(result.seed()).fingerprint().equals(result.fingerprint());
+                if (differs || !result.violation().isEmpty()) {
+                    String violation = "-Ddiagon.simulation=" + result.seed() + (differs ? " is not repeatable " : " ")
+                            + result.violation();
+                    System.out.println(violation);
+                    violations.add(violation);
+                }
             }
-            acknowledged.add(cluster.acknowledged.count());
-            terms.add(cluster.terms());
-            cluster.faults().forEach((kind, count) -> faults.merge(kind, count, Integer::sum));
-            events.add(cluster.time.happened());
-        });
-        System.out.printf(
-                "seeds %d, seconds %.1f, events %d, acknowledged writes %d, terms %d%n",
-                SEEDS, (System.nanoTime() - start) / 1e9, events.sum(), acknowledged.sum(), terms.sum());
-        System.out.println("faults " + faults);
-        System.out.println("violations 0");
-        assertThat(faults)
-                .hasSizeGreaterThan(12)
-                .allSatisfy((kind, count) -> assertThat(count).as(kind).isPositive());
-        assertThat(acknowledged.sum()).isGreaterThan(20L * SEEDS);
-        assertThat(terms.sum()).isGreaterThan(3L * SEEDS);
-    }
-
-    /** In this run, the primary trims its log while a recovering copy is about to join the in-sync set. */
-    @Test
-    void aCopyBehindTheTrimmedLogBlocksNoWrites() {
-        new SimulatedCluster(6711955, null, null).run();
-    }
-
-    /** In this run, a primary opens from a manifest, and its replica is promoted before the first write. */
-    @Test
-    void copiesOfAManifestKeepTheirCommonHistory() {
-        new SimulatedCluster(5313, null, null).run();
-    }
-
-    /** The last events before the failure. */
-    static String trace(long seed, @Nullable Rule broken) {
-        Deque<String> last = new ArrayDeque<>();
-        try {
-            new SimulatedCluster(seed, broken, line -> {
-                        last.add(line);
-                        if (last.size() > TRACED) {
-                            last.remove();
-                        }
-                    })
-                    .run();
-        } catch (RuntimeException | AssertionError again) {
-            last.add(again.toString());
+            return jvm.counts();
         }
-        return String.join("\n", last);
     }
 }

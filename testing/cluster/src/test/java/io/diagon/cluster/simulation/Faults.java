@@ -1,127 +1,189 @@
 package io.diagon.cluster.simulation;
 
-import io.diagon.master.index.IndexChanges;
+import io.diagon.cluster.simulation.SimulatedNetwork.Link;
+import io.diagon.cluster.simulation.jvm.Scheduler;
+import io.diagon.cluster.simulation.jvm.SimulatedProcess;
 import io.diagon.protocol.cluster.RerouteCommand;
-import io.diagon.protocol.cluster.RerouteCommand.Step;
-import io.diagon.protocol.cluster.UpdateIndexSettingsCommand;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.shard.ShardAdminServiceGrpc;
+import io.diagon.protocol.shard.ShardsRequest;
+import io.diagon.settings.IndexSettings;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Stream;
 
-/** The faults of the cluster, and the actions of its operators. */
+/**
+ * The faults of a cluster, and the actions of its operators. A run has only some kinds, so that each is frequent in
+ * some runs. Many faults follow a change of the routing table closely, because recoveries and promotions are short.
+ */
 final class Faults {
-    private final SimulatedCluster cluster;
-    private final VirtualTime time;
-    private final Map<String, Integer> counts;
-    private boolean stopped;
+    enum Kind {
+        KILL,
+        POWER_LOSS,
+        PAUSE,
+        RESTART,
+        PARTITION,
+        ISOLATION,
+        CONGESTION,
+        ELECTION,
+        FAILED_SYNC,
+        FULL_DISK,
+        BUCKET_OUTAGE,
+        MOVE,
+        CANCEL,
+        REPLICAS,
+        STORAGE_SETTINGS,
+        FLUSH,
+        CLEAR_CACHE,
+        SNAPSHOT,
+        NEW_NODE
+    }
 
-    /** @param counts number of faults by kind, to which this object adds */
-    Faults(SimulatedCluster cluster, Map<String, Integer> counts) {
+    private final Scheduler time = Scheduler.current();
+    private final SimulatedProcess outside = SimulatedProcess.current();
+    private final Simulation simulation = Simulation.current();
+    private final SimulatedCluster cluster;
+    private final List<Kind> kinds = Stream.generate(() -> time.pick(List.of(Kind.values())))
+            .limit(3 + time.draw(10))
+            .toList();
+    private final int followersInThousand = time.pick(List.of(0, 100, 300));
+    private boolean isActive;
+
+    Faults(SimulatedCluster cluster) {
         this.cluster = cluster;
-        this.counts = counts;
-        this.time = cluster.time;
     }
 
     void start() {
-        later(1000 + time.draw(3000));
+        isActive = true;
+        repeat();
     }
 
     void stop() {
-        stopped = true;
+        isActive = false;
+        cluster.nodes.forEach(node -> node.disk.isFull = node.disk.failsNextSync = false);
     }
 
-    private void later(long millis) {
-        time.after(millis, VirtualTime.OUTSIDE, () -> {
-            if (!stopped) {
-                next();
-                later(100 + time.draw(2500));
+    private void repeat() {
+        outside.after(time.draw(3000), () -> {
+            if (isActive) {
+                soon();
+                repeat();
             }
         });
     }
 
-    private void next() {
-        SimulatedNode node = cluster.nodes().get(time.draw(cluster.nodes().size()));
-        SimulatedProcess process = node.process();
-        int choice = time.draw(100);
-        if (choice < 30 && process != null) {
-            boolean power = time.chance(500);
-            happens(power ? "power fails on" : "process is killed on", node.id());
-            node.stop(power);
-            restart(node);
-        } else if (choice < 38 && process != null) {
-            long millis = 100 + time.draw(8000);
-            happens("process is paused on", node.id(), millis);
-            process.pause(millis);
-        } else if (choice < 53) {
-            partition();
-        } else if (choice < 60) {
-            happens("leader is lost");
-            cluster.masters.loseLeader();
-        } else if (choice < 66 && process != null) {
-            happens("node leaves", node.id());
-            process.leave();
-            restart(node);
-        } else if (choice < 71) {
-            replicas(time.draw(3));
-        } else if (choice < 80) {
-            reroute(node);
-        } else if (choice < 84 && process != null) {
-            process.copies().forEach(SimulatedCopy::fail);
-            happens("copies fail on", node.id());
-        } else if (choice < 96 && process != null) {
-            happens("copies are flushed on", node.id());
-            process.copies().forEach(SimulatedCopy::commitIfOpen);
-        } else {
-            happens("another node may join");
-            cluster.join();
+    void onRoutingChange() {
+        if (isActive && time.chance(followersInThousand)) {
+            soon();
         }
     }
 
-    private void happens(String what, Object... values) {
-        counts.merge(what, 1, Integer::sum);
-        cluster.note(what, values);
-    }
-
-    private void restart(SimulatedNode node) {
-        time.after(time.chance(500) ? time.draw(300) : time.draw(15_000), VirtualTime.OUTSIDE, node::start);
-    }
-
-    private void partition() {
-        String one = someone();
-        String other = someone();
-        boolean both = time.chance(500);
-        happens(both ? "cut" : "cut one way", one, other);
-        cluster.network.cut(one, other);
-        if (both) {
-            cluster.network.cut(other, one);
+    /** The fault often meets a write. */
+    private void soon() {
+        int delay = time.draw(80);
+        if (time.chance(500)) {
+            outside.spawn(Math.max(0, delay - time.draw(15)), cluster.clients::writeAndRead);
         }
-        time.after(500 + time.draw(8000), VirtualTime.OUTSIDE, cluster.network::mend);
+        outside.after(delay, () -> {
+            if (isActive) {
+                ShardRouting copy = time.pick(cluster.copies());
+                inject(
+                        time.pick(kinds),
+                        copy,
+                        cluster.nodes.stream()
+                                .filter(node -> node.host.equals(cluster.host(copy)))
+                                .findFirst()
+                                .orElse(time.pick(cluster.nodes)));
+            }
+        });
     }
 
-    private String someone() {
-        int at = time.draw(cluster.nodes().size() + 1);
-        return at == cluster.nodes().size()
-                ? SimulatedMasters.END.name()
-                : cluster.nodes().get(at).id();
+    private void inject(Kind kind, ShardRouting copy, SimulatedNode node) {
+        int millis = time.draw(time.chance(400) ? 500 : 12_000);
+        Simulation.note("FAULT", kind, node.host, millis);
+        Simulation.count(kind.name(), 1);
+        switch (kind) {
+            case KILL, POWER_LOSS -> {
+                node.kill();
+                if (kind == Kind.POWER_LOSS) {
+                    node.disk.losePower();
+                }
+                outside.after(millis, node::start);
+            }
+            case PAUSE -> node.pause(millis);
+            case RESTART -> node.restart();
+            case PARTITION -> impair(simulation.network.cut, node, someHost(), millis);
+            case CONGESTION -> impair(simulation.network.congested, node, someHost(), millis);
+            case ISOLATION -> {
+                impair(simulation.network.cut, node, cluster.masters.host, millis);
+                cluster.nodes.forEach(other -> impair(simulation.network.cut, node, other.host, time.draw(1 + millis)));
+            }
+            case ELECTION -> cluster.masters.elect(millis / 3);
+            case FAILED_SYNC -> node.disk.failsNextSync = true;
+            case FULL_DISK -> {
+                node.disk.isFull = true;
+                outside.after(millis, () -> node.disk.isFull = false);
+            }
+            case BUCKET_OUTAGE -> {
+                simulation.bucket.isDown = true;
+                outside.after(millis, () -> simulation.bucket.isDown = false);
+            }
+            case NEW_NODE -> cluster.addNode(false);
+            default -> outside.spawn(0, () -> operate(kind, copy, node));
+        }
     }
 
-    private void replicas(int wanted) {
-        happens("number of replicas", wanted);
-        UpdateIndexSettingsCommand command = UpdateIndexSettingsCommand.newBuilder()
-                .addIndexUuids(SimulatedCluster.INDEX)
-                .putSettings("index.number_of_replicas", Integer.toString(wanted))
-                .build();
-        cluster.masters.carryOut(state -> IndexChanges.updateSettings(state, command, time.now()));
+    private String someHost() {
+        return time.chance(400) ? cluster.masters.host : time.pick(cluster.nodes).host;
     }
 
-    private void reroute(SimulatedNode to) {
-        List<SimulatedNode> nodes = cluster.nodes();
-        String from = nodes.get(time.draw(nodes.size())).id();
-        Step.Builder step = Step.newBuilder()
-                .setShard(cluster.shard(time.draw(cluster.index().getNumberOfShards())))
-                .setFromNodeId(from)
-                .setNodeId(to.id());
-        step.setType(time.chance(700) ? Step.Type.MOVE : Step.Type.CANCEL).setAllowPrimary(time.chance(500));
-        happens("reroute", step.getType(), from, to.id());
-        cluster.masters.reroute(RerouteCommand.newBuilder().addSteps(step).build());
+    private void impair(List<Link> impaired, SimulatedNode node, String other, long millis) {
+        Link out = new Link(node.host, other);
+        Link in = new Link(other, node.host);
+        List<Link> links = time.pick(List.of(List.of(out), List.of(in), List.of(out, in)));
+        impaired.addAll(links);
+        outside.after(millis, () -> links.forEach(impaired::remove));
+    }
+
+    private void operate(Kind kind, ShardRouting copy, SimulatedNode node) {
+        ShardId shard = cluster.shard(copy.getShard());
+        switch (kind) {
+            case MOVE ->
+                cluster.execute(command -> command.getRerouteBuilder()
+                        .addStepsBuilder()
+                        .setType(RerouteCommand.Step.Type.MOVE)
+                        .setShard(shard)
+                        .setFromNodeId(copy.getNodeId())
+                        .setNodeId(time.pick(
+                                List.copyOf(cluster.masters.state().nodes().keySet()))));
+            case CANCEL ->
+                cluster.execute(command -> command.getRerouteBuilder()
+                        .addStepsBuilder()
+                        .setType(RerouteCommand.Step.Type.CANCEL)
+                        .setShard(shard)
+                        .setNodeId(copy.getNodeId())
+                        .setAllowPrimary(true));
+            case REPLICAS -> cluster.set(IndexSettings.REPLICAS, time.draw(3));
+            case STORAGE_SETTINGS -> {
+                cluster.set(IndexSettings.DATA_LOCALITY, time.pick(List.of("full", "partial")));
+                cluster.set(IndexSettings.IDLE_AFTER, time.pick(List.of("-1", "1s", "2s")));
+            }
+            case SNAPSHOT ->
+                cluster.execute(command -> command.getStartOperationBuilder()
+                        .setId("snapshot-" + time.millis())
+                        .setRepository(SimulatedBucket.REPOSITORY.getName())
+                        .getCreateBuilder()
+                        .getSnapshotBuilder()
+                        .setName("at-" + time.millis())
+                        .addIndicesBuilder()
+                        .setName(SimulatedCluster.INDEX));
+            default -> {
+                var admin = ShardAdminServiceGrpc.newFutureStub(simulation.network.channel(node.host))
+                        .withExecutor(Runnable::run);
+                ShardsRequest request =
+                        ShardsRequest.newBuilder().addShards(shard).build();
+                var _ = kind == Kind.FLUSH ? admin.flush(request) : admin.clearFileCache(request);
+            }
+        }
     }
 }

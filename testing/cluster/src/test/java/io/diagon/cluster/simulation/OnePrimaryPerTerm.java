@@ -6,7 +6,7 @@ import io.diagon.protocol.cluster.ShardRouting;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A term has one primary, for the master and for the copies. Terms only increase. */
+/** A term has one primary. Terms only increase. */
 final class OnePrimaryPerTerm implements Invariant {
     private record Term(int shard, long term) {}
 
@@ -27,11 +27,6 @@ final class OnePrimaryPerTerm implements Invariant {
                 }
             });
         }
-    }
-
-    @Override
-    public void primaryStarted(SimulatedPrimary primary) {
-        require(primary.copy.id.getNumber(), primary.tracker.term(), primary.tracker.ownId());
     }
 
     private void require(int shard, long term, String allocationId) {

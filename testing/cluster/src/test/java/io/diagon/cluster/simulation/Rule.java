@@ -1,32 +1,109 @@
 package io.diagon.cluster.simulation;
 
-/** The rules that keep acknowledged writes safe and visible. The simulation can break one of them. */
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The rules that keep acknowledged writes safe and visible, each with a change of the product that breaks it. */
 enum Rule {
-    ACKNOWLEDGE_WHEN_ALL_IN_SYNC_HAVE_IT,
-    SYNC_BEFORE_ANSWERING,
-    WAIT_FOR_THE_COMMITTED_REMOVAL,
-    FENCE_BY_TERM,
-    TRUNCATE_DIVERGED_LOG,
-    SEND_ONLY_ACKNOWLEDGED_VIEWS,
-    COMMIT_ONLY_ACKNOWLEDGED_VIEWS,
-    COMMIT_A_VIEW_AHEAD_OF_THE_LOG,
-    TRIM_ONLY_TO_THE_COMMIT,
-    REPLAY_BEFORE_A_PROMOTION,
-    REFRESH_WAITS_FOR_THE_COPIES,
-    START_ONLY_WITH_THE_REQUIRED_VIEW,
-    GET_ONLY_IF_THE_VIEW_COVERS_THE_LOG,
-    NEW_TERM_AFTER_REOPENING,
-    REPORT_ONLY_COPIES_THAT_CAUGHT_UP,
-    PRIMARY_ONLY_WHEN_IN_SYNC,
-    OPEN_ONLY_THE_ASSIGNED_COPY,
-    PROMOTE_FROM_IN_SYNC,
-    ACCEPT_STARTED_ONLY_IN_ITS_TERM,
-    NEW_TERM_FOR_A_NEW_PRIMARY,
-    ONE_COPY_PER_NODE,
-    REPORT_UNTIL_ANSWERED,
-    UPLOAD_ONLY_ACKNOWLEDGED_VIEWS,
-    RECORD_ONLY_IN_THE_TERM,
-    START_FROM_THE_NEWER_VIEW,
-    WAKE_AFTER_EVERY_REQUEST_TO_BE_IDLE,
-    SWEEP_ONLY_FINISHED_UPLOADS
+    ACKNOWLEDGE_WHEN_ALL_IN_SYNC_HAVE_IT(
+            "datanode/replication/PrimaryGroup",
+            "return awaitAcknowledged(logged.maxSeqNo(),",
+            "return awaitAcknowledged(-1,"),
+    SYNC_BEFORE_ANSWERING(
+            "datanode/replication/ReplicaSession",
+            "open.translog().sync(end);",
+            "long unused = end + open.maxSeqNo();"),
+    WAIT_FOR_THE_COMMITTED_REMOVAL(
+            "datanode/replication/ReplicaSender",
+            "boolean removed =",
+            "group.removeCopy(allocationId); boolean removed ="),
+    FENCE_BY_TERM("datanode/replication/ReplicaPosition", "if (primaryTerm < term)", "if (false)"),
+    TRUNCATE_DIVERGED_LOG("datanode/replication/ReplicaSession", "lastCommon < position.maxSeqNo()", "lastCommon < -1"),
+    SEND_ONLY_ACKNOWLEDGED_VIEWS(
+            "datanode/replication/ViewSender", "await(view.checkpoint(), PAUSE)", "await(-1, PAUSE)"),
+    COMMIT_ONLY_ACKNOWLEDGED_VIEWS("datanode/shard/ShardMaintenance", "awaitGlobalCheckpoint(view.checkpoint());", ""),
+    COMMIT_A_VIEW_AHEAD_OF_THE_LOG(
+            "datanode/shard/ShardMaintenance", "if (!shard.assignment().searchOnly()) { flush(); }", ""),
+    TRIM_ONLY_TO_THE_COMMIT(
+            "datanode/shard/ShardMaintenance",
+            "translog.trim(commit(),",
+            "translog.trim(Math.max(commit(), shard.replicationState().maxSeqNo()),"),
+    REPLAY_BEFORE_A_PROMOTION("datanode/shard/IndexShard", "new LogReplay(this, open, writes).run();", ""),
+    REFRESH_WAITS_FOR_THE_COPIES(
+            "datanode/replication/PrimaryViews", ">= wanted.generation", ">= wanted.generation - 1"),
+    START_ONLY_WITH_THE_REQUIRED_VIEW("datanode/replication/ReplicaSender", "&& views.hasRequiredView()", ""),
+    GET_ONLY_IF_THE_VIEW_COVERS_THE_LOG("datanode/shard/ReplicaView", "|| !covers(Long.MAX_VALUE)", ""),
+    NEW_TERM_AFTER_REOPENING(
+            "datanode/shard/ReplicationState", "reopenedTerm = reopened ? wanted.primaryTerm() : 0;", ""),
+    REPORT_ONLY_COPIES_THAT_CAUGHT_UP(
+            "datanode/replication/ReplicationTracker",
+            "&& copy.checkpoint >= Math.max(globalCheckpoint, inherited)",
+            ""),
+    PRIMARY_ONLY_WHEN_IN_SYNC(
+            "datanode/replication/PrimaryGroups",
+            "if (!inSync.contains(shard.assignment().allocationId()))",
+            "if (false)"),
+    OPEN_ONLY_THE_ASSIGNED_COPY("datanode/shard/ShardOpener", "assignment.requireUsable(known, createEmpty);", ""),
+    PROMOTE_FROM_IN_SYNC(
+            "master/allocation/PrimaryShardAllocator",
+            "inSync.contains(copy.getAllocationId())",
+            "!inSync.isEmpty() && !copy.getSearchOnly()"),
+    ACCEPT_STARTED_ONLY_IN_ITS_TERM(
+            "master/allocation/ShardEvents",
+            "command.getPrimaryTerm() != index.get().getPrimaryTerms(number)",
+            "false"),
+    NEW_TERM_FOR_A_NEW_PRIMARY(
+            "master/allocation/PrimaryShardAllocator", "index.incrementPrimaryTerm(lostPrimary.getShard());", ""),
+    ONE_COPY_PER_NODE(
+            "master/allocation/AllocationDeciders",
+            "no(\"a copy of this shard is already allocated to this node\")",
+            "yes()"),
+    REPORT_UNTIL_ANSWERED(
+            "datanode/cluster/ShardReports",
+            "LOG.debug(\"report was not delivered [{}]\", key, e);",
+            "new java.util.concurrent.Semaphore(0).acquireUninterruptibly();"),
+    UPLOAD_ONLY_ACKNOWLEDGED_VIEWS(
+            "datanode/shard/ShardMaintenance", "awaitGlobalCheckpoint(view.summary().getCheckpoint());", ""),
+    RECORD_ONLY_IN_THE_TERM("master/index/UploadChanges", "&& index.getPrimaryTerms(shard) == term", ""),
+    START_FROM_THE_NEWER_VIEW(
+            "datanode/shard/ShardAssignment",
+            "ViewFiles.hasRemoteSegments(own) ||",
+            "!ViewFiles.hasRemoteSegments(own) &&"),
+    WAKE_AFTER_EVERY_REQUEST_TO_BE_IDLE("datanode/replication/IdleTracker", "mayBeIdle |= idle;", ""),
+    SWEEP_ONLY_FINISHED_UPLOADS(
+            "datanode/repository/UploadName",
+            "term < index.getPrimaryTerms(shard.number())",
+            "term <= index.getPrimaryTerms(shard.number())");
+
+    private final String file;
+    private final String code;
+    private final String broken;
+
+    /** The change must keep the lambdas of the class, and the variables that they capture. */
+    Rule(String file, String code, String broken) {
+        this.file = file;
+        this.code = code;
+        this.broken = broken;
+    }
+
+    Path source() {
+        return Path.of("../..", file.split("/")[0] + "-service", "src/main/java/io/diagon", file + ".java");
+    }
+
+    /** Fails unless the source has the code exactly once. */
+    String brokenSource() throws IOException {
+        String anySpacing = code.replace(" ", "")
+                .chars()
+                .mapToObj(Character::toString)
+                .map(Pattern::quote)
+                .collect(Collectors.joining("\\s*"));
+        String[] around = Files.readString(source()).split(anySpacing);
+        if (around.length != 2) {
+            throw new AssertionError("the code of " + this + " has changed [" + file + "] [" + code + "]");
+        }
+        return around[0] + broken + around[1];
+    }
 }

@@ -1,110 +1,122 @@
 package io.diagon.cluster.simulation;
 
-import io.diagon.datanode.repository.UploadName;
-import io.diagon.error.ErrorCode;
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.simulation.jvm.Scheduler;
+import io.diagon.datanode.repository.Repositories;
+import io.diagon.datanode.settings.DataNodeSettings;
+import io.diagon.engine.ViewFiles;
 import io.diagon.error.SearchException;
-import io.diagon.protocol.upload.ShardUpload;
-import java.util.ArrayList;
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.storage.BlobStore;
+import io.diagon.storage.FileBlobStore;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** A bucket whose requests fail, stall and arrive late, and its sweep. No blob that the masters or a primary rely on is missing. */
-final class SimulatedBucket implements Invariant {
-    static final String NAME = "bucket";
+/** A real directory of blobs, whose requests stall and fail. A request that fails may still take effect. */
+final class SimulatedBucket {
+    static final Repository REPOSITORY = Repository.newBuilder()
+            .setName("bucket")
+            .setType("fs")
+            .putSettings("location", "bucket")
+            .build();
 
-    /** @param segment the blob of its oldest segment, which may be its own */
-    record Manifest(UploadName blob, List<Operation> operations, UploadName segment) {}
+    boolean isDown;
 
-    private final SimulatedCluster cluster;
-    private final Set<UploadName> blobs = new LinkedHashSet<>();
-    /** Also the deleted ones, by name. */
-    private final Map<String, Manifest> manifests = new HashMap<>();
-    /** Without faults, no shard becomes idle either. */
-    boolean isFaulty = true;
+    private final Scheduler time = Scheduler.current();
+    private final Path root;
+    private final BlobStore store;
+    private final Map<String, List<String>> blobsOfManifests = new HashMap<>();
+    private int faultsInThousand;
+    private boolean isInspected;
 
-    SimulatedBucket(SimulatedCluster cluster) {
-        this.cluster = cluster;
+    SimulatedBucket(Path root) {
+        this.root = root;
+        this.store = new FileBlobStore(root, _ -> {});
     }
 
-    private long delay() {
-        return isFaulty && cluster.time.chance(100) ? cluster.time.draw(8000) : 30;
+    void setFaulty(boolean isFaulty) {
+        faultsInThousand = isFaulty ? time.pick(List.of(0, 20, 80)) : 0;
+        isDown = false;
     }
 
-    /** A request that fails for its sender may still store the blob. */
-    void put(SimulatedProcess sender, Manifest manifest, Consumer<Boolean> done) {
-        boolean fails = isFaulty && cluster.time.chance(150);
-        manifests.put(manifest.blob.toString(), manifest);
-        cluster.time.after(delay(), VirtualTime.OUTSIDE, () -> {
-            blobs.add(manifest.blob);
-            if (!fails) {
-                cluster.time.after(delay(), sender, () -> done.accept(true));
+    BlobStore connect() {
+        return isInspected
+                ? store
+                : (BlobStore) Proxy.newProxyInstance(
+                        BlobStore.class.getClassLoader(), new Class<?>[] {BlobStore.class}, this::request);
+    }
+
+    private Object request(Object proxy, Method method, Object[] arguments) throws Throwable {
+        if (method.getName().equals("close")) {
+            return null;
+        }
+        travel();
+        Simulation.note("bucket", method.getName(), arguments == null ? "" : arguments[0]);
+        try {
+            Object result = method.invoke(store, arguments);
+            if (method.getName().equals("delete")) {
+                Simulation.current().clusters.forEach(cluster -> requireRecordedBlobs(cluster.masters.state()));
             }
-        });
-        if (fails) {
-            cluster.time.after(delay(), sender, () -> done.accept(false));
+            travel();
+            // The order of a directory depends on its file system.
+            return result instanceof List<?> blobs
+                    ? blobs.stream()
+                            .sorted(Comparator.comparing(Object::toString))
+                            .toList()
+                    : result;
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
         }
     }
 
-    Manifest get(ShardUpload upload) {
-        if (!blobs.contains(manifest(upload).blob) || (isFaulty && cluster.time.chance(100))) {
-            throw new SearchException(ErrorCode.REPOSITORY, "manifest can not be read");
+    private void travel() throws IOException {
+        time.sleep(time.draw(time.chance(faultsInThousand) ? 5000 : 20));
+        if (isDown || time.chance(faultsInThousand / 2)) {
+            throw new IOException("Service Unavailable");
         }
-        return manifest(upload);
     }
 
-    private Manifest manifest(ShardUpload upload) {
-        return Objects.requireNonNull(manifests.get(upload.getManifest()));
+    /** The bucket has every blob of every recorded manifest. */
+    void requireRecordedBlobs(ClusterState state) {
+        state.allIndices().stream()
+                .flatMap(index -> index.getUploadsMap().values().stream())
+                .flatMap(upload ->
+                        blobsOfManifests
+                                .computeIfAbsent(upload.getManifest(), name -> time.atomically(() -> blobsOf(name)))
+                                .stream())
+                .forEach(blob ->
+                        Invariant.require(Files.exists(root.resolve(blob)), "a recorded blob is missing", blob));
     }
 
-    private List<UploadName> roots() {
-        return cluster.index().getUploadsMap().values().stream()
-                .map(this::manifest)
-                .flatMap(manifest -> Stream.of(manifest.blob, manifest.segment))
-                .toList();
-    }
-
-    /** It does not ask for the blobs that nodes have open: durability must not depend on that. */
-    void sweep() {
-        List<UploadName> listed = new ArrayList<>(blobs);
-        cluster.time.after(delay(), VirtualTime.OUTSIDE, () -> {
-            listed.removeAll(roots());
-            listed.removeIf(blob ->
-                    !blob.isFinished(cluster.masters.state()) && cluster.broken != Rule.SWEEP_ONLY_FINISHED_UPLOADS);
-            cluster.time.after(delay(), VirtualTime.OUTSIDE, () -> {
-                listed.forEach(blobs::remove);
-                cluster.touch();
-            });
-            cluster.time.after(1000, VirtualTime.OUTSIDE, this::sweep);
-        });
-    }
-
-    @Override
-    public void changed(SimulatedCluster changed) {
-        Invariant.require(blobs.containsAll(roots()), "a recorded blob is missing");
-        cluster.index().getUploadsMap().forEach((shard, upload) -> {
-            for (Acknowledged.Write write : cluster.acknowledged.of(shard)) {
-                if (upload.getMark().getIdle()
-                        || write.seqNo() <= upload.getSummary().getCheckpoint()) {
-                    NoAcknowledgedWriteLost.requireHeld(write, manifest(upload).operations, "manifest");
-                }
-            }
-        });
-        for (SimulatedProcess process : cluster.processes()) {
-            for (SimulatedCopy copy : process.copies()) {
-                if (copy.opened
-                        && copy.view.remote() != null
-                        && copy.asPrimary != null
-                        && copy.asPrimary.tracker.term() == cluster.index().getPrimaryTerms(copy.id.getNumber())) {
-                    Invariant.require(
-                            blobs.contains(copy.view.remote()), "a blob of the primary is missing", process.id());
-                }
-            }
+    private List<String> blobsOf(String manifest) {
+        String own = manifest.substring(0, manifest.indexOf('#'));
+        isInspected = true;
+        try (Repositories repositories =
+                new Repositories(new DataNodeSettings.SnapshotStorage(List.of(), List.of(), 0, false))) {
+            return Stream.concat(
+                            Stream.of(own),
+                            ViewFiles.all(repositories
+                                            .get(REPOSITORY)
+                                            .files()
+                                            .manifest(manifest)
+                                            .view())
+                                    .stream()
+                                    .map(file -> file.getLocation().getBlob()))
+                    .distinct()
+                    .toList();
+        } catch (SearchException unreadable) {
+            return List.of(own);
+        } finally {
+            isInspected = false;
         }
     }
 }

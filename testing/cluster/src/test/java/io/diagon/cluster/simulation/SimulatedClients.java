@@ -1,76 +1,198 @@
 package io.diagon.cluster.simulation;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.ShardKey;
-import io.diagon.error.SearchException;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.simulation.History.Write;
+import io.diagon.cluster.simulation.jvm.Scheduler;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.node.NodeBulkRequest;
+import io.diagon.protocol.node.NodeGetRequest;
+import io.diagon.protocol.node.RefreshPolicy;
+import io.diagon.protocol.node.ShardBulk;
+import io.diagon.protocol.node.ShardBulkResult;
+import io.diagon.protocol.node.ShardResult;
+import io.diagon.protocol.node.ShardWriteServiceGrpc;
+import io.diagon.protocol.write.GetRequest;
+import io.diagon.protocol.write.GetResponse;
+import io.diagon.protocol.write.WriteOperation;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** Clients that write to the primary in some known cluster state, and do not wait for answers. */
+/** Write and read as coordinators do, and check every answer. */
 final class SimulatedClients {
-    private static final SimulatedNetwork.End END = new SimulatedNetwork.End("clients", VirtualTime.OUTSIDE);
-    private static final int DOCUMENTS = 3;
-    private static final int COMPARE_AND_SET_IN_THOUSAND = 300;
-    private static final long ANSWER = 10_000;
+    private static final int HOT_DOCUMENTS = 3;
+    /** A refresh stops waiting for a late copy only after a longer time. */
+    private static final Duration DEADLINE = Duration.ofSeconds(15);
 
+    private final Scheduler time = Scheduler.current();
     private final SimulatedCluster cluster;
+    private final History history;
+    /** By shard: the last write that was acknowledged with a refresh. */
+    private final Map<Integer, Long> refreshed = new HashMap<>();
+    /** The ids whose deletion was sent. They are never written again. */
+    private final Set<String> deleted = new HashSet<>();
+
     private int values;
-    private boolean stopped;
 
     SimulatedClients(SimulatedCluster cluster) {
         this.cluster = cluster;
+        this.history = cluster.history;
     }
 
-    void start() {
-        if (!stopped) {
-            boolean pauses = cluster.hasBucket && cluster.time.chance(50); // so that shards become idle
-            cluster.time.after(50 + cluster.time.draw(pauses ? 8000 : 200), VirtualTime.OUTSIDE, this::start);
-            write(cluster.someState(), cluster.time.draw(cluster.index().getNumberOfShards()));
+    /** Sends writes for this time, and does not wait for their answers. Pauses let shards become idle. */
+    void run(long millis) {
+        int pausesInThousand = time.pick(List.of(0, 40, 150));
+        for (long end = time.millis() + millis; time.millis() < end; ) {
+            Thread.startVirtualThread(this::writeAndRead);
+            time.sleep(time.draw(time.chance(pausesInThousand) ? 6000 : time.chance(400) ? 10 : 700));
         }
     }
 
-    void stop() {
-        stopped = true;
+    void writeAndRead() {
+        int shard = time.draw(cluster.index().getNumberOfShards());
+        RefreshPolicy refresh = time.chance(750)
+                ? RefreshPolicy.NONE
+                : time.pick(List.of(RefreshPolicy.IMMEDIATE, RefreshPolicy.WAIT_FOR));
+        write(time.chance(800) ? cluster.masters.state() : cluster.masters.recentState(), shard, refresh);
+        read(
+                time.pick(cluster.copies().stream()
+                        .filter(copy -> copy.getShard() == shard)
+                        .toList()),
+                refresh == RefreshPolicy.NONE,
+                5);
     }
 
-    /** @param known a cluster state, which may be old */
-    void write(ClusterState known, int shard) {
-        Optional<ShardRouting> primary = known.primary(SimulatedCluster.INDEX, shard);
-        SimulatedProcess process =
-                primary.isEmpty() ? null : cluster.process(primary.get().getNodeId());
-        if (process == null) {
-            return;
+    /** Returns whether the primary has acknowledged the request. */
+    boolean write(ClusterState known, int shard, RefreshPolicy refresh) {
+        ShardBulk bulk = ShardBulk.newBuilder()
+                .setShard(cluster.shard(shard))
+                .setWaitForActiveShards(time.chance(30) ? -1 : 1)
+                .addAllOperations(Stream.generate(() -> operation(shard))
+                        .limit(1 + time.draw(3))
+                        .toList())
+                .build();
+        NodeBulkRequest request = NodeBulkRequest.newBuilder()
+                .addShards(bulk)
+                .setRefresh(refresh)
+                .setTimeoutMillis(time.chance(200) ? 1000 : 12_000)
+                .build();
+        ShardBulkResult answer = known.primary(cluster.index().getUuid(), shard)
+                .flatMap(primary ->
+                        call(known, primary, node -> node.bulk(request).getShards(0)))
+                .orElse(ShardBulkResult.getDefaultInstance());
+        Simulation.note("written", shard, refresh, answer);
+        for (int i = 0; i < answer.getResultsCount(); i++) {
+            if (!answer.getResults(i).hasFailure()) {
+                Write write = Write.of(shard, bulk.getOperations(i), answer.getResults(i));
+                history.acknowledge(write);
+                if (bulk.getOperations(i).hasIfSeqNo()) {
+                    history.comparedAndSet(bulk.getOperations(i), write);
+                }
+                if (refresh != RefreshPolicy.NONE) {
+                    refreshed.merge(shard, write.seqNo(), Math::max);
+                }
+            }
         }
-        int value = values++;
-        int key = cluster.time.draw(DOCUMENTS);
-        boolean compares = cluster.time.chance(COMPARE_AND_SET_IN_THOUSAND);
-        cluster.network.<Boolean>call(
-                END,
-                process.end(),
-                ANSWER,
-                () -> {
-                    take(process, shard, value, key, compares);
-                    return null;
-                },
-                answer -> {});
+        return answer.getResultsCount() > 0;
     }
 
-    private void take(SimulatedProcess process, int shard, int value, int key, boolean compares) {
+    private WriteOperation operation(int shard) {
+        WriteOperation.Builder operation = WriteOperation.newBuilder()
+                .setId(time.chance(300) ? "hot" + time.draw(HOT_DOCUMENTS) : "id" + values)
+                .setSource(ByteString.copyFromUtf8("{\"n" + (time.chance(10) ? values : "") + "\":" + values++ + "}"));
+        if (!history.acknowledged(shard).isEmpty() && time.chance(250)) {
+            Write last = history.acknowledged(shard).lastEntry().getValue();
+            operation.setId(last.id());
+            if (last.id().startsWith("hot")) {
+                operation.setIfSeqNo(last.seqNo()).setIfPrimaryTerm(last.term());
+            } else {
+                deleted.add(last.id());
+                operation.setType(WriteOperation.Type.DELETE).clearSource();
+            }
+        }
+        return operation.build();
+    }
+
+    /**
+     * Reads the documents of the last writes, and returns whether the copy has answered. While the masters call a copy
+     * started, it shows all acknowledged writes in real time, and otherwise all refreshed ones.
+     */
+    boolean read(ShardRouting copy, boolean isRealtime, int writes) {
+        int shard = copy.getShard();
+        Map<String, Write> expected = new TreeMap<>();
+        history
+                .acknowledged(shard)
+                .headMap(isRealtime ? Long.MAX_VALUE : refreshed.getOrDefault(shard, -1L), true)
+                .descendingMap()
+                .values()
+                .stream()
+                .limit(writes)
+                .forEach(write -> expected.putIfAbsent(write.id(), write));
+        GetRequest.Builder get = GetRequest.newBuilder().setRealtime(isRealtime);
+        // A get of one document would choose its thread by the real page cache.
+        Stream.concat(Stream.of("hot0", "hot1"), expected.keySet().stream())
+                .forEach(id -> get.addDocumentsBuilder().setId(id).setSource(true));
+        NodeGetRequest request = NodeGetRequest.newBuilder()
+                .addShards(NodeGetRequest.ShardGet.newBuilder()
+                        .setShard(cluster.shard(shard))
+                        .setRequest(get))
+                .build();
+        ShardResult answer = Optional.of(copy)
+                .filter(ShardCopies::isActive)
+                .flatMap(_ -> call(
+                        cluster.masters.state(), copy, node -> node.get(request).getResults(0)))
+                .orElse(null);
+        if (answer == null || answer.hasFailure() || !cluster.copies().contains(copy)) {
+            Simulation.note("not read", copy.getAllocationId(), answer);
+            return false;
+        }
+        List<GetResponse.Document> documents = Unchecked.call(() -> GetResponse.parseFrom(answer.getResponse()))
+                .getDocumentsList();
+        for (GetResponse.Document document : documents) {
+            Write write = expected.get(document.getId());
+            Invariant.require(
+                    write == null
+                            || document.hasFailure()
+                            || (document.getFound()
+                                    ? document.getSeqNo() >= write.seqNo()
+                                    : deleted.contains(write.id())),
+                    isRealtime ? "a get misses an acknowledged write" : "a view misses a refreshed write",
+                    write,
+                    document,
+                    cluster.describe(copy));
+            if (document.getFound()) {
+                history.acknowledge(new Write(
+                        shard,
+                        document.getPrimaryTerm(),
+                        document.getSeqNo(),
+                        document.getId(),
+                        document.getSource().toStringUtf8()));
+            }
+        }
+        return documents.stream().noneMatch(GetResponse.Document::hasFailure);
+    }
+
+    private static <T> Optional<T> call(
+            ClusterState known,
+            ShardRouting copy,
+            Function<ShardWriteServiceGrpc.ShardWriteServiceBlockingStub, T> call) {
         try {
-            SimulatedCopy copy = process.copy(ShardKey.of(cluster.shard(shard)));
-            SimulatedPrimary primary = copy.asPrimary;
-            if (primary == null) {
-                return;
-            }
-            if (copy.locked || (!primary.stopped() && !primary.uploader.wake())) {
-                cluster.time.after(copy.locked ? 50 : 500, process, () -> take(process, shard, value, key, compares));
-                return;
-            }
-            long expected = compares ? primary.latest(key) : -1;
-            long term = expected < 0 ? 0 : copy.disk.log.get((int) expected).term();
-            primary.write(value, key, expected, term);
-        } catch (SearchException refused) {
-            // The client is told, and nothing was written.
+            return Optional.ofNullable(known.node(copy.getNodeId()))
+                    .map(node -> call.apply(ShardWriteServiceGrpc.newBlockingStub(
+                                    Simulation.current().network.channel(node.getHost()))
+                            .withDeadlineAfter(DEADLINE)));
+        } catch (StatusRuntimeException noAnswer) {
+            return Optional.empty();
         }
     }
 }

@@ -2,297 +2,203 @@ package io.diagon.cluster.simulation;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ClusterStateBuilder;
-import io.diagon.cluster.Uploads;
-import io.diagon.datanode.shard.ShardAssignment;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
+import io.diagon.cluster.simulation.jvm.JdkHooks;
+import io.diagon.cluster.simulation.jvm.Scheduler;
+import io.diagon.cluster.simulation.jvm.SimulatedProcess;
 import io.diagon.master.allocation.Allocator;
-import io.diagon.master.allocation.HandoffDecider;
-import io.diagon.master.allocation.ShardEvents;
-import io.diagon.master.discovery.Membership;
+import io.diagon.master.allocation.FloodStage;
+import io.diagon.master.discovery.Adoption;
 import io.diagon.master.discovery.NodeRegistry;
-import io.diagon.master.discovery.ShutdownDecider;
-import io.diagon.master.index.UploadChanges;
-import io.diagon.master.state.Decision;
-import io.diagon.master.state.Decision.Decider;
-import io.diagon.protocol.cluster.HeartbeatRequest;
-import io.diagon.protocol.cluster.LocalShard;
+import io.diagon.master.discovery.Upgrade;
+import io.diagon.master.leader.LeaderDuties;
+import io.diagon.master.rpc.ClientConnections;
+import io.diagon.master.rpc.DefinitionChecks;
+import io.diagon.master.rpc.MasterGrpcService;
+import io.diagon.master.rpc.PublishedStates;
+import io.diagon.master.state.ClusterStateMachine;
+import io.diagon.master.state.CommandQueue;
+import io.diagon.master.state.RaftPeers;
+import io.diagon.master.state.ReplicatedLog;
+import io.diagon.membership.MasterVersions;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
-import io.diagon.protocol.cluster.NodeShutdownCommand;
-import io.diagon.protocol.cluster.PrimaryHandoffCommand;
-import io.diagon.protocol.cluster.RegisterRequest;
-import io.diagon.protocol.cluster.RerouteCommand;
-import io.diagon.protocol.cluster.ShardFailedCommand;
-import io.diagon.protocol.cluster.ShardStartedCommand;
-import io.diagon.protocol.common.ShardId;
-import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.record.RecordBatch;
-import io.diagon.protocol.upload.ShardUpload;
-import io.diagon.protocol.upload.UploadReports;
+import io.grpc.Attributes;
+import io.grpc.ServerInterceptors;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * All masters together: one cluster state, which only a leader changes. Now and then the leader is lost, with everything that it has heard from
- * nodes.
- */
+/** Stands for Raft: one log, and one leader at a time. Each leader is a process with the real parts of a master. */
 final class SimulatedMasters {
-    static final SimulatedNetwork.End END = new SimulatedNetwork.End("masters", VirtualTime.OUTSIDE);
-    private static final NodeRegistry.Timeouts TIMEOUTS =
-            new NodeRegistry.Timeouts(Duration.ofSeconds(3), Duration.ofSeconds(3));
-    private static final long TICK = 1000;
-
-    /** The answer to a command. */
-    record Answer(boolean done, @Nullable ErrorCode failure) {}
-
+    final String host;
+    private final Scheduler time = Scheduler.current();
     private final SimulatedCluster cluster;
-    private final NodeRegistry registry;
-    private final Allocator allocator;
-    private ClusterState state = ClusterState.UNKNOWN;
-    private int allocationIds;
+    private final NodeRegistry.Timeouts timeouts =
+            new NodeRegistry.Timeouts(Duration.ofSeconds(3), Duration.ofSeconds(time.pick(List.of(3, 3, 10))));
+    private final List<ClusterState> states = new ArrayList<>(List.of(ClusterState.UNKNOWN));
+    private @Nullable Leader leader;
     private long term;
-    private boolean elected;
-    private boolean awake;
 
-    SimulatedMasters(SimulatedCluster cluster) {
+    SimulatedMasters(SimulatedCluster cluster, String host) {
         this.cluster = cluster;
-        this.registry = new NodeRegistry(() -> cluster.time.now() * 1_000_000);
-        this.allocator = new Allocator(() -> "copy-" + allocationIds++, Map.of());
+        this.host = host;
+    }
+
+    String address() {
+        return host + ":1";
     }
 
     ClusterState state() {
-        return state;
+        return states.getLast();
     }
 
-    private long now() {
-        return cluster.time.now();
+    /** One of the last states, as a coordinator may know it. */
+    ClusterState recentState() {
+        return states.get(Math.max(0, states.size() - 1 - time.draw(8)));
     }
 
-    void start(ClusterRecord name) {
-        commit(new Decision(List.of(name)));
-        elect();
-        tick();
-    }
-
-    /** Leaves the cluster without a leader for a while. */
-    void loseLeader() {
-        elected = false;
-        cluster.time.after(200 + cluster.time.draw(2000), VirtualTime.OUTSIDE, this::elect);
-    }
-
-    private void elect() {
+    /** Ends the leader, with everything that it has heard from nodes. The next one begins after the delay. */
+    void elect(long millis) {
+        kill();
         term++;
-        elected = true;
-        registry.reset(state.nodes().keySet());
-        Node self = Node.newBuilder()
-                .setId("master-" + term % 3)
-                .addRoles(NodeRole.MASTER)
-                .build();
-        commit(Membership.elected(state, self, "simulation", now()));
+        leader = new Leader();
+        leader.spawn(millis, leader::boot);
     }
 
-    private void tick() {
-        duties();
-        cluster.time.after(TICK, VirtualTime.OUTSIDE, this::tick);
-    }
-
-    private void wake() {
-        if (!awake) {
-            awake = true;
-            cluster.time.after(1, VirtualTime.OUTSIDE, () -> {
-                awake = false;
-                duties();
-            });
+    void kill() {
+        if (leader != null) {
+            leader.kill();
         }
     }
 
-    private void duties() {
-        if (!elected) {
-            return;
+    private final class Leader extends SimulatedProcess implements ReplicatedLog {
+        private final ClusterStateMachine machine = new ClusterStateMachine();
+        private final ClientConnections connections = new ClientConnections();
+
+        Leader() {
+            super(host);
         }
-        List<String> others = state.nodes().values().stream()
-                .filter(node -> !Membership.isMaster(node))
-                .map(Node::getId)
-                .toList();
-        for (String id : registry.unresponsive(others, TIMEOUTS)) {
-            commit(Membership.left(state, id, now()));
-            registry.remove(id);
+
+        void boot() {
+            machine.publish(state());
+            SimulatedNetwork network = Simulation.current().network;
+            MeterRegistry meters = Simulation.noMeters();
+            CommandQueue commands = new CommandQueue(this, meters);
+            NodeRegistry registry = new NodeRegistry(JdkHooks::nanoTime);
+            Allocator allocator = new Allocator(Map.of());
+            Upgrade upgrade = new Upgrade(this, new MasterVersions(network::channel));
+            Node self = Node.newBuilder()
+                    .setId(id())
+                    .setName(id())
+                    .setEphemeralId("term-" + term)
+                    .addRoles(NodeRole.MASTER)
+                    .build();
+            LeaderDuties duties = new LeaderDuties(
+                    this,
+                    commands,
+                    registry,
+                    allocator,
+                    new FloodStage(allocator::configured),
+                    upgrade,
+                    self,
+                    "simulation",
+                    timeouts,
+                    JdkHooks::currentTimeMillis,
+                    meters);
+            if (Simulation.current().usesBucket) {
+                duties.setDefaultRepository(SimulatedBucket.REPOSITORY);
+            }
+            duties.start(Duration.ofMillis(500));
+            MasterGrpcService service = new MasterGrpcService(
+                    this,
+                    commands,
+                    registry,
+                    new Adoption("", Duration.ofMinutes(2), commands),
+                    upgrade,
+                    duties,
+                    allocator,
+                    new DefinitionChecks(node -> network.channel(node.getHost())),
+                    new PublishedStates(),
+                    JdkHooks::currentTimeMillis);
+            network.listen(new SimulatedNetwork.Server(
+                    this, List.of(ServerInterceptors.intercept(service, connections)), this::accept));
         }
-        commit(BrokenMaster.allocation(cluster.broken, state, this::allocate));
-    }
 
-    private Decision allocate(ClusterState before) {
-        List<ClusterRecord> records = new ArrayList<>();
-        allocator.allocate(before, registry.reports(), now()).forEach(change -> records.addAll(change.records()));
-        return new Decision(records);
-    }
-
-    private void commit(Decision decision) {
-        if (decision.records().isEmpty()) {
-            return;
+        private Attributes accept(SimulatedProcess client) {
+            Attributes connection = connections.transportReady(Attributes.EMPTY);
+            client.own(() -> connections.transportTerminated(connection));
+            return connection;
         }
-        ClusterState before = state;
-        state = ClusterStateBuilder.apply(
-                before,
-                RecordBatch.newBuilder().addAllRecords(decision.records()).build(),
-                term);
-        cluster.committed(before, state);
-        ClusterState after = state;
-        for (SimulatedProcess process : cluster.processes()) {
-            cluster.network.send(END.name(), process.end(), () -> process.learn(after));
+
+        @Override
+        public void replicate(RecordBatch batch, Duration timeout) {
+            time.sleep(time.draw(time.chance(30) ? 500 : 10));
+            ClusterState before = state();
+            states.add(ClusterStateBuilder.apply(before, batch, term));
+            cluster.committed(before, state());
+            time.sleep(time.draw(3));
+            machine.publish(state());
         }
-    }
 
-    /** Null: there is no leader to answer. */
-    @Nullable
-    Answer carryOut(Decider decider) {
-        if (!elected) {
-            return null;
+        @Override
+        public ClusterStateMachine stateMachine() {
+            return machine;
         }
-        try {
-            commit(decider.decide(state));
-            wake();
-            return new Answer(true, null);
-        } catch (SearchException refused) {
-            return new Answer(false, refused.code());
+
+        @Override
+        public long term() {
+            return term;
         }
-    }
 
-    private void call(SimulatedProcess from, long timeout, Decider decider, Consumer<@Nullable Answer> done) {
-        cluster.network.call(from.end(), END, timeout, () -> carryOut(decider), done);
-    }
+        @Override
+        public String id() {
+            return "master";
+        }
 
-    void register(SimulatedProcess from, Node node, List<LocalShard> shards, long timeout, Consumer<Boolean> heard) {
-        RegisterRequest request =
-                RegisterRequest.newBuilder().setNode(node).addAllShards(shards).build();
-        cluster.network.<Answer>call(
-                from.end(),
-                END,
-                timeout,
-                () -> {
-                    Answer answer = carryOut(before -> Membership.joined(before, node, now()));
-                    if (answer != null) {
-                        registry.registered(request, () -> true);
-                    }
-                    return answer;
-                },
-                answer -> heard.accept(answer != null));
-    }
+        @Override
+        public boolean leads() {
+            return true;
+        }
 
-    /** Tells whether the master knows the node. Without an answer it counts as known. */
-    void heartbeat(SimulatedProcess from, List<LocalShard> shards, long timeout, Consumer<Boolean> known) {
-        cluster.network.<Boolean>call(
-                from.end(),
-                END,
-                timeout,
-                () -> {
-                    if (!elected) {
-                        return null;
-                    }
-                    Node node = state.nodes().get(from.id());
-                    boolean found = node != null && node.getEphemeralId().equals(from.ephemeralId());
-                    if (found) {
-                        registry.heartbeat(
-                                HeartbeatRequest.newBuilder()
-                                        .setNodeId(from.id())
-                                        .setEphemeralId(from.ephemeralId())
-                                        .addAllShards(shards)
-                                        .build(),
-                                () -> true);
-                    }
-                    return found;
-                },
-                answer -> known.accept(answer == null || answer));
-    }
+        @Override
+        public boolean isSecure() {
+            return false;
+        }
 
-    /** Reads the cluster state. Any master answers. */
-    void poll(SimulatedProcess from, Predicate<ClusterState> learn) {
-        cluster.network.send(from.id(), END, () -> {
-            ClusterState newest = state;
-            cluster.network.send(END.name(), from.end(), () -> learn.test(newest));
-        });
-    }
+        @Override
+        public boolean hasPendingChange() {
+            return false;
+        }
 
-    void started(SimulatedProcess from, ShardId shard, ShardAssignment assignment, Consumer<@Nullable Answer> done) {
-        ShardStartedCommand command = ShardStartedCommand.newBuilder()
-                .setShard(shard)
-                .setAllocationId(assignment.allocationId())
-                .setNodeId(from.id())
-                .setPrimaryTerm(assignment.primaryTerm())
-                .build();
-        call(from, 10_000, before -> BrokenMaster.started(cluster.broken, before, command), done);
-    }
+        @Override
+        public boolean hasNoNewsFor(String clusterUuid, long knownTerm, long version) {
+            return false;
+        }
 
-    void failed(SimulatedProcess from, ShardId shard, String allocationId) {
-        ShardFailedCommand command = ShardFailedCommand.newBuilder()
-                .setShard(shard)
-                .setAllocationId(allocationId)
-                .setNodeId(from.id())
-                .setReason("simulated")
-                .build();
-        call(from, 10_000, before -> ShardEvents.failed(before, command, now()), answer -> {});
-    }
+        @Override
+        public List<String> members() {
+            return List.of(id());
+        }
 
-    void removeCopy(
-            SimulatedCopy primary, String allocationId, String node, long term, Consumer<@Nullable Answer> done) {
-        ShardFailedCommand command = ShardFailedCommand.newBuilder()
-                .setShard(primary.id)
-                .setAllocationId(allocationId)
-                .setNodeId(node)
-                .setPrimaryTerm(term)
-                .setReason("primary can not write to the copy")
-                .build();
-        call(primary.process, 5_000, before -> ShardEvents.failed(before, command, now()), done);
-    }
+        @Override
+        public Optional<RaftPeers.Peer> leader() {
+            return Optional.empty();
+        }
 
-    void handOff(SimulatedCopy primary, long term, String target, Consumer<@Nullable Answer> done) {
-        PrimaryHandoffCommand command = PrimaryHandoffCommand.newBuilder()
-                .setShard(primary.id)
-                .setAllocationId(primary.assignment.allocationId())
-                .setNodeId(primary.process.id())
-                .setPrimaryTerm(term)
-                .setTargetAllocationId(target)
-                .build();
-        call(primary.process, 6_000, before -> HandoffDecider.decide(before, command, now()), done);
-    }
+        @Override
+        public List<RaftPeers.Peer> followers(Duration maxSilence) {
+            return List.of();
+        }
 
-    void report(SimulatedCopy primary, UploadReports.Report.Builder report, Consumer<@Nullable ShardUpload> done) {
-        UploadReports command = UploadReports.newBuilder()
-                .addReports(report.setShard(primary.id))
-                .build();
-        cluster.network.<ShardUpload>call(
-                primary.process.end(),
-                END,
-                2_000,
-                () -> carryOut(before -> UploadChanges.report(before, command, now())) == null
-                        ? null
-                        : Uploads.of(cluster.index(), primary.id.getNumber()),
-                done);
-    }
+        @Override
+        public void reconfigure(List<RaftPeers.Peer> wanted, Duration maxSilence) {}
 
-    void leaving(SimulatedProcess from, boolean gone, Consumer<@Nullable Answer> done) {
-        NodeShutdownCommand command = NodeShutdownCommand.newBuilder()
-                .setNodeId(from.id())
-                .setEphemeralId(from.ephemeralId())
-                .setGone(gone)
-                .build();
-        call(from, 2_000, before -> ShutdownDecider.decide(before, command, now()), done);
-    }
-
-    void reroute(RerouteCommand command) {
-        carryOut(before -> {
-            List<ClusterRecord> records = new ArrayList<>();
-            allocator
-                    .reroute(before, registry.reports(), command, now())
-                    .changes()
-                    .forEach(change -> records.addAll(change.records()));
-            return new Decision(records);
-        });
+        @Override
+        public void restartIfStopped() {}
     }
 }

@@ -1,102 +1,112 @@
 package io.diagon.cluster.simulation;
 
-import java.util.HashSet;
+import io.diagon.cluster.simulation.jvm.Scheduler;
+import io.diagon.cluster.simulation.jvm.SimulatedProcess;
+import io.grpc.Attributes;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Delays, reorders, repeats and drops messages, and cuts connections in one direction or both. */
+/** Carries gRPC calls between processes. It delays and loses messages, and cuts links in one direction or both. */
 final class SimulatedNetwork {
-    private static final int LOST_IN_THOUSAND = 10;
-    private static final int REPEATED_IN_THOUSAND = 10;
-    private static final int SLOW_IN_THOUSAND = 30;
+    /** @param connections gives the attributes of the connection from a client */
+    record Server(
+            SimulatedProcess process,
+            List<ServerServiceDefinition> services,
+            Function<SimulatedProcess, Attributes> connections) {}
 
-    private record Direction(String from, String to) {}
+    record Link(String from, String to) {}
 
-    /** One end of a call. */
-    record End(String name, VirtualTime.Place place) {}
+    /** A link may be here several times. */
+    final List<Link> cut = new ArrayList<>();
+    /** Messages on these links take seconds. */
+    final List<Link> congested = new ArrayList<>();
 
-    private final VirtualTime time;
-    private final Set<Direction> cut = new HashSet<>();
-    private boolean faulty = true;
-    private int lost;
-    private int slow;
-    private int repeated;
+    private final Scheduler time = Scheduler.current();
+    private final Map<String, Server> servers = new HashMap<>();
+    private int lostInThousand;
+    private int slowInThousand;
 
-    SimulatedNetwork(VirtualTime time) {
-        this.time = time;
-    }
-
-    void cut(String from, String to) {
-        cut.add(new Direction(from, to));
-    }
-
-    void mend() {
+    void setFaulty(boolean isFaulty) {
+        lostInThousand = isFaulty ? time.pick(List.of(0, 2, 10)) : 0;
+        slowInThousand = isFaulty ? time.pick(List.of(0, 3, 20)) : 0;
         cut.clear();
+        congested.clear();
     }
 
-    /** Repairs all connections. No message is lost any more. */
-    void heal() {
-        mend();
-        faulty = false;
+    /** The name of the process is its host. */
+    void listen(Server server) {
+        servers.put(server.process.name(), server);
+        server.process.own(() -> servers.remove(server.process.name()));
     }
 
-    boolean loses(String from, String to) {
-        boolean loses =
-                (!cut.isEmpty() && cut.contains(new Direction(from, to))) || (faulty && time.chance(LOST_IN_THOUSAND));
-        if (loses) {
-            lost++;
-        }
-        return loses;
+    @Nullable
+    Server find(String host) {
+        return servers.get(host);
     }
 
-    long delay() {
-        if (faulty && time.chance(SLOW_IN_THOUSAND)) {
-            slow++;
-            return time.draw(3000);
-        }
-        return 1 + time.draw(5);
+    boolean loses(Link link) {
+        return cut.contains(link) || time.chance(lostInThousand);
     }
 
-    void send(String from, End to, Runnable delivery) {
-        if (!loses(from, to.name())) {
-            time.after(delay(), to.place(), delivery);
-        }
-        if (faulty && time.chance(REPEATED_IN_THOUSAND) && !loses(from, to.name())) {
-            repeated++;
-            time.after(delay(), to.place(), delivery);
-        }
+    long delayMillis(Link link) {
+        return time.draw(congested.contains(link) || time.chance(slowInThousand) ? 3000 : 5);
     }
 
-    /** Number of faults by kind. */
-    Map<String, Integer> faults() {
-        return Map.of(
-                "messages or streams lost", lost, "messages late, and overtaken", slow, "messages repeated", repeated);
-    }
+    /** @param address {@code host:port} */
+    ManagedChannel channel(String address) {
+        return new ManagedChannel() {
+            private final List<ClientCall<?, ?>> calls = new ArrayList<>();
+            private boolean isShutdown;
 
-    /**
-     * Makes a call. Its work may run several times, and its answer may be lost.
-     *
-     * @param work returns null if there is no answer
-     * @param done called once, with null if no answer came in time
-     */
-    <A> void call(End from, End to, long timeout, Supplier<@Nullable A> work, Consumer<@Nullable A> done) {
-        boolean[] over = new boolean[1];
-        send(from.name(), to, () -> {
-            A answer = work.get();
-            if (answer != null) {
-                send(to.name(), from, () -> finish(over, answer, done));
+            @Override
+            public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+                ClientCall<Q, R> call = new SimulatedCall<>(
+                        SimulatedNetwork.this, isShutdown ? null : find(address.split(":")[0]), method, options);
+                calls.add(call);
+                return call;
             }
-        });
-        time.after(timeout, from.place(), () -> finish(over, null, done));
-    }
 
-    private static <A> void finish(boolean[] over, @Nullable A answer, Consumer<@Nullable A> done) {
-        if (!over[0]) {
-            over[0] = true;
-            done.accept(answer);
-        }
+            @Override
+            public ManagedChannel shutdown() {
+                isShutdown = true;
+                return this;
+            }
+
+            @Override
+            public ManagedChannel shutdownNow() {
+                calls.forEach(call -> call.cancel("channel is shut down", null));
+                return shutdown();
+            }
+
+            @Override
+            public boolean isShutdown() {
+                return isShutdown;
+            }
+
+            @Override
+            public boolean isTerminated() {
+                return isShutdown;
+            }
+
+            @Override
+            public boolean awaitTermination(long timeout, TimeUnit unit) {
+                return isShutdown;
+            }
+
+            @Override
+            public String authority() {
+                return address;
+            }
+        };
     }
 }

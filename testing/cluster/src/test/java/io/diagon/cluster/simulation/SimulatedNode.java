@@ -1,58 +1,127 @@
 package io.diagon.cluster.simulation;
 
-import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.simulation.jvm.SimulatedProcess;
+import io.diagon.datanode.DataNode;
+import io.diagon.datanode.settings.DataNodeSettings;
+import io.diagon.datanode.shard.NativeEngines;
+import io.diagon.datanode.shutdown.ShutdownReason;
+import io.grpc.Attributes;
+import io.grpc.BindableService;
+import io.grpc.Server;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A machine with a disk. The disk survives the processes on the machine. */
+/** A machine that runs a {@link DataNode}. Its disk outlives its processes. */
 final class SimulatedNode {
-    private final SimulatedCluster cluster;
-    private final String id;
-    private final Map<Integer, CopyOnDisk> disks = new TreeMap<>();
-    private int starts;
-    /** The last cluster state that the node knew. */
-    ClusterState kept = ClusterState.UNKNOWN;
+    private static final DataNodeSettings.Limits LIMITS =
+            new DataNodeSettings.Limits(2, 1000, 2, 10_000, 64 << 20, 500, 1 << 20, 1 << 30);
 
-    private @Nullable SimulatedProcess process;
+    final SimulatedCluster cluster;
+    final String host;
+    final SimulatedDisk disk;
+    private final boolean isSearchOnly;
+    private @Nullable NodeProcess process;
 
-    SimulatedNode(SimulatedCluster cluster, String id) {
-        this.cluster = cluster;
-        this.id = id;
-    }
+    final class NodeProcess extends SimulatedProcess {
+        private @Nullable DataNode started;
 
-    String id() {
-        return id;
-    }
+        NodeProcess() {
+            super(host);
+        }
 
-    @Nullable
-    SimulatedProcess process() {
-        return process;
-    }
+        SimulatedNode node() {
+            return SimulatedNode.this;
+        }
 
-    Map<Integer, CopyOnDisk> disks() {
-        return disks;
-    }
-
-    CopyOnDisk disk(int number) {
-        return disks.computeIfAbsent(number, first -> new CopyOnDisk());
-    }
-
-    void start() {
-        if (process == null) {
-            process = new SimulatedProcess(cluster, this, starts++);
-            process.start();
+        private DataNode boot() throws IOException, ReflectiveOperationException {
+            SimulatedNetwork network = Simulation.current().network;
+            DataNode node = new DataNode(
+                    new DataNodeSettings(
+                            disk.root,
+                            host,
+                            host,
+                            1,
+                            0,
+                            0,
+                            Map.of(),
+                            List.of(cluster.masters.address()),
+                            Duration.ofSeconds(1),
+                            Duration.ofSeconds(3),
+                            new DataNodeSettings.SnapshotStorage(List.of(), List.of(), 64 << 20, isSearchOnly),
+                            LIMITS),
+                    new NativeEngines(),
+                    (_, address) -> network.channel(address),
+                    Simulation.noMeters(),
+                    () -> ShutdownReason.RESTART);
+            Field cache = DataNode.class.getDeclaredField("fileCache");
+            cache.setAccessible(true);
+            own((AutoCloseable) cache.get(node));
+            DataNode.Services services = node.services();
+            network.listen(new SimulatedNetwork.Server(
+                    this,
+                    Stream.of(
+                                    services.write(),
+                                    services.replication(),
+                                    services.admin(),
+                                    services.repository(),
+                                    services.dangling())
+                            .map(BindableService::bindService)
+                            .toList(),
+                    _ -> Attributes.EMPTY));
+            node.start((Server) null);
+            return node;
         }
     }
 
-    void stop(boolean powerFails) {
-        if (process != null) {
-            process.kill();
-            process = null;
-            if (powerFails) {
-                disks.values().forEach(CopyOnDisk::losePower);
-            }
-            cluster.touch();
+    SimulatedNode(SimulatedCluster cluster, String host, boolean isSearchOnly) {
+        this.cluster = cluster;
+        this.host = host;
+        this.disk = new SimulatedDisk(Simulation.current().directory.resolve(host));
+        this.isSearchOnly = isSearchOnly;
+    }
+
+    /** Does nothing while a process runs. */
+    void start() {
+        if (process == null || !process.isAlive()) {
+            NodeProcess next = new NodeProcess();
+            process = next;
+            next.spawn(0, () -> next.started = Unchecked.call(next::boot));
+        }
+    }
+
+    /** Must run as an event, and not on a thread. */
+    void kill() {
+        process.kill();
+        // The node would take a kill during a merge for a crash of the engine.
+        Unchecked.call(() -> Files.deleteIfExists(disk.root.resolve("calls")));
+    }
+
+    void pause(long millis) {
+        process.pause(millis);
+    }
+
+    /** As after SIGTERM. */
+    void restart() {
+        DataNode node = process.started;
+        process.started = null;
+        if (node != null) {
+            process.spawn(
+                    0,
+                    () -> Unchecked.call(() -> {
+                        node.leaveCluster();
+                        node.close();
+                        process.after(0, () -> {
+                            kill();
+                            start();
+                        });
+                        return node;
+                    }));
         }
     }
 }

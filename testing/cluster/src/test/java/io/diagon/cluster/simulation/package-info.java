@@ -1,6 +1,6 @@
 /**
- * Simulates a cluster in one thread and in virtual time. The rules of the master and of replication are the real ones. Clocks, disks, processes and
- * the network are simulated, and depend on a seed only.
+ * Runs real masters and data nodes, with the native engine and real files, in virtual time. The network, Raft and the
+ * faults are simulated, and depend on a seed only. This package checks promises, and has no rule of the product.
  */
 @NullMarked
 package io.diagon.cluster.simulation;

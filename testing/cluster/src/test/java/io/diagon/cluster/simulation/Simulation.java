@@ -1,0 +1,120 @@
+package io.diagon.cluster.simulation;
+
+import io.diagon.cluster.simulation.jvm.JdkHooks;
+import io.diagon.cluster.simulation.jvm.Scheduler;
+import io.diagon.cluster.simulation.jvm.SimulatedProcess;
+import io.diagon.storage.DurableFiles;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.micrometer.core.instrument.config.MeterFilter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** One run: first with faults, then without. */
+final class Simulation {
+    /** Of all runs in this JVM. */
+    static final Map<String, Long> COUNTS = new TreeMap<>();
+
+    private static final long FAULTY_MILLIS = 25_000;
+    private static final boolean IS_TRACED = Boolean.getBoolean("diagon.trace");
+    private static Simulation current;
+
+    final Path directory;
+    final SimulatedNetwork network;
+    final SimulatedBucket bucket;
+    final boolean usesBucket;
+    final List<SimulatedCluster> clusters = new ArrayList<>();
+    private final Scheduler time;
+    private long fingerprint;
+
+    /** @param directory the run creates and deletes it */
+    Simulation(long seed, Path directory) {
+        current = this;
+        this.time = new Scheduler(seed);
+        this.directory = directory;
+        this.network = new SimulatedNetwork();
+        this.bucket = new SimulatedBucket(directory.resolve("bucket"));
+        this.usesBucket = seed % 2 != 0;
+    }
+
+    static Simulation current() {
+        return current;
+    }
+
+    /** Returns the first violation. */
+    Optional<Throwable> run() throws IOException {
+        Optional<Throwable> violation = time.run(this::scenario);
+        for (SimulatedCluster cluster : clusters) {
+            cluster.nodes.forEach(SimulatedNode::kill);
+            count(
+                    "acknowledged writes",
+                    cluster.shards()
+                            .map(shard -> cluster.history.acknowledged(shard).size())
+                            .sum());
+            count(
+                    "terms",
+                    cluster.shards().mapToLong(cluster.index()::getPrimaryTerms).sum());
+        }
+        count("seconds", time.millis() / 1000);
+        DurableFiles.deleteTree(directory);
+        return violation;
+    }
+
+    private void scenario() {
+        SimulatedCluster cluster = new SimulatedCluster("10.0.0.");
+        clusters.add(cluster);
+        cluster.start();
+        network.setFaulty(true);
+        bucket.setFaulty(true);
+        cluster.faults.start();
+        cluster.clients.run(FAULTY_MILLIS);
+        note("FAULTS END");
+        cluster.faults.stop();
+        network.setFaulty(false);
+        bucket.setFaulty(false);
+        cluster.requireRecovery();
+    }
+
+    /** A hash of the kinds and the times of all noted events. */
+    long fingerprint() {
+        return fingerprint;
+    }
+
+    static boolean isTraced() {
+        return IS_TRACED;
+    }
+
+    static void note(String event, @Nullable Object... values) {
+        current.fingerprint = 31 * current.fingerprint + JdkHooks.nanoTime() + event.hashCode();
+        print(event, values);
+    }
+
+    /** Adds a line to the trace. */
+    static void print(String event, @Nullable Object... values) {
+        if (IS_TRACED) {
+            System.out.printf(
+                    "%d %s %s %s%n",
+                    current.time.millis(),
+                    SimulatedProcess.current().name(),
+                    event,
+                    Arrays.toString(values).replaceAll("\\s+", " "));
+        }
+    }
+
+    static void count(String what, long more) {
+        COUNTS.merge(what, more, Long::sum);
+    }
+
+    static MeterRegistry noMeters() {
+        MeterRegistry meters = new CompositeMeterRegistry();
+        meters.config().meterFilter(MeterFilter.deny());
+        return meters;
+    }
+}
