@@ -27,17 +27,22 @@ class PrimaryGroupTest {
         ReplicaConnections connections = (node, answers) -> {
             throw new AssertionError("there are no other copies");
         };
-        return new PrimaryGroup(
-                shard,
-                1,
-                List.of("allocation"),
-                new PrimaryGroup.Context(
-                        "here",
-                        connections,
-                        new FakeMasterGateway(),
-                        new RecoveryLimits(() -> 0),
-                        new WorkerPool("write", 1, 1),
-                        _ -> reconciliations++));
+        shard.writeLock().lock();
+        try {
+            return new PrimaryGroup(
+                    shard,
+                    1,
+                    List.of("allocation"),
+                    new PrimaryGroup.Context(
+                            "here",
+                            connections,
+                            new FakeMasterGateway(),
+                            new RecoveryLimits(() -> 0),
+                            new WorkerPool("write", 1, 1),
+                            _ -> reconciliations++));
+        } finally {
+            shard.writeLock().unlock();
+        }
     }
 
     @Test

@@ -90,6 +90,6 @@ public final class MachineHooks {
 
     public static void cancelExpensive(QueryPhase searches) {}
 
-/** No search runs here. */
-public static void failExpired(QueryPhase searches) {}
+    /** No search runs here. */
+    public static void failExpired(QueryPhase searches) {}
 }

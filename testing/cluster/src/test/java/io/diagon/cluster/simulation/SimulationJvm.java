@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
 /** A JVM with the {@link Agent}. It reads one request from each line of its input, and answers with one line. */
 final class SimulationJvm implements AutoCloseable {
     /** The optimizing compiler pays only after hundreds of runs. */
-static final String FEW_RUNS = "-XX:TieredStopAtLevel=1";
+    static final String FEW_RUNS = "-XX:TieredStopAtLevel=1";
 
-private static final String ANSWER = "> ";
+    private static final String ANSWER = "> ";
     private static final Duration MAX_RUN = Duration.ofMinutes(2);
 
     /** @param violation empty: the run has passed */
@@ -49,7 +49,6 @@ private static final String ANSWER = "> ";
                 "-XX:+UseSerialGC",
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "-XX:+UseTransparentHugePages",
-                
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(List.of(options));
@@ -112,10 +111,11 @@ private static final String ANSWER = "> ";
     public static void main(String[] arguments) throws Exception {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(new ProductLog());
         int requests = 0;
-for (String line; (line = IO.readln()) != null; ) {
-            if (++requests % 20 == 0) { System.gc(); // the JDK lists dead thread pools until then, all under one hash code
-}
-String[] request = line.split(" ");
+        for (String line; (line = IO.readln()) != null; ) {
+            if (++requests % 20 == 0) {
+                System.gc(); // the JDK lists dead thread pools until then, all under one hash code
+            }
+            String[] request = line.split(" ");
             Object answer = "";
             switch (request[0]) {
                 case "run" -> {

@@ -59,7 +59,8 @@ record Redirect(String callers, Set<String> methods, String target) {
                     "Repositories.store",
                     "BlobRepository.encode",
                     "NodeStatistics.sample",
-                    "QueryPhase.cancelExpensive", "QueryPhase.failExpired"),
+                    "QueryPhase.cancelExpensive",
+                    "QueryPhase.failExpired"),
             of(PRODUCT + "datanode/quarantine/", "MachineHooks", "EngineProvider.open"));
 
     private static Redirect of(String callers, String target, String... methods) {
