@@ -100,8 +100,8 @@ final class SimulatedBucket {
     private List<String> blobsOf(String manifest) {
         String own = manifest.substring(0, manifest.indexOf('#'));
         isInspected = true;
-        try (Repositories repositories =
-                new Repositories(new DataNodeSettings.SnapshotStorage(List.of(), List.of(), 0, false))) {
+        try (Repositories repositories = new Repositories(
+                new DataNodeSettings.SnapshotStorage(List.of(), List.of(), 0, false), () -> ClusterState.UNKNOWN)) {
             return Stream.concat(
                             Stream.of(own),
                             ViewFiles.all(repositories

@@ -64,7 +64,8 @@ final class SimulatedCluster {
                 index.putSettings(IndexSettings.SEARCH_REPLICAS.name(), "1");
             }
             execute(command -> command.getUpdateClusterSettingsBuilder()
-                    .putPersistent(ClusterSettings.SWEEP_INTERVAL.name(), "2s"));
+                    .putPersistent(ClusterSettings.SWEEP_INTERVAL.name(), "2s")
+                    .putPersistent(ClusterSettings.SWEEP_GRACE_PERIOD.name(), time.pick(List.of("0s", "0s", "3s"))));
         }
         time.sleep(200);
         execute(command -> command.setCreateIndex(index));

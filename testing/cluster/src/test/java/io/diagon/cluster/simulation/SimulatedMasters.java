@@ -118,7 +118,7 @@ final class SimulatedMasters {
                     this,
                     commands,
                     registry,
-                    new Adoption("", Duration.ofMinutes(2), commands),
+                    new Adoption("", Duration.ofMinutes(2), commands::execute, JdkHooks::currentTimeMillis),
                     upgrade,
                     duties,
                     allocator,

@@ -72,7 +72,8 @@ public final class Scheduler {
                 }
             }
         }
-        return Optional.ofNullable(failure);
+        Thread.setDefaultUncaughtExceptionHandler(null);
+return Optional.ofNullable(failure);
     }
 
     /** Ends the run. The product can not catch this, as it could an exception. */
