@@ -113,7 +113,8 @@ public final class PrimaryViews implements ViewListener {
     /** Whether the copy has installed a view of this term, but not the current one. */
     synchronized boolean isBehind(String copy) {
         try {
-            return installed.get(copy) instanceof Position last && last.generation < generation();
+            Position last = installed.get(copy);
+            return last != null && last.generation < generation();
         } catch (SearchException closed) {
             return false;
         }

@@ -2,13 +2,11 @@ package io.diagon.cluster.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -29,11 +27,11 @@ class BrokenRulesTest {
         }
     }
 
-    /** Without assertions, which could only repeat a rule. {@code -Ddiagon.rules=PATTERN} selects some. */
+    /**  {@code -Ddiagon.rules=PATTERN} selects some. */
     @TestFactory
     @Tag("full")
     Stream<DynamicTest> aBrokenRuleIsFound(@TempDir Path directory) throws IOException {
-        SimulationJvm jvm = new SimulationJvm(SimulationJvm.FEW_RUNS, "-da:io.diagon...");
+        SimulationJvm jvm = new SimulationJvm(SimulationJvm.FEW_RUNS);
         return Stream.of(Rule.values())
                 .filter(rule -> rule.name().matches(System.getProperty("diagon.rules", ".*")))
                 .map(rule ->
@@ -41,41 +39,22 @@ class BrokenRulesTest {
                 .onClose(jvm::close);
     }
 
-    private static void find(Rule rule, SimulationJvm jvm, Path directory) throws IOException {
-        Map<String, byte[]> broken = compile(rule, directory);
-        broken.forEach(jvm::redefine);
-        Optional<SimulationJvm.Result> found = LongStream.range(0, RUNS)
-                .mapToObj(jvm::run)
-                .filter(result -> !result.violation().isEmpty())
-                .findFirst();
-        for (String name : broken.keySet()) {
-            try (InputStream intact = ClassLoader.getSystemResourceAsStream(name.replace('.', '/') + ".class")) {
-                jvm.redefine(name, intact.readAllBytes());
-            }
-        }
-        System.out.printf("%s: %.200s%n", rule, found);
-        assertThat(found).as(rule.name()).isPresent();
-        assertThat(jvm.run(found.get().seed()).violation())
-                .as("without the change")
-                .isEmpty();
-    }
-
-    /** Returns the classes by name. */
-    private static Map<String, byte[]> compile(Rule rule, Path directory) throws IOException {
+    private static void find(Rule rule, SimulationJvm intact, Path directory) throws IOException {
         Path source = Files.writeString(
                 Files.createDirectory(directory).resolve(rule.source().getFileName()), rule.brokenSource());
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-d", directory.toString(), source.toString()))
                 .isZero();
-        try (Stream<Path> files = Files.walk(directory.resolve("io"))) {
-            return files.filter(Files::isRegularFile)
-                    .collect(Collectors.toMap(
-                            file -> directory
-                                    .relativize(file)
-                                    .toString()
-                                    .replace(".class", "")
-                                    .replace('/', '.'),
-                            file -> Unchecked.call(() -> Files.readAllBytes(file))));
+        String classPath = directory + File.pathSeparator + System.getProperty("java.class.path");
+        // Without assertions, which could only repeat the rule.
+        try (SimulationJvm broken = new SimulationJvm(SimulationJvm.FEW_RUNS, "-da:io.diagon...", "-cp", classPath)) {
+            Optional<SimulationJvm.Result> found = LongStream.range(0, RUNS)
+                    .mapToObj(broken::run)
+                    .filter(result -> !result.violation().isEmpty()
+                            && intact.run(result.seed()).violation().isEmpty())
+                    .findFirst();
+            System.out.printf("%s: %.200s%n", rule, found);
+            assertThat(found).as(rule.name()).isPresent();
         }
     }
 }

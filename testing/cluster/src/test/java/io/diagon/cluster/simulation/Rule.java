@@ -12,10 +12,7 @@ enum Rule {
             "datanode/replication/PrimaryGroup",
             "return awaitAcknowledged(logged.maxSeqNo(),",
             "return awaitAcknowledged(-1,"),
-    SYNC_BEFORE_ANSWERING(
-            "datanode/replication/ReplicaSession",
-            "open.translog().sync(end);",
-            "long unused = end + open.maxSeqNo();"),
+    SYNC_BEFORE_ANSWERING("datanode/replication/ReplicaSession", "open.translog().sync(end);", ""),
     WAIT_FOR_THE_COMMITTED_REMOVAL(
             "datanode/replication/ReplicaSender",
             "boolean removed =",
@@ -82,7 +79,6 @@ enum Rule {
     private final String code;
     private final String broken;
 
-    /** The change must keep the lambdas of the class, and the variables that they capture. */
     Rule(String file, String code, String broken) {
         this.file = file;
         this.code = code;

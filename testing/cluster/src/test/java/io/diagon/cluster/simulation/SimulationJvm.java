@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +42,8 @@ final class SimulationJvm implements AutoCloseable {
                 : Files.createTempDirectory("simulation");
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
                 "-ea:io.diagon...",
                 "-Xms512m",
                 "-Xmx512m",
@@ -55,19 +56,13 @@ final class SimulationJvm implements AutoCloseable {
         Optional.ofNullable(System.getProperty("diagon.simulation.options"))
                 .ifPresent(more -> command.addAll(List.of(more.split(" "))));
         command.addAll(Agent.options(directory));
-        command.addAll(List.of(
-                "-cp", System.getProperty("java.class.path"), SimulationJvm.class.getName(), directory.toString()));
+        command.addAll(List.of(SimulationJvm.class.getName(), directory.toString()));
         process = new ProcessBuilder(command).redirectErrorStream(true).start();
     }
 
     Result run(long seed) {
         String[] answer = ask("run " + seed).split(" ", 2);
         return new Result(seed, answer[0], answer[1]);
-    }
-
-    /** Replaces a class of the product for the next runs. */
-    void redefine(String name, byte[] bytes) {
-        ask("redefine " + name + " " + Base64.getEncoder().encodeToString(bytes));
     }
 
     /** The faults, writes and terms of all runs so far. */
@@ -91,7 +86,7 @@ final class SimulationJvm implements AutoCloseable {
             throw new EOFException();
         } catch (IOException e) {
             throw new AssertionError(
-                    "the simulation has crashed, or waits outside of its scheduler [%.80s]".formatted(request), e);
+                    "the simulation has crashed, or waits outside of its scheduler [" + request + "]", e);
         } finally {
             timeout.cancel(false);
         }
@@ -110,28 +105,22 @@ final class SimulationJvm implements AutoCloseable {
 
     public static void main(String[] arguments) throws Exception {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(new ProductLog());
-        int requests = 0;
         for (String line; (line = IO.readln()) != null; ) {
-            if (++requests % 20 == 0) {
-                System.gc(); // the JDK lists dead thread pools until then, all under one hash code
-            }
-            String[] request = line.split(" ");
-            Object answer = "";
-            switch (request[0]) {
-                case "run" -> {
-                    Simulation simulation = new Simulation(Long.parseLong(request[1]), Path.of(arguments[0], "run"));
-                    Optional<Throwable> violation = simulation.run();
-                    violation.filter(_ -> Simulation.isTraced()).ifPresent(Throwable::printStackTrace);
-                    answer = simulation.fingerprint() + " "
-                            + violation
-                                    .map(cause -> cause.toString().replace('\n', ' '))
-                                    .orElse("");
-                }
-                case "redefine" ->
-                    Agent.redefine(request[1], Base64.getDecoder().decode(request[2]));
-                default -> answer = Simulation.COUNTS;
-            }
-            System.out.println(ANSWER + answer);
+            System.out.println(ANSWER
+                    + (line.equals("counts")
+                            ? Simulation.COUNTS
+                            : simulate(Long.parseLong(line.split(" ")[1]), Path.of(arguments[0], "run"))));
         }
+    }
+
+    private static String simulate(long seed, Path directory) throws IOException {
+        if (seed % 20 == 0) {
+            System.gc(); // the JDK lists dead thread pools until then, all under one hash code
+        }
+        Simulation simulation = new Simulation(seed, directory);
+        Optional<Throwable> violation = simulation.run();
+        violation.filter(_ -> Simulation.isTraced()).ifPresent(Throwable::printStackTrace);
+        return simulation.fingerprint() + " "
+                + violation.map(cause -> cause.toString().replace('\n', ' ')).orElse("");
     }
 }

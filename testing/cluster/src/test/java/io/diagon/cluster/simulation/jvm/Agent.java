@@ -5,10 +5,8 @@ import java.io.InputStream;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.MethodModel;
-import java.lang.instrument.ClassDefinition;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
-import java.lang.instrument.UnmodifiableClassException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.ProtectionDomain;
@@ -37,8 +35,6 @@ public final class Agent implements ClassFileTransformer {
     private static final Pattern REWRITTEN =
             Pattern.compile("io/diagon/(datanode|master|membership|storage|engine/PageCache).*|io/grpc/Deadline.*");
 
-    private static Instrumentation instrumentation;
-
     private final ClassFile files = ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(
             ClassHierarchyResolver.ofResourceParsing(ClassLoader.getSystemClassLoader())
                     .cached()));
@@ -47,15 +43,7 @@ public final class Agent implements ClassFileTransformer {
     public static List<String> options(Path directory) throws IOException {
         Path jar = directory.resolve("agent.jar");
         Manifest manifest = new Manifest();
-        Map.of(
-                        "Manifest-Version",
-                        "1.0",
-                        "Premain-Class",
-                        Agent.class.getName(),
-                        "Can-Redefine-Classes",
-                        "true",
-                        "Can-Retransform-Classes",
-                        "true")
+        Map.of("Manifest-Version", "1.0", "Premain-Class", Agent.class.getName(), "Can-Retransform-Classes", "true")
                 .forEach(manifest.getMainAttributes()::putValue);
         try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
                 InputStream hooks = Agent.class.getResourceAsStream("JdkHooks.class")) {
@@ -72,18 +60,13 @@ public final class Agent implements ClassFileTransformer {
     }
 
     public static void premain(String arguments, Instrumentation jvm) throws Exception {
-        instrumentation = jvm;
+
         List<Class<?>> classes = new ArrayList<>();
         for (String name : JDK_CLASSES) {
             classes.addAll(List.of(Class.forName(name).getNestMembers()));
         }
         jvm.addTransformer(new Agent(), true);
         jvm.retransformClasses(classes.toArray(Class<?>[]::new));
-    }
-
-    /** Replaces the code of a class. Its methods, lambdas and fields must stay the same. */
-    public static void redefine(String name, byte[] bytes) throws ClassNotFoundException, UnmodifiableClassException {
-        instrumentation.redefineClasses(new ClassDefinition(Class.forName(name), bytes));
     }
 
     @Override

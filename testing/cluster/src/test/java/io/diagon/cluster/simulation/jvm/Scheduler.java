@@ -73,7 +73,7 @@ public final class Scheduler {
             }
         }
         Thread.setDefaultUncaughtExceptionHandler(null);
-return Optional.ofNullable(failure);
+        return Optional.ofNullable(failure);
     }
 
     /** Ends the run. The product can not catch this, as it could an exception. */
