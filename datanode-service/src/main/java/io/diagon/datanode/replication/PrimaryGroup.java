@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,7 @@ public final class PrimaryGroup {
      */
     record Follower(String allocationId, @Nullable Node node, boolean assigned, boolean searchOnly, boolean started) {}
 
-    private record Waiter(long seqNo, CompletableFuture<Integer> done) {}
+    private record Waiter(long seqNo, IntSupplier minInSync, CompletableFuture<Integer> done) {}
 
     private final IndexShard shard;
     private final Context context;
@@ -174,7 +175,7 @@ public final class PrimaryGroup {
             throw e;
         }
         synced(lastSeqNo(batch));
-        return awaitAcknowledged(logged.maxSeqNo(), timeoutMillis);
+        return await(logged.maxSeqNo(), () -> shard.settings().minInSync(), timeoutMillis);
     }
 
     /**
@@ -252,15 +253,24 @@ public final class PrimaryGroup {
 
     /** Whether {@link #awaitAcknowledged} would return at once. */
     public synchronized boolean isAcknowledged(long seqNo) {
-        return acknowledged(seqNo);
+        return acknowledged(seqNo, 1);
     }
 
-    /** Waits until every in-sync copy has the operation, and the index has enough in-sync copies. Returns how many copies have the operation. */
+    /**
+     * Waits until every in-sync copy has the operation, so that no failover undoes it. Only writes also wait for
+     * {@code index.write.min_in_sync}: an idle shard has one copy, and still answers gets and moves.
+     *
+     * @return how many copies have the operation
+     */
     public int awaitAcknowledged(long seqNo, long timeoutMillis) {
-        Waiter waiter = new Waiter(seqNo, new CompletableFuture<>());
+        return await(seqNo, () -> 1, timeoutMillis);
+    }
+
+    private int await(long seqNo, IntSupplier minInSync, long timeoutMillis) {
+        Waiter waiter = new Waiter(seqNo, minInSync, new CompletableFuture<>());
         synchronized (this) {
             // This also holds after the primary has stopped: every copy that may be the next primary has the operation.
-            if (acknowledged(seqNo)) {
+            if (acknowledged(seqNo, minInSync.getAsInt())) {
                 return tracker.countCopiesWith(seqNo);
             }
             if (stopped != null) {
@@ -289,15 +299,14 @@ public final class PrimaryGroup {
         }
     }
 
-    private boolean acknowledged(long seqNo) {
-        return tracker.globalCheckpoint() >= seqNo
-                && tracker.inSync().size() >= shard.settings().minInSync();
+    private boolean acknowledged(long seqNo, int minInSync) {
+        return tracker.globalCheckpoint() >= seqNo && tracker.inSync().size() >= minInSync;
     }
 
     private void completeWaiters() {
         shard.replicationState().globalCheckpoint().advance(tracker.globalCheckpoint());
         for (Waiter waiter : waiters) {
-            if (acknowledged(waiter.seqNo())) {
+            if (acknowledged(waiter.seqNo(), waiter.minInSync().getAsInt())) {
                 waiter.done().complete(tracker.countCopiesWith(waiter.seqNo()));
             }
         }
