@@ -206,7 +206,11 @@ public final class DataNode implements AutoCloseable {
         this.stateWatcher = new ClusterStateWatcher(
                 new LeaderClient(masters::current, toMaster, state::current), membership, state, this::applyState);
         this.commands = new LeaderClient(masters::current, toMaster, state::current);
-        this.readers = new OpenReaders(leases, settings.limits().openReaders(), System::nanoTime);
+        this.readers = new OpenReaders(
+                leases,
+                uuid -> state.current().indexByUuid(uuid).isPresent(),
+                settings.limits().openReaders(),
+                System::nanoTime);
         this.cache = new RequestCache(settings.limits().requestCacheBytes());
         this.maintenance = new MaintenanceScheduler(shards, pools.maintenance()::execute, pools.merge()::execute);
 
@@ -259,8 +263,7 @@ public final class DataNode implements AutoCloseable {
                 commands,
                 pools.recovery()::execute,
                 new ShardAssignmentReconciler.Opening(
-                        source, master, metrics, pools.restore()::execute, key -> groups.reconcile(Set.of(key))),
-                shard -> readers.size(shard) > 0);
+                        source, master, metrics, pools.restore()::execute, key -> groups.reconcile(Set.of(key))));
         this.sweep = new ShardSweep(reconciler, groups);
         this.splits = new Splits(state, commands, shards, groups, writes, pools.write());
         this.replication = new ReplicationGrpcService(

@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +59,6 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
     private final Predicate<ShardKey> mayDelete;
 
     private final Opening opening;
-    private final Predicate<IndexShard> hasReaders;
     /** When each open shard stopped being assigned to this node, by {@link System#nanoTime}. */
     private final Map<IndexShard, Long> unwanted = new HashMap<>();
 
@@ -70,7 +68,6 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
     /** Whether a master has sent a state. The state from the disk may be too old to delete files by. */
     private boolean confirmed;
 
-    /** @param hasReaders whether users have points in time of a shard open */
     public ShardAssignmentReconciler(
             String nodeId,
             AppliedState state,
@@ -79,8 +76,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
             Predicate<ShardKey> mayDelete,
             LeaderClient master,
             Executor executor,
-            Opening opening,
-            Predicate<IndexShard> hasReaders) {
+            Opening opening) {
         this.nodeId = nodeId;
         this.state = state;
         this.store = store;
@@ -89,7 +85,6 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         this.reports = new ShardReports(master, nodeId, busy::size);
         this.executor = executor;
         this.opening = opening;
-        this.hasReaders = hasReaders;
     }
 
     /** Called when a master has sent a state. */
@@ -243,12 +238,12 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
 
     /**
      * Whether an unassigned shard stays open. If other nodes serve it, it stays open for 2 seconds, because some coordinators still have the old
-     * cluster state. It also stays open while a point in time uses it.
+     * cluster state.
      */
     private boolean staysOpen(IndexShard shard, boolean served) {
         unwanted.keySet().removeIf(other -> registry.find(other.key()) != other);
         long since = unwanted.computeIfAbsent(shard, now -> System.nanoTime());
-        return served && (System.nanoTime() - since < STAYS_OPEN_NANOS || hasReaders.test(shard));
+        return served && System.nanoTime() - since < STAYS_OPEN_NANOS;
     }
 
     private void delete(ShardKey key) {

@@ -6,6 +6,7 @@ import io.diagon.datanode.admission.ScriptPool;
 import io.diagon.datanode.admission.ShortTasks;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.shard.IndexShard;
+import io.diagon.datanode.shard.ShardMaintenance;
 import io.diagon.datanode.shard.ShardObserver;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.SlowLog;
@@ -84,16 +85,14 @@ public final class FetchPhase {
     }
 
     private Executor threads(ShardTarget target) {
-        return pool.orRemote(shards.mayWait(target.getShard()))::execute;
+        return pool.orRemote(readers.mayWait(target, shards))::execute;
     }
 
     /** Returns null if the fetch has to run in the pool. */
     private @Nullable CompletableFuture<ShardResult> tryOnEventLoop(
             ShardTarget target, long kind, Function<IndexShard, ByteString> work) {
         try {
-            IndexShard shard = shards.get(target.getShard());
-            ByteString documents =
-                    shortTasks.tryOnEventLoop(kind, () -> shard.maintenance().guarded(() -> work.apply(shard)));
+            ByteString documents = shortTasks.tryOnEventLoop(kind, () -> read(target, work));
             return documents == null
                     ? null
                     : CompletableFuture.completedFuture(
@@ -101,6 +100,16 @@ public final class FetchPhase {
         } catch (Throwable failure) {
             return CompletableFuture.completedFuture(
                     result(target).setFailure(GrpcFailures.toFailure(failure)).build());
+        }
+    }
+
+    private ByteString read(ShardTarget target, Function<IndexShard, ByteString> work) {
+        IndexShard shard = readers.shard(target, shards);
+        try {
+            return work.apply(shard);
+        } catch (SearchException e) {
+            ShardMaintenance.failIfFatal(shard, e);
+            throw e;
         }
     }
 
@@ -147,8 +156,7 @@ public final class FetchPhase {
         try {
             executor.execute(() -> {
                 try {
-                    IndexShard shard = shards.get(target.getShard());
-                    result.setResponse(shard.maintenance().guarded(() -> work.apply(shard)));
+                    result.setResponse(read(target, work));
                 } catch (Throwable failure) {
                     result.setFailure(GrpcFailures.toFailure(failure));
                 }

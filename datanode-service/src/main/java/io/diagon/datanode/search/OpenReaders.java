@@ -3,26 +3,35 @@ package io.diagon.datanode.search;
 import com.google.protobuf.ByteString;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardCounters;
-import io.diagon.datanode.shard.ShardState;
+import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.node.ListReadersResponse;
 import io.diagon.protocol.node.OpenReadersRequest;
+import io.diagon.protocol.node.ShardTarget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
-/** The readers of scrolls and points in time. Each is closed when it has not been used for its keep-alive time. Thread-safe. */
+/**
+ * The readers of scrolls and points in time. A reader ends when it has not been used for its keep-alive time, or with
+ * its index. It outlives the copy that has opened it: it keeps its segments mapped, also after their files are deleted.
+ * So a copy may move, reopen or make room for another one. Thread-safe.
+ */
 public final class OpenReaders {
     private final ReaderLeases leases;
+    private final Predicate<String> indexExists;
     private final int limit;
     private final LongSupplier nanoTime;
     private final Map<String, OpenReader> readers = new ConcurrentHashMap<>();
 
-    public OpenReaders(ReaderLeases leases, int limit, LongSupplier nanoTime) {
+    /** @param indexExists takes the UUID of an index */
+    public OpenReaders(ReaderLeases leases, Predicate<String> indexExists, int limit, LongSupplier nanoTime) {
+        this.indexExists = indexExists;
         this.leases = leases;
         this.limit = limit;
         this.nanoTime = nanoTime;
@@ -31,6 +40,7 @@ public final class OpenReaders {
     private static final class OpenReader {
         private final IndexShard shard;
         private final ReaderLeases.Lease lease;
+        private final boolean mayWait;
         private final int ordinal;
         private final ByteString pointInTime;
         private volatile ByteString scrollPosition = ByteString.EMPTY;
@@ -47,6 +57,7 @@ public final class OpenReaders {
                 long now) {
             this.shard = shard;
             this.lease = lease;
+            this.mayWait = shard.remote().mayWait();
             this.ordinal = ordinal;
             this.pointInTime = pointInTime;
             this.keepAliveNanos = keepAliveNanos;
@@ -70,7 +81,7 @@ public final class OpenReaders {
         }
 
         synchronized boolean expired(long now) {
-            return expiry - now <= 0 || shard.state() != ShardState.STARTED;
+            return expiry - now <= 0;
         }
     }
 
@@ -104,6 +115,17 @@ public final class OpenReaders {
         return pointInTime.isEmpty() ? shard.counters().scroll : shard.counters().pointInTime;
     }
 
+    /** The copy that has opened the reader of the target, which may be closed; without a reader, the present copy. */
+    IndexShard shard(ShardTarget target, ShardRegistry shards) {
+        return target.getReaderId().isEmpty() ? shards.get(target.getShard()) : get(target.getReaderId()).shard;
+    }
+
+    /** Whether a read may wait for a repository. A reader keeps the remote segments that its copy no longer has. */
+    boolean mayWait(ShardTarget target, ShardRegistry shards) {
+        OpenReader reader = readers.get(target.getReaderId());
+        return reader == null ? shards.mayWait(target.getShard()) : reader.mayWait;
+    }
+
     /** The reader with the id; without an id, the reader of what is searchable now. */
     ReaderLeases.Lease use(IndexShard shard, String id, long keepAliveMillis) {
         return id.isEmpty() ? leases.current(shard) : use(id, keepAliveMillis);
@@ -116,10 +138,14 @@ public final class OpenReaders {
 
     private OpenReader get(String id) {
         OpenReader reader = readers.get(id);
-        if (reader == null) {
-            throw new SearchException(ErrorCode.SEARCH_CONTEXT_MISSING, "No search context found for id [" + id + "]");
+        if (reader == null || !hasIndex(reader)) {
+            throw SearchException.noSearchContext(id);
         }
         return reader;
+    }
+
+    private boolean hasIndex(OpenReader reader) {
+        return indexExists.test(reader.shard.id().getIndexUuid());
     }
 
     /** Where the next page of a scroll starts. Only its first reader knows this. */
@@ -135,7 +161,7 @@ public final class OpenReaders {
     public ReaderLeases.Lease use(String id, long keepAliveMillis) {
         OpenReader reader = get(id);
         reader.touch(keepAliveMillis * 1_000_000L, nanoTime.getAsLong());
-        return leases.existing(reader.shard, reader.lease.generation());
+        return reader.lease.retain();
     }
 
     /** Closes the readers. Returns the ids of those that were open. */
@@ -173,22 +199,16 @@ public final class OpenReaders {
                 .toList();
     }
 
-    /** Closes expired readers and the readers of closed shards. */
+    /** Closes expired readers and the readers of deleted indices. */
     public void closeExpired() {
         long now = nanoTime.getAsLong();
         close(readers.entrySet().stream()
-                .filter(entry -> entry.getValue().expired(now))
+                .filter(entry -> entry.getValue().expired(now) || !hasIndex(entry.getValue()))
                 .map(Map.Entry::getKey)
                 .toList());
     }
 
     public int size() {
         return readers.size();
-    }
-
-    public int size(IndexShard shard) {
-        return (int) readers.values().stream()
-                .filter(reader -> reader.shard == shard)
-                .count();
     }
 }

@@ -231,7 +231,7 @@ public final class QueryPhase {
         }
 
         WorkerPool threads() {
-            return pool.orRemote(shards.mayWait(target.getShard()));
+            return pool.orRemote(readers.mayWait(target, shards));
         }
 
         void run() {
@@ -303,8 +303,8 @@ public final class QueryPhase {
             if (shared.expired(started)) {
                 return timedOut();
             }
-            IndexShard shard = shards.get(target.getShard());
-            if (onCaller > 0 && shard.remote().isSuspended()) {
+            IndexShard shard = readers.shard(target, shards);
+            if (onCaller > 0 && target.getReaderId().isEmpty() && shard.remote().isSuspended()) {
                 return null;
             }
             if (shared.request.getCanMatch()

@@ -52,6 +52,11 @@ public final class ReaderLeases {
             return generation;
         }
 
+        /** Begins another use, also after the shard has closed. */
+        Lease retain() {
+            return owner.existing(generation);
+        }
+
         /** Keeps the reader open for a fetch phase. */
         void keep() {
             synchronized (owner) {

@@ -56,6 +56,11 @@ public final class SearchException extends RuntimeException {
         return new SearchException(code, reason.toString());
     }
 
+    public static SearchException noSearchContext(String readerId) {
+        return new SearchException(
+                ErrorCode.SEARCH_CONTEXT_MISSING, "No search context found for id [" + readerId + "]");
+    }
+
     public static SearchException noSuchIndex(String name) {
         return new SearchException(ErrorCode.INDEX_NOT_FOUND, "no such index [" + name + "]");
     }
