@@ -2,6 +2,7 @@ package io.diagon.datanode.shard;
 
 import io.diagon.engine.EngineSearcher;
 import io.diagon.engine.EngineView;
+import io.diagon.engine.NativeTexts;
 import io.diagon.engine.PreparedBatch;
 import io.diagon.engine.ShardEngine;
 import io.diagon.engine.ViewTransfer;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An engine that an idle shard suspends, and that the next request opens again. A suspended engine has no files, no mappings and no native memory. It
- * answers for its statistics, and has nothing to refresh, commit or merge. Thread-safe.
+ * answers for its statistics, and has nothing to refresh, commit or merge. It keeps its analyzers, so a changed
+ * file takes effect at the same time as in an open engine. Thread-safe.
  */
 public final class OnDemandEngine implements ShardEngine {
     private final Function<ShardConfig, ShardEngine> opener;
@@ -38,6 +40,7 @@ public final class OnDemandEngine implements ShardEngine {
     private volatile @Nullable ShardEngine current;
     private ShardConfig config;
     private EngineStats suspendedStats;
+    private Runnable releaseAnalyzers = () -> {};
     private int calls;
     private boolean isClosed;
     private volatile long lastUseNanos = System.nanoTime();
@@ -49,6 +52,20 @@ public final class OnDemandEngine implements ShardEngine {
         this.config = config;
         this.suspendedStats = stats;
         this.opener = opener;
+        retainAnalyzers(config.getAnalysis());
+    }
+
+    /** Releases the earlier ones. */
+    private void retainAnalyzers(AnalysisSettings analysis) {
+        Runnable release = NativeTexts.LIBRARY.retain(config().getIndexName(), analysis);
+        Runnable unused = release;
+        synchronized (this) {
+            if (!isClosed) {
+                unused = releaseAnalyzers;
+                releaseAnalyzers = release;
+            }
+        }
+        unused.run();
     }
 
     public boolean isSuspended() {
@@ -208,6 +225,7 @@ public final class OnDemandEngine implements ShardEngine {
 
     @Override
     public void applyAnalysis(AnalysisSettings analysis) {
+        retainAnalyzers(analysis);
         synchronized (this) {
             config = config.toBuilder().setAnalysis(analysis).build();
         }
@@ -316,6 +334,9 @@ public final class OnDemandEngine implements ShardEngine {
     @Override
     public void close() {
         synchronized (this) {
+            if (!isClosed) {
+                releaseAnalyzers.run();
+            }
             isClosed = true;
         }
         transition.lock();

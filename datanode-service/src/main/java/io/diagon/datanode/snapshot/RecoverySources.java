@@ -114,7 +114,12 @@ public final class RecoverySources implements ShardSource {
                 idle.orElse(EngineStats.getDefaultInstance()),
                 next -> Thread.currentThread().isVirtual() ? pool.call(() -> opener.apply(next)) : opener.apply(next));
         if (idle.isEmpty()) {
-            engine.resume();
+            try {
+                engine.resume();
+            } catch (RuntimeException e) {
+                engine.close();
+                throw e;
+            }
         }
         return engine;
     }

@@ -5,6 +5,7 @@ import io.diagon.analysis.meter.MeteredCalls;
 import io.diagon.analysis.meter.MeteredClassLoader;
 import io.diagon.date.DateFormat;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.mapping.AnalysisComponent;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.text.TextRequest;
 import io.diagon.protocol.text.TextResponse;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Answers the {@link TextRequest}s of the engine. The shards of an index share its analyzers. Lucene is loaded when the first request needs it.
@@ -67,7 +69,7 @@ public final class TextLibrary {
         TextResponse.Builder response = TextResponse.newBuilder();
         try {
             switch (request.getOperationCase()) {
-                case OPEN -> response.setAnalysis(open(request.getOpen()));
+                case OPEN -> response.setAnalysis(open(request.getOpen()).handle);
                 case CLOSE -> close(shared(request));
                 case DESCRIBE -> {
                     return Meter.forBuild(() -> shared(request).analysis.describe(request));
@@ -104,6 +106,36 @@ public final class TextLibrary {
                 .toList();
     }
 
+    /**
+     * Keeps the analyzers of an index until the result is run, if they read files or are updateable. An engine that
+     * opens meanwhile gets these analyzers, whatever the files have by then. Other analyzers are the same after each
+     * build, so they need not occupy the heap.
+     *
+     * @throws SearchException ILLEGAL_ARGUMENT if a file is missing or invalid
+     */
+    public Runnable retain(String indexName, AnalysisSettings settings) {
+        if (Stream.of(
+                        settings.getAnalyzersList(),
+                        settings.getTokenizersList(),
+                        settings.getTokenFiltersList(),
+                        settings.getCharFiltersList())
+                .flatMap(List::stream)
+                .noneMatch(TextLibrary::mayChange)) {
+            return () -> {};
+        }
+        Shared shared = open(TextRequest.Open.newBuilder()
+                .setIndexName(indexName)
+                .setSettings(settings)
+                .build());
+        return () -> close(shared);
+    }
+
+    private static boolean mayChange(AnalysisComponent component) {
+        return component.getType().equals("hunspell")
+                || component.getParametersMap().keySet().stream()
+                        .anyMatch(name -> name.matches(".*_path|user_dictionary|rule_files|rules|updateable"));
+    }
+
     private Shared shared(TextRequest request) {
         return Objects.requireNonNull(byHandle.get(request.getAnalysis()));
     }
@@ -113,12 +145,12 @@ public final class TextLibrary {
     }
 
     /** A build may take seconds, so it holds no lock. Shards that open at the same time may both build. */
-    private long open(TextRequest.Open definition) {
+    private Shared open(TextRequest.Open definition) {
         synchronized (byDefinition) {
             Shared known = byDefinition.get(definition);
             if (known != null) {
                 known.users++;
-                return known.handle;
+                return known;
             }
         }
         IndexAnalysis analysis = build(definition.getSettings());
@@ -127,7 +159,7 @@ public final class TextLibrary {
                     byDefinition.computeIfAbsent(definition, _ -> new Shared(++lastHandle, definition, analysis));
             shared.users++;
             byHandle.put(shared.handle, shared);
-            return shared.handle;
+            return shared;
         }
     }
 
