@@ -36,6 +36,7 @@ final class CanMatchPhase {
         return (plan.shards().size() > plan.request().options().fanOut().preFilterShardSize() || hasIdleIndices(plan))
                 && !plan.request().options().statistics()
                 && !PipelineReducer.hasScripts(plan.body().getAggregationsList())
+                && !search.hasDerived()
                 && search.getSuggestersCount() == 0
                 && search.getTermSuggestersCount() == 0
                 && search.getPhraseSuggestersCount() == 0
@@ -49,12 +50,14 @@ final class CanMatchPhase {
                 && plan.request().targets().stream().anyMatch(target -> Uploads.isIdle(target.index(), 0));
     }
 
-    /** Whether the request only asks if its query has a match. */
+    /**
+     * Whether the request only asks if its query has a match, and has no read restriction. A suspended shard answers it
+     * from the time ranges of all its documents and fields, which must not affect the response to a restricted user.
+     */
     static boolean isProbe(ShardSearchRequest request) {
         return request.getTerminateAfter() == 1
-                && request.equals(probe(request.getQuery(), request.getNowMillis())
-                        .setRestriction(request.getRestriction())
-                        .build());
+                && request.equals(
+                        probe(request.getQuery(), request.getNowMillis()).build());
     }
 
     private static ShardSearchRequest.Builder probe(Query query, long nowMillis) {
@@ -103,9 +106,10 @@ final class CanMatchPhase {
         };
     }
 
-    /** Whether the aggregation also returns buckets for documents that the query does not match. */
+    /** Whether the aggregation also depends on documents that the query does not match. */
     private static boolean needsAllShards(Aggregation aggregation) {
         return aggregation.getFilters().getSingleBucketType().equals("global")
+                || aggregation.getTerms().hasSignificance()
                 || (aggregation.hasTerms() && aggregation.getTerms().getMinDocCount() == 0)
                 || aggregation.getSubAggregationsList().stream().anyMatch(CanMatchPhase::needsAllShards);
     }
