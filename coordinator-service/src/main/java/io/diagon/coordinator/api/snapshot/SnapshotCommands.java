@@ -52,10 +52,16 @@ public final class SnapshotCommands {
         if (options.metadata() != null) {
             snapshot.setMetadata(options.metadata().toBytes());
         }
-        IndexResolver.resolve(view, options.indices(), options.options()).stream()
-                .map(ResolvedIndex::index)
-                .filter(index -> !Snapshots.isRemote(index)) // it is in a snapshot already
-                .forEach(index -> snapshot.addIndicesBuilder().setName(index.getName()));
+        List<String> named = List.of(options.indices().split(",", -1));
+        for (ResolvedIndex resolved : IndexResolver.resolve(view, options.indices(), options.options())) {
+            String index = resolved.index().getName();
+            if (!Snapshots.isRemote(resolved.index())) {
+                snapshot.addIndicesBuilder().setName(index);
+            } else if (named.contains(index)) {
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT, "a remote snapshot is in a snapshot already [" + index + "]");
+            }
+        }
         if (options.includeSecurity()) {
             creation.addAllSecurity(NamedResources.require(security).current().stored().stream()
                     .filter(resource -> NamedResources.SECURITY.containsKey(resource.getKind()))
