@@ -49,8 +49,8 @@ class WriteConfiguration {
     }
 
     @Bean
-    AnalyzeClient analyzeClient(NodeClient client, CrashingRequests crashes) {
-        return new AnalyzeClient(client, crashes);
+    AnalyzeClient analyzeClient(NodeClient client, ClusterStateWatcher watcher, CrashingRequests crashes) {
+        return new AnalyzeClient(client, watcher, crashes);
     }
 
     @Bean

@@ -150,7 +150,8 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     public void reloadAnalyzers(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
         Map<String, List<String>> byIndex = new ConcurrentHashMap<>();
         Calls.answer(observer, () -> {
-            ShardsResponse.Builder response = each(request.getShardsList(), shard -> {
+            ShardsResponse.Builder response = eachId(request.getShardsList(), id -> {
+                        IndexShard shard = shards.get(id); // a recovering copy has read the files too
                         byIndex.computeIfAbsent(shard.id().getIndexName(), index -> NativeTexts.LIBRARY.reload(index));
                         cache.clear(shard);
                     })
@@ -232,12 +233,16 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     }
 
     private ShardsResponse each(List<ShardId> ids, Consumer<IndexShard> work) {
+        return eachId(ids, id -> work.accept(shards.awaitStarted(id, 1_000)));
+    }
+
+    private ShardsResponse eachId(List<ShardId> ids, Consumer<ShardId> work) {
         return ShardsResponse.newBuilder()
                 .addAllShards(Calls.each(ids, executor, id -> {
                     ShardsResponse.ShardResult.Builder result =
                             ShardsResponse.ShardResult.newBuilder().setShard(id);
                     try {
-                        work.accept(shards.awaitStarted(id, 1_000));
+                        work.accept(id);
                     } catch (Throwable e) {
                         result.setFailure(GrpcFailures.toFailure(e));
                     }

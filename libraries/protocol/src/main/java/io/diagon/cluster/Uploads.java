@@ -2,11 +2,13 @@ package io.diagon.cluster;
 
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexMetadataOrBuilder;
+import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.upload.IdleMark;
 import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.protocol.upload.ViewSummary;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.Setting;
+import java.time.Duration;
 import java.util.List;
 
 /** Questions about the indices whose segments are in a repository. */
@@ -17,6 +19,9 @@ public final class Uploads {
 
     /** From this feature level on, the masters record damaged blobs, and nodes repair segments from each other. */
     public static final int SCRUB_LEVEL = 2;
+
+    /** An idle shard that has lost its node counts as available for this long. It usually starts within a second. */
+    public static final Duration FAILOVER_TIME = Duration.ofSeconds(10);
 
     private Uploads() {}
 
@@ -38,6 +43,20 @@ public final class Uploads {
     /** Whether the recorded manifest has all operations, so that the shard needs no replica and opens on any node. */
     public static boolean isIdle(IndexMetadata index, int shard) {
         return of(index, shard).getMark().getIdle();
+    }
+
+    /**
+     * Whether the copy is an idle primary that has just lost its node, and is about to start on another one. This
+     * stands for the promotion of a replica: requests wait for it, and the shard is not red.
+     */
+    public static boolean isFailingOver(ClusterState state, IndexMetadata index, ShardRouting copy, long nowMillis) {
+        return copy.getPrimary()
+                && !ShardCopies.isActive(copy)
+                && isIdle(index, copy.getShard())
+                && !copy.getLastNodeId().isEmpty()
+                && copy.getFailedAllocations() == 0
+                && nowMillis - copy.getUnassignedMillis() < FAILOVER_TIME.toMillis()
+                && !state.dataNodes(false).isEmpty();
     }
 
     /** The replicas that the shard needs now, without search replicas. */

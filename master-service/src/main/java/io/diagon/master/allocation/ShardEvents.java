@@ -2,6 +2,7 @@ package io.diagon.master.allocation;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
@@ -65,7 +66,13 @@ public final class ShardEvents {
         List<ShardRouting> routing;
         if (source.isEmpty()) {
             routing = new ArrayList<>(shards);
-            routing.set(shards.indexOf(copy.get()), startedCopy(copy.get()));
+            ShardRouting.Builder started = startedCopy(copy.get()).toBuilder();
+            if (Uploads.isIdle(index.get(), number)
+                    && !copy.get().getLastNodeId().equals(command.getNodeId())) {
+                // The shard has no replica that tells ShutdownDecider of the node that may come back.
+                started.setLastNodeId(copy.get().getLastNodeId());
+            }
+            routing.set(shards.indexOf(copy.get()), started.build());
         } else if (source.get().getPrimary()) {
             // The target is in sync now. It becomes the primary by the handoff of the source.
             routing = shards;

@@ -40,14 +40,24 @@ public final class ShutdownDecider {
         if (node.getLeaving()) {
             return Decision.NOTHING;
         }
+        boolean isLastNode = !node.getSearchOnly()
+                && state.dataNodes(false).stream().allMatch(other -> other.equals(node) || other.getLeaving());
         for (IndexMetadata index : state.allIndices()) {
             if (index.getNumberOfReplicas() == 0 || state.table().unlisted().containsKey(index.getUuid())) {
                 continue;
             }
             for (ShardRouting copy : state.shards(index.getUuid())) {
-                if (!copy.getNodeId().equals(node.getId())
-                        || !canServe(index, copy)
-                        || Uploads.isIdle(index, copy.getShard())) {
+
+                boolean isIdle = Uploads.isIdle(index, copy.getShard());
+                if (isLastNode
+                        && isIdle
+                        && copy.getPrimary()
+                        && copy.getFailedAllocations() == 0
+                        && isReplicaExpected(state, index, copy)) {
+                    throw rejected("no other node can take an idle shard [" + node.getName() + "] [" + index.getName()
+                            + "][" + copy.getShard() + "]");
+                }
+                if (isIdle || !copy.getNodeId().equals(node.getId()) || !canServe(index, copy)) {
                     continue;
                 }
                 if (isLastCopy(state, index, copy) && isReplicaExpected(state, index, copy)) {

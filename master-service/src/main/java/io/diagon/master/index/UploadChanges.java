@@ -9,6 +9,7 @@ import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexMetadataOrBuilder;
+import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.snapshot.Repository;
 import io.diagon.protocol.upload.BlobCheck;
@@ -46,6 +47,7 @@ public final class UploadChanges {
             reports.stream()
                     .filter(report ->
                             report.hasCheck() || (Uploads.isEnabled(index) && isFromPrimary(state, index, report)))
+                    .filter(report -> !wakesOnLeavingNode(state, index, report))
                     .forEach(report -> apply(changed, report));
             if (!changed.getUploadsMap().equals(index.getUploadsMap())) {
                 records.addAll(ReplicaCounts.apply(state, changed.build(), nowMillis));
@@ -65,6 +67,17 @@ public final class UploadChanges {
                                 : ShardCopies.isInSync(index, primary))
                         .isPresent()
                 && index.getPrimaryTerms(shard) == term;
+    }
+
+    /** Such a node may stop with the only copy of the next write. So the write waits for the next primary. */
+    private static boolean wakesOnLeavingNode(ClusterState state, IndexMetadata index, UploadReports.Report report) {
+        int shard = report.getShard().getNumber();
+        return report.hasMark()
+                && Uploads.isIdle(index, shard)
+                && state.primary(index.getUuid(), shard)
+                        .map(primary -> state.node(primary.getNodeId()))
+                        .filter(Node::getLeaving)
+                        .isPresent();
     }
 
     private static void apply(IndexMetadata.Builder index, UploadReports.Report report) {

@@ -42,7 +42,9 @@ record ClusterHealth(int withoutPrimary, int underReplicated, int incomplete, in
                 continue;
             }
             boolean active = ShardCopies.isActive(copy);
-            primary |= active && copy.getPrimary() && !upload.getCheck().getUnreadable();
+            primary |= (active || Uploads.isFailingOver(state, index, copy, System.currentTimeMillis()))
+                    && copy.getPrimary()
+                    && !upload.getCheck().getUnreadable();
             incomplete |= !active && !ShardCopies.isRelocationTarget(copy);
             if (active && inSync.contains(copy.getAllocationId())) {
                 activeInSync++;

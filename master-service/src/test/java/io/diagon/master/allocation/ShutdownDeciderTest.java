@@ -3,15 +3,21 @@ package io.diagon.master.allocation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.cluster.ShardKey;
+import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.discovery.Membership;
 import io.diagon.master.discovery.ShutdownDecider;
+import io.diagon.master.index.UploadChanges;
 import io.diagon.master.state.Decision;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.NodeShutdownCommand;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.upload.UploadReports;
+import io.diagon.protocol.upload.ViewSummary;
 import io.diagon.testing.Suite;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +49,58 @@ class ShutdownDeciderTest {
         assertThat(leave("b")).as("the other copy is recovering").isFalse();
         cluster.allocateAll();
         assertThat(leave("b")).isTrue();
+    }
+
+    @Test
+    void anIdleShardKeepsOneNode() {
+        String first = createIdleShard();
+        String second = first.equals("a") ? "b" : "a";
+
+        assertThat(leave(first)).isTrue();
+        assertThat(leave(second)).as("the shard will need this node").isFalse();
+        report(command(first).setGone(true));
+        cluster.allocateAll();
+        assertThat(leave(second)).as("the other node is down").isFalse();
+        rejoin(first, "second");
+        assertThat(leave(second)).isTrue();
+    }
+
+    @Test
+    void anIdleShardWakesOnlyOnANodeThatStays() {
+        String node = createIdleShard();
+
+        assertThat(leave(node)).isTrue();
+        assertThat(wake()).isFalse();
+        report(command(node).setGone(true));
+        cluster.allocateAll();
+        assertThat(wake()).isTrue();
+    }
+
+    /** Returns its node. */
+    private String createIdleShard() {
+        cluster.join("a", "b");
+        cluster.create("films", 1, 0);
+        cluster.allocateAll();
+        cluster.apply(new Decision(List.of(Decision.put(films().toBuilder()
+                .setNumberOfReplicas(1)
+                .putSettings("index.remote_store.repository", "bucket")
+                .putUploads(0, Uploads.idle("manifest", ViewSummary.getDefaultInstance()))
+                .build()))));
+        return cluster.copies("films").getFirst().getNodeId();
+    }
+
+    private boolean wake() {
+        UploadReports.Builder reports = UploadReports.newBuilder();
+        reports.addReportsBuilder()
+                .setShard(ShardKey.id(films(), 0))
+                .getMarkBuilder()
+                .setPrimaryTerm(films().getPrimaryTerms(0));
+        cluster.apply(UploadChanges.report(cluster.state, reports.build(), cluster.now));
+        return !Uploads.isIdle(films(), 0);
+    }
+
+    private IndexMetadata films() {
+        return cluster.state.indices().get("films");
     }
 
     @Test

@@ -370,7 +370,7 @@ final class IndexEndpoint implements RestEndpoint {
         broadcast.run(
                 request.view(commands.state()),
                 closed,
-                false,
+                ShardBroadcast.Copies.ACTIVE,
                 ShardBroadcast::request,
                 ShardAdminServiceGrpc.getFlushMethod(),
                 TimeoutParameters.nodes(request));

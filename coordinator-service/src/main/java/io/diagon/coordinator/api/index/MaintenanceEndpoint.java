@@ -4,6 +4,7 @@ import io.diagon.cluster.BuildVersion;
 import io.diagon.coordinator.api.tasks.TaskRunner;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
+import io.diagon.coordinator.core.admin.ShardBroadcast.Copies;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.SettingsWriter;
 import io.diagon.coordinator.http.IndexParameters;
@@ -142,7 +143,7 @@ final class MaintenanceEndpoint implements RestEndpoint {
         ShardBroadcast.Result result = broadcast.run(
                 commands.state(),
                 indices,
-                false,
+                Copies.ASSIGNED,
                 ShardBroadcast::request,
                 ShardAdminServiceGrpc.getReloadAnalyzersMethod(),
                 TIMEOUT);
@@ -209,7 +210,8 @@ final class MaintenanceEndpoint implements RestEndpoint {
             Function<List<ShardId>, Q> message,
             MethodDescriptor<Q, ShardsResponse> method,
             Duration timeout) {
-        ShardBroadcast.Result result = broadcast.run(commands.state(), indices, primaryOnly, message, method, timeout);
+        ShardBroadcast.Result result = broadcast.run(
+                commands.state(), indices, primaryOnly ? Copies.PRIMARIES : Copies.ACTIVE, message, method, timeout);
         return new RestResponse.JsonResponse(200, json -> {
             json.writeStartObject();
             writeShards(result, json);

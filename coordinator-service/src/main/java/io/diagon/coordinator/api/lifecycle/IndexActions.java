@@ -220,7 +220,7 @@ final class IndexActions {
                     .run(
                             cluster.commands().state(),
                             List.of(index),
-                            false,
+                            ShardBroadcast.Copies.ACTIVE,
                             shards -> ForceMergeRequest.newBuilder()
                                     .addAllShards(shards)
                                     .setMaxNumSegments(segments)

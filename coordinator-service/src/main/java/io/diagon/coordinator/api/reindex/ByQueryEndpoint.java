@@ -333,7 +333,7 @@ final class ByQueryEndpoint implements RestEndpoint {
         var _ = broadcast.run(
                 watcher.current(),
                 indices,
-                false,
+                ShardBroadcast.Copies.ACTIVE,
                 ShardBroadcast::request,
                 ShardAdminServiceGrpc.getRefreshMethod(),
                 Duration.ofMinutes(5));

@@ -129,7 +129,9 @@ final class ByQueryRun {
                     return;
                 } catch (SearchException | SearchPhaseException failure) {
                     lastProgress = written > before ? System.nanoTime() : lastProgress;
-                    if (written == 0 || !isLostNode(failure) || System.nanoTime() - lastProgress > PATIENCE_NANOS) {
+                    // A shard that is missing from the start fails the request at once.
+                    Set<ErrorCode> retried = written == 0 ? Set.of(ErrorCode.SEARCH_CONTEXT_MISSING) : LOST_NODE;
+                    if (!hasOnly(retried, failure) || System.nanoTime() - lastProgress > PATIENCE_NANOS) {
                         throw failure;
                     }
                     counts.searchRetries.incrementAndGet();
@@ -195,11 +197,12 @@ final class ByQueryRun {
         }
     }
 
-    private static boolean isLostNode(RuntimeException failure) {
+    private static boolean hasOnly(Set<ErrorCode> codes, RuntimeException failure) {
         return switch (failure) {
-            case SearchException one -> LOST_NODE.contains(one.code());
+            case SearchException one -> codes.contains(one.code());
             case SearchPhaseException many ->
-                many.failures().stream().map(ShardFailure::code).allMatch(LOST_NODE::contains);
+                !many.failures().isEmpty()
+                        && many.failures().stream().map(ShardFailure::code).allMatch(codes::contains);
             default -> false;
         };
     }

@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.admin;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CrashingRequests;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.cluster.RequestFingerprint;
@@ -20,6 +21,7 @@ import io.diagon.protocol.shard.NodeAnalyzeRequest;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +33,11 @@ public final class AnalyzeClient {
     private static final long TOKEN_BYTES = 256;
 
     private final NodeClient client;
+    private final ClusterStateWatcher watcher;
     private final CrashingRequests crashes;
 
-    public AnalyzeClient(NodeClient client, CrashingRequests crashes) {
+    public AnalyzeClient(NodeClient client, ClusterStateWatcher watcher, CrashingRequests crashes) {
+        this.watcher = watcher;
         this.client = client;
         this.crashes = crashes;
     }
@@ -41,7 +45,8 @@ public final class AnalyzeClient {
     /** @param index the index whose analyzers and fields the request can use; null if any data node can answer */
     public AnalyzeResponse analyze(
             ClusterState state, @Nullable IndexMetadata index, AnalyzeRequest request, MemoryAccount memory) {
-        AnalyzeResponse response = call(state, index, request);
+        AnalyzeResponse response =
+                call(index == null ? state : watcher.awaitFailovers(state, List.of(index)), index, request);
         memory.add(response.getSerializedSize() + TOKEN_BYTES * response.getTokensCount(), "<tokens>");
         return response;
     }

@@ -101,7 +101,7 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
         Counts counts = Counts.NONE;
         List<ShardRouting> copies = ShardCopies.expected(state, index.getUuid());
         for (int number = 0; number < index.getNumberOfShards(); number++) {
-            ShardHealth shard = shard(index, copies, number);
+            ShardHealth shard = shard(state, index, copies, number);
             shards.add(shard);
             status = status.worse(shard.status);
             counts = counts.plus(shard.counts);
@@ -109,10 +109,11 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
         return new IndexHealth(index, status, counts, shards);
     }
 
-    private static ShardHealth shard(IndexMetadata index, List<ShardRouting> copies, int number) {
+    private static ShardHealth shard(ClusterState state, IndexMetadata index, List<ShardRouting> copies, int number) {
         Counts counts = Counts.NONE;
         ShardUpload upload = Uploads.of(index, number);
         boolean missing = upload.hasCheck();
+        boolean isFailingOver = false;
         for (ShardRouting copy : copies) {
             if (copy.getShard() != number) {
                 continue;
@@ -126,9 +127,11 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
                         case UNASSIGNED, UNRECOGNIZED -> new Counts(0, 0, 0, 0, 1, isDelayed(index, copy) ? 1 : 0);
                     };
             counts = counts.plus(copyCounts);
+            isFailingOver |= Uploads.isFailingOver(state, index, copy, System.currentTimeMillis());
             missing |= copyCounts.unassigned + copyCounts.initializing > 0;
         }
-        Status status = counts.activePrimary == 0 ? Status.RED : missing ? Status.YELLOW : Status.GREEN;
+        Status status =
+                counts.activePrimary == 0 && !isFailingOver ? Status.RED : missing ? Status.YELLOW : Status.GREEN;
         return new ShardHealth(number, upload.getCheck().getUnreadable() ? Status.RED : status, counts);
     }
 

@@ -57,6 +57,18 @@ public final class ShardBroadcast {
         }
     }
 
+    /** The copies that get a request. */
+    public enum Copies {
+        PRIMARIES,
+        ACTIVE,
+        /** Also those that recover. */
+        ASSIGNED;
+
+        private boolean includes(ShardRouting copy) {
+            return this == ASSIGNED || (ShardCopies.isActive(copy) && (this == ACTIVE || copy.getPrimary()));
+        }
+    }
+
     public record ShardFailure(ShardId shard, String nodeId, Failure failure) {
         private boolean isCopyGone() {
             return switch (ErrorCode.of(failure.getCode())) {
@@ -125,30 +137,34 @@ public final class ShardBroadcast {
                 .addAllShards(shards)
                 .putAllVersions(versions)
                 .build();
-        return run(state, current, false, request, ShardAdminServiceGrpc.getAwaitMappingsMethod(), MAPPING_TIMEOUT)
+        return run(
+                        state,
+                        current,
+                        Copies.ACTIVE,
+                        request,
+                        ShardAdminServiceGrpc.getAwaitMappingsMethod(),
+                        MAPPING_TIMEOUT)
                 .failures()
                 .stream()
                 .allMatch(ShardFailure::isCopyGone);
     }
 
-    /**
-     * @param primaryOnly leaves out replicas
-     * @param request creates the request to a node from the shards that it holds
-     */
+    /** @param request creates the request to a node from the shards that it holds */
     public <Q> Result run(
             ClusterState state,
             List<IndexMetadata> indices,
-            boolean primaryOnly,
+            Copies copies,
             Function<List<ShardId>, Q> request,
             MethodDescriptor<Q, ShardsResponse> method,
             Duration timeout) {
         Answers answers = new Answers();
-        ClusterState newest = state;
-        Map<Node, List<ShardId>> pending = shardsByNode(newest, indices, primaryOnly);
+        ClusterState newest = watcher.awaitFailovers(state, indices);
+        Map<Node, List<ShardId>> pending = shardsByNode(newest, indices, copies);
         for (int round = 0; round < MAX_ROUNDS && !pending.isEmpty(); round++) {
             send(pending, request, method, timeout, answers);
-            newest = answers.hasMissingCopies() ? watcher.refresh() : watcher.current();
-            pending = shardsByNode(newest, indices, primaryOnly);
+            newest =
+                    watcher.awaitFailovers(answers.hasMissingCopies() ? watcher.refresh() : watcher.current(), indices);
+            pending = shardsByNode(newest, indices, copies);
             pending.forEach((node, shards) -> shards.removeIf(shard -> !answers.isPending(shard, node)));
             pending.values().removeIf(List::isEmpty);
         }
@@ -160,7 +176,7 @@ public final class ShardBroadcast {
                 .toList();
         int total = 0;
         for (IndexMetadata index : indices) {
-            total += primaryOnly
+            total += copies == Copies.PRIMARIES
                     ? index.getNumberOfShards()
                     : ShardCopies.expected(newest, index.getUuid()).size();
         }
@@ -190,13 +206,13 @@ public final class ShardBroadcast {
         });
     }
 
-    /** Groups the started copies by their node. */
-    static Map<Node, List<ShardId>> shardsByNode(ClusterState state, List<IndexMetadata> indices, boolean primaryOnly) {
+    /** Groups the copies by their node. */
+    static Map<Node, List<ShardId>> shardsByNode(ClusterState state, List<IndexMetadata> indices, Copies copies) {
         Map<Node, List<ShardId>> byNode = new LinkedHashMap<>();
         for (IndexMetadata index : indices) {
             for (ShardRouting copy : state.shards(index.getUuid())) {
                 Node node = state.node(copy.getNodeId());
-                if (ShardCopies.isActive(copy) && node != null && (copy.getPrimary() || !primaryOnly)) {
+                if (node != null && copies.includes(copy)) {
                     byNode.computeIfAbsent(node, key -> new ArrayList<>()).add(ShardKey.id(index, copy.getShard()));
                 }
             }

@@ -95,7 +95,7 @@ public final class StatsCollector {
 
     public Collected ofIndices(ClusterState state, List<IndexMetadata> indices) {
         Map<Node, NodeStatsRequest> requests = new LinkedHashMap<>();
-        ShardBroadcast.shardsByNode(state, indices, false)
+        ShardBroadcast.shardsByNode(state, indices, ShardBroadcast.Copies.ACTIVE)
                 .forEach((node, shards) -> requests.put(
                         node, NodeStatsRequest.newBuilder().addAllShards(shards).build()));
         Collected collected = collect(requests, TIMEOUT);

@@ -1,8 +1,10 @@
 package io.diagon.coordinator.core.cluster;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import java.io.IOException;
 import java.time.Duration;
@@ -108,6 +110,17 @@ public final class ClusterStateWatcher implements AutoCloseable {
             refreshing.unlock();
         }
         return current();
+    }
+
+    /** Returns the state, or a newer one if an idle primary of the indices is about to start on another node. */
+    public ClusterState awaitFailovers(ClusterState state, List<IndexMetadata> indices) {
+        Predicate<ClusterState> isSettled = known -> indices.stream()
+                .flatMap(index -> known.indexByUuid(index.getUuid()).stream())
+                .noneMatch(index -> known.shards(index.getUuid()).stream()
+                        .anyMatch(copy -> Uploads.isFailingOver(known, index, copy, System.currentTimeMillis())));
+        return isSettled.test(state)
+                ? state
+                : awaitState(isSettled, Uploads.FAILOVER_TIME).orElseGet(this::current);
     }
 
     /** Waits until the state satisfies the condition. Returns false if the limit passes first. */

@@ -5,6 +5,7 @@ import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Uploads;
 import io.diagon.index.DocumentRouter;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.settings.ClusterSettings;
@@ -24,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Orders the copies of a shard for reading. Copies that match the preference come first, then those on nodes that do not shut down, then those on the
@@ -71,6 +73,23 @@ public final class ReplicaSelector {
                     new ShardKey(indexUuid, shard), key -> orderedCopies(indexUuid, shard));
         }
 
+        /** Whether a read that finds no working copy waits, because the shard is idle and starts on any node. */
+        public boolean awaitsFailover(String indexUuid, int shard) {
+            IndexMetadata index = ifIdle(indexUuid, shard);
+            return index != null
+                    && (!copies(indexUuid, shard).isEmpty()
+                            || state.primary(indexUuid, shard)
+                                    .filter(copy ->
+                                            Uploads.isFailingOver(state, index, copy, System.currentTimeMillis()))
+                                    .isPresent());
+        }
+
+        private @Nullable IndexMetadata ifIdle(String indexUuid, int shard) {
+            return state.indexByUuid(indexUuid)
+                    .filter(index -> Uploads.isIdle(index, shard))
+                    .orElse(null);
+        }
+
         private List<Node> orderedCopies(String indexUuid, int shard) {
             List<Candidate> candidates = new ArrayList<>(2);
             List<ShardRouting> copies = new ArrayList<>(2);
@@ -88,11 +107,14 @@ public final class ReplicaSelector {
             }
             if (candidates.isEmpty()) {
                 // These copies start within a moment, and the request is repeated until then.
-                boolean isIdle = state.indexByUuid(indexUuid)
-                        .filter(index -> Uploads.isIdle(index, shard))
-                        .isPresent();
+                IndexMetadata idle = ifIdle(indexUuid, shard);
                 for (ShardRouting copy : copies) {
-                    if (copy.getSearchOnly() || isIdle) {
+                    if (idle != null
+                            && idle.getNumberOfReplicas() > 0
+                            && preference.kind() == Preference.Kind.REPLICA) {
+                        // The primary of an idle shard stands in for its replicas.
+                        addCandidate(copy.toBuilder().setPrimary(false).build(), hasSearchReplicas, candidates);
+                    } else if (copy.getSearchOnly() || idle != null) {
                         addCandidate(copy, hasSearchReplicas, candidates);
                     }
                 }

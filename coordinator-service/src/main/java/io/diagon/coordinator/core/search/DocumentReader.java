@@ -167,13 +167,21 @@ public final class DocumentReader {
                     crashes,
                     () -> RequestFingerprint.ofAll(
                             routed.stream().map(RoutedItem::fingerprint).toList()));
-            byShard.forEach((shard, shardItems) -> addMissing(shard, copies(state, shard, false), shardItems));
+            byShard.forEach((shard, shardItems) ->
+                    addMissing(locate(state, new PlannedShard(0, shard, List.of(), false, "", 0), false), shardItems));
+        }
+
+        private PlannedShard locate(ClusterState state, PlannedShard shard, boolean isRetry) {
+            ReplicaSelector.Selection selection = selector.selection(state, options.preference());
+            ShardId id = shard.id();
+            return shard.withCopies(
+                    copies(state, selection, id, isRetry), selection.awaitsFailover(id.getIndexUuid(), id.getNumber()));
         }
 
         /** A replica cannot read the writes after its view, so the primary is the last choice of every read that needs them. */
-        private List<Node> copies(ClusterState state, ShardId shard, boolean isRetry) {
-            List<Node> preferred =
-                    selector.selection(state, options.preference()).copies(shard.getIndexUuid(), shard.getNumber());
+        private List<Node> copies(
+                ClusterState state, ReplicaSelector.Selection selection, ShardId shard, boolean isRetry) {
+            List<Node> preferred = selection.copies(shard.getIndexUuid(), shard.getNumber());
             // In a retry, the preferred replica may have become the primary.
             if ((preferred.isEmpty() && !isRetry) || !(options.realtime() || options.refresh())) {
                 return preferred;
@@ -187,8 +195,8 @@ public final class DocumentReader {
                     : Stream.concat(preferred.stream(), Stream.of(primary)).toList();
         }
 
-        private void addMissing(ShardId shard, List<Node> copies, List<RoutedItem> items) {
-            missing.add(new ShardItems(new PlannedShard(missing.size(), shard, copies, "", 0), items));
+        private void addMissing(PlannedShard shard, List<RoutedItem> items) {
+            missing.add(new ShardItems(shard.withOrdinal(missing.size()), items));
         }
 
         PendingResult<List<GetResult>> start() {
@@ -205,7 +213,7 @@ public final class DocumentReader {
             ShardFanOut<ShardDocuments> fanOut = new ShardFanOut<>(
                     group -> client.get(group.node(), request(group), timeout(group)),
                     this::decode,
-                    shard -> shard.withCopies(copies(watcher.refresh(), shard.id(), true)),
+                    shard -> locate(watcher.refresh(), shard, true),
                     null,
                     tracked,
                     memory);
@@ -271,11 +279,11 @@ public final class DocumentReader {
                     }
                 }
                 if (received < items.size()) {
-                    addMissing(response.shard.id(), response.shard.copies(), items.subList(received, items.size()));
+                    addMissing(response.shard, items.subList(received, items.size()));
                 }
                 List<Node> otherCopies = response.shard.copiesAfter(response.node);
                 if (!retryable.isEmpty() && !otherCopies.isEmpty()) {
-                    addMissing(response.shard.id(), otherCopies, retryable);
+                    addMissing(response.shard.withCopies(otherCopies, false), retryable);
                 }
             }
             if (missing.isEmpty() && fanOut.failures().isEmpty()) {

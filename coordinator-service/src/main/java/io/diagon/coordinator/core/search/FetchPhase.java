@@ -63,7 +63,7 @@ public final class FetchPhase {
 
         PlannedShard shard() {
             PlannedShard shard = found.shard();
-            return shard.withCopies(List.of(found.node()));
+            return shard.withCopies(List.of(found.node()), false);
         }
 
         /** Copies each document out of the response, because a large response array wastes memory while its documents are kept. */
@@ -149,7 +149,7 @@ public final class FetchPhase {
                             .add(client.fetch(group.node(), request(group, specs.get(group.variant())))),
                     (shard, node, result) -> get(shard.ordinal())
                             .add(result.getResponse(), plan.request().memory()),
-                    shard -> shard.withCopies(List.of()),
+                    shard -> shard.withCopies(List.of(), false),
                     null,
                     tracked,
                     plan.request().memory());

@@ -12,10 +12,12 @@ import java.util.stream.Collectors;
  *
  * @param ordinal position among all shards of the request; breaks ties between equal hits
  * @param copies the nodes to try, in this order; empty: no copy is available
+ * @param awaitsFailover whether the shard soon starts on another node if these copies are lost
  * @param readerId the reader of a point in time; empty: the current reader
  * @param variant index into {@link SearchPlan#requests}
  */
-public record PlannedShard(int ordinal, ShardId id, List<Node> copies, String readerId, int variant) {
+public record PlannedShard(
+        int ordinal, ShardId id, List<Node> copies, boolean awaitsFailover, String readerId, int variant) {
     /** The shards that one call requests from one node. All of them get the same request. */
     record NodeGroup(Node node, int variant, List<PlannedShard> shards) {
         List<ShardTarget> targets() {
@@ -39,7 +41,11 @@ public record PlannedShard(int ordinal, ShardId id, List<Node> copies, String re
         return copies.subList(copies.indexOf(node) + 1, copies.size());
     }
 
-    PlannedShard withCopies(List<Node> other) {
-        return new PlannedShard(ordinal, id, other, readerId, variant);
+    PlannedShard withOrdinal(int other) {
+        return new PlannedShard(other, id, copies, awaitsFailover, readerId, variant);
+    }
+
+    PlannedShard withCopies(List<Node> other, boolean awaits) {
+        return new PlannedShard(ordinal, id, other, awaits, readerId, variant);
     }
 }

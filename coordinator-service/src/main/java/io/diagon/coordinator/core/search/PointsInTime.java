@@ -9,6 +9,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.node.CloseReadersRequest;
 import io.diagon.protocol.node.CloseReadersResponse;
 import io.diagon.protocol.node.ListReadersRequest;
@@ -105,7 +106,19 @@ public final class PointsInTime {
             close(List.of(SearchContext.newBuilder().addAllReaders(readers).build()));
             throw new SearchPhaseException("create_pit", "all shards failed", failures);
         }
-        return new Opened(context.addAllReaders(readers).build(), plan.shards().size(), failures);
+        context.addAllReaders(salt.isEmpty() ? ofAllShards(plan, readers) : readers);
+        return new Opened(context.build(), plan.shards().size(), failures);
+    }
+
+    /** A scroll keeps a shard that it could not open as a reader without a node, so each page reports it as failed. */
+    private static List<SearchContext.Reader> ofAllShards(SearchPlan plan, List<SearchContext.Reader> opened) {
+        Map<ShardId, SearchContext.Reader> byShard = new LinkedHashMap<>();
+        plan.shards()
+                .forEach(shard -> byShard.put(
+                        shard.id(),
+                        SearchContext.Reader.newBuilder().setShard(shard.id()).build()));
+        opened.forEach(reader -> byShard.put(reader.getShard(), reader));
+        return List.copyOf(byShard.values());
     }
 
     /** Plans a search on the readers of the context. */
@@ -144,6 +157,7 @@ public final class PointsInTime {
                     shards.size(),
                     reader.getShard(),
                     node == null ? List.of() : List.of(node),
+                    false,
                     reader.getReaderId(),
                     variant));
         }
@@ -209,11 +223,13 @@ public final class PointsInTime {
         if (scroll.getReadersCount() == 0) {
             return ByteString.EMPTY; // the scroll has no shards
         }
-        SearchContext.Reader first = scroll.getReaders(0);
+        SearchContext.Reader first = scroll.getReadersList().stream()
+                .filter(reader -> !reader.getNodeId().isEmpty())
+                .findFirst()
+                .orElseThrow();
         Node node = state.get().node(first.getNodeId());
         if (node == null) {
-            throw new SearchException(
-                    ErrorCode.SEARCH_CONTEXT_MISSING, "No search context found for id [" + first.getReaderId() + "]");
+            throw SearchException.noSearchContext(first.getReaderId());
         }
         return client.call(
                         node,

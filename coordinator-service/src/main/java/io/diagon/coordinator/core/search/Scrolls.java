@@ -63,6 +63,10 @@ final class Scrolls {
         body.getShardBuilder().clearSearchAfter().addAllSearchAfter(after.getValuesList());
         SearchResponse response = phases.start(request.part(body.build()), paged -> pointsInTime.plan(paged, context))
                 .finish();
+        if (response.failures().stream().anyMatch(failure -> failure.code() == ErrorCode.SEARCH_CONTEXT_MISSING)) {
+            // All later pages would lack this shard too.
+            throw new SearchPhaseException("query", "Partial shards failure", response.failures());
+        }
         List<SearchHit> hits = response.hits().hits();
         SortKey last = hits.isEmpty() ? null : hits.getLast().sortKey();
         if (last != null) {

@@ -81,14 +81,15 @@ public final class SearchPlanner {
                             "no data nodes with criteria " + preference.nodes() + " found for shard: ["
                                     + target.index().getName() + "][" + number + "]");
                 }
-                shards.add(new PlannedShard(0, ShardKey.id(target.index(), number), copies, "", variant));
+                boolean awaitsFailover = selection.awaitsFailover(target.index().getUuid(), number);
+                shards.add(
+                        new PlannedShard(0, ShardKey.id(target.index(), number), copies, awaitsFailover, "", variant));
             }
         }
         // As in OpenSearch, equal hits are in the order of their shard's number, then of their index.
         shards.sort(Comparator.comparingInt(shard -> shard.id().getNumber()));
         for (int i = 0; i < shards.size(); i++) {
-            PlannedShard shard = shards.get(i);
-            shards.set(i, new PlannedShard(i, shard.id(), shard.copies(), "", shard.variant()));
+            shards.set(i, shards.get(i).withOrdinal(i));
         }
         long limit = ClusterSettings.MAX_SEARCHED_SHARDS.in(state.settings());
         if (shards.size() > limit) {
@@ -142,8 +143,10 @@ public final class SearchPlanner {
     /** Looks up the copies of the shard in the newest cluster state. */
     PlannedShard refreshCopies(PlannedShard shard, SearchRequest request) {
         Preference preference = Preference.parse(request.options().preference());
-        return shard.withCopies(selector.selectionForSearch(refresh.get(), preference)
-                .copies(shard.id().getIndexUuid(), shard.id().getNumber()));
+        ReplicaSelector.Selection selection = selector.selectionForSearch(refresh.get(), preference);
+        String uuid = shard.id().getIndexUuid();
+        int number = shard.id().getNumber();
+        return shard.withCopies(selection.copies(uuid, number), selection.awaitsFailover(uuid, number));
     }
 
     private ShardSearchRequest shardRequest(SearchRequest search, int shards, Variant variant) {

@@ -17,7 +17,7 @@ final class ShardAttempts {
     }
 
     private static final int MAX_REFRESHES = 6;
-    /** A replica is behind, and the primary does not answer. So many refreshes take 10 seconds, which is enough for a promotion. */
+    /** So many refreshes take 10 seconds, which is enough for a promotion, or for the start of an idle shard. */
     private static final int FAILOVER_REFRESHES = 17;
 
     private static final int MAX_DOUBLINGS = 4;
@@ -82,13 +82,19 @@ final class ShardAttempts {
         // A shard that no node has is most likely relocating. A node that can not be reached has most likely left.
         int limit =
                 switch (code) {
-                    case SHARD_NOT_FOUND -> MAX_REFRESHES;
-                    case NODE_NOT_CONNECTED -> 1;
+                    case SHARD_NOT_FOUND -> shard.awaitsFailover() ? FAILOVER_REFRESHES : MAX_REFRESHES;
+                    case NODE_NOT_CONNECTED -> shard.awaitsFailover() ? FAILOVER_REFRESHES : 1;
+                    case CIRCUIT_OPEN -> shard.awaitsFailover() ? FAILOVER_REFRESHES : 0;
                     default -> 0;
                 };
         return canMove && refreshes < (hasReplicaBehind ? FAILOVER_REFRESHES : limit)
                 ? NextStep.REFRESH_COPIES
                 : NextStep.FAIL;
+    }
+
+    /** Whether to look the copies up again, although the shard has none. */
+    boolean expectsCopy() {
+        return shard.awaitsFailover() && refreshes < FAILOVER_REFRESHES;
     }
 
     /** How long to wait before the next refresh. */

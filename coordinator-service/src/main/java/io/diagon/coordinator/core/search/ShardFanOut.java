@@ -377,8 +377,12 @@ final class ShardFanOut<R> {
 
     private void noCopyAvailable(ShardAttempts attempts) {
         PlannedShard shard = attempts.shard();
-        if (failures.containsKey(shard.ordinal())) {
+        if (attempts.expectsCopy()) {
+            backingOff.put(attempts, System.nanoTime() + attempts.backoffNanos());
+        } else if (failures.containsKey(shard.ordinal())) {
             open.remove(shard.ordinal()); // the failure of the last copy says more
+        } else if (!shard.readerId().isEmpty()) {
+            fail(attempts, SearchException.noSearchContext(shard.readerId()));
         } else {
             String name = "[" + shard.id().getIndexName() + "][" + shard.id().getNumber() + "]";
             fail(attempts, new SearchException(ErrorCode.NO_SHARD_AVAILABLE, "no shard available " + name));

@@ -114,7 +114,7 @@ class ShardBroadcastTest {
                 .run(
                         watcher.current(),
                         List.of(INDEX),
-                        false,
+                        ShardBroadcast.Copies.ACTIVE,
                         shards ->
                                 ShardsRequest.newBuilder().addAllShards(shards).build(),
                         ShardAdminServiceGrpc.getRefreshMethod(),

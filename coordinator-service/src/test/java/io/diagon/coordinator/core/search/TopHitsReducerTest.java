@@ -52,7 +52,7 @@ class TopHitsReducerTest {
             all.add(new Hit(shard, position, score));
         }
         return new QueryPhase.ShardQueryResult(
-                new PlannedShard(shard, ShardId.getDefaultInstance(), List.of(), "", 0),
+                new PlannedShard(shard, ShardId.getDefaultInstance(), List.of(), false, "", 0),
                 Node.getDefaultInstance(),
                 ShardSearchResponse.newBuilder().setTopHits(top).build(),
                 0,
