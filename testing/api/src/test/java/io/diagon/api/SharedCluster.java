@@ -1,15 +1,12 @@
 package io.diagon.api;
 
-import io.diagon.datanode.DataNodeApplication;
 import io.diagon.standalone.StandaloneApplication;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.stream.Stream;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
@@ -22,6 +19,7 @@ final class SharedCluster {
     /** The arguments of every data node. */
     private static final String[] DATA_NODE = {
         "--diagon.node.attributes.testattr=test", // published tests look for it
+        "--diagon.shutdown.grace=0s",
         "--diagon.path.s3-endpoints=http://127.0.0.1:*",
         "--diagon.search.file-cache-size=8MB" // smaller than the snapshot that S3RepositoryTest searches
     };
@@ -48,26 +46,10 @@ final class SharedCluster {
             FURTHER_NODES.pop().close();
         }
         while (FURTHER_NODES.size() + 1 < dataNodes) {
-            FURTHER_NODES.push(startDataNode("data-node-" + (FURTHER_NODES.size() + 1)));
+            FURTHER_NODES.push(ADDRESSES.startDataNode("data-node-" + (FURTHER_NODES.size() + 1), DATA_NODE));
         }
         Poll.until(
                 "the cluster has " + dataNodes + " data nodes",
                 () -> REST.get("/_cluster/health").get("number_of_data_nodes").asInt() == dataNodes);
-    }
-
-    private static ConfigurableApplicationContext startDataNode(String name) {
-        List<Integer> ports = StandaloneCluster.freePorts(2);
-        Stream<String> own = Stream.of(
-                "--diagon.node.name=" + name,
-                "--server.port=" + ports.getFirst(),
-                "--diagon.grpc.port=" + ports.getLast(),
-                "--diagon.masters=" + ADDRESSES.masters(),
-                "--diagon.shutdown.grace=0s",
-                "--diagon.path.data=" + directory().resolve(name),
-                "--diagon.path.repo=" + directory().resolve("repositories"));
-        return new SpringApplicationBuilder(DataNodeApplication.class)
-                .properties("spring.config.name=datanode", "management.metrics.use-global-registry=false")
-                .registerShutdownHook(false)
-                .run(Stream.concat(own, Stream.of(DATA_NODE)).toArray(String[]::new));
     }
 }

@@ -1,5 +1,6 @@
 package io.diagon.api;
 
+import io.diagon.datanode.DataNodeApplication;
 import io.diagon.testing.Directories;
 import io.diagon.testing.Repository;
 import java.io.IOException;
@@ -8,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /** The ports and the data directory of a standalone cluster. */
 record StandaloneCluster(List<Integer> ports, Path directory) {
@@ -43,6 +46,22 @@ record StandaloneCluster(List<Integer> ports, Path directory) {
                 "--diagon.ingest.attachment-module=" + Repository.ROOT.resolve("libraries/attachments/target/module"),
                 "--diagon.embeddings.module=" + Repository.ROOT.resolve("libraries/embeddings/target/module"));
         return Stream.concat(own, Stream.of(more)).toArray(String[]::new);
+    }
+
+    /** Starts a further data node in this JVM. The other nodes reach it through sockets. */
+    ConfigurableApplicationContext startDataNode(String name, String... arguments) {
+        List<Integer> ports = freePorts(2);
+        Stream<String> own = Stream.of(
+                "--diagon.node.name=" + name,
+                "--server.port=" + ports.getFirst(),
+                "--diagon.grpc.port=" + ports.getLast(),
+                "--diagon.masters=" + masters(),
+                "--diagon.path.data=" + directory().resolve(name),
+                "--diagon.path.repo=" + directory().resolve("repositories"));
+        return new SpringApplicationBuilder(DataNodeApplication.class)
+                .properties("spring.config.name=datanode", "management.metrics.use-global-registry=false")
+                .registerShutdownHook(false)
+                .run(Stream.concat(own, Stream.of(arguments)).toArray(String[]::new));
     }
 
     /** The gRPC address of the master. */

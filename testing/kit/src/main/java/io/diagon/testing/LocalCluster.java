@@ -303,6 +303,11 @@ public final class LocalCluster implements AutoCloseable {
         return directory.resolve("data").resolve(name);
     }
 
+    /** The directory with the files of analyzers. */
+    public Path dictionaries() {
+        return directory.resolve("dictionaries");
+    }
+
     /** The directory of snapshot repositories. */
     public Path repositories() {
         return directory.resolve("repositories");

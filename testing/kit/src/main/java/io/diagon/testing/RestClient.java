@@ -11,6 +11,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -49,6 +50,11 @@ public final class RestClient {
         public JsonNode json() {
             return JSON.readTree(text);
         }
+    }
+
+    /** A client of the same secure cluster for another user. */
+    public RestClient as(String user, String password) {
+        return new RestClient(base, new Login(Objects.requireNonNull(login).tls, user, password));
     }
 
     public String base() {
