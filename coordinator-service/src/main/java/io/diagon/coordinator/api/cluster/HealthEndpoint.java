@@ -187,8 +187,7 @@ final class HealthEndpoint implements RestEndpoint {
     }
 
     private static boolean exists(ClusterState state, String name) {
-        return state.indices().containsKey(name)
-                || state.indices().values().stream().anyMatch(candidate -> candidate.containsAliases(name));
+        return state.indices().containsKey(name) || !state.members(name).isEmpty();
     }
 
     private static ClusterHealth health(ClusterState state, RestRequest request) {
