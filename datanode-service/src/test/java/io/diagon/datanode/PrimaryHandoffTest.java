@@ -3,15 +3,18 @@ package io.diagon.datanode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.datanode.shard.ShardState;
-import io.diagon.protocol.node.CloseReadersRequest;
 import io.diagon.protocol.node.NodeBulkRequest;
+import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.OpenReadersRequest;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
+import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardSearchServiceGrpc;
 import io.diagon.protocol.node.ShardTarget;
 import io.diagon.protocol.node.ShardWriteServiceGrpc;
+import io.diagon.protocol.search.ShardSearchRequest;
+import io.diagon.protocol.search.ShardSearchResponse;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
 import java.time.Duration;
@@ -104,10 +107,10 @@ class PrimaryHandoffTest extends ReplicatedShardFixture {
     }
 
     @Test
-    void relocatedCopyStaysOpenWhileAPointInTimeUsesIt() throws Exception {
+    void pointInTimeOutlivesARelocatedCopy() throws Exception {
         startMaster(Map.of());
         Copy first = startPrimary("a", "p");
-        bulk(first, index("1", "word"));
+        tryBulk(first, RefreshPolicy.IMMEDIATE, 0, 30_000, index("1", "word"));
         var search = ShardSearchServiceGrpc.newBlockingStub(first.channel());
         String reader = search.openReaders(OpenReadersRequest.newBuilder()
                         .setKeepAliveMillis(Duration.ofHours(1).toMillis())
@@ -120,18 +123,23 @@ class PrimaryHandoffTest extends ReplicatedShardFixture {
         master.relocate(second.id(), "t");
         master.await(state -> state.getRouting(0).getShards(0).getAllocationId().equals("t"));
 
-        long longerThanTheGrace = System.nanoTime() + Duration.ofSeconds(4).toNanos();
-        while (System.nanoTime() < longerThanTheGrace) {
-            assertThat(first.node().shardState(SHARD.getIndexUuid(), 0)).isEqualTo(ShardState.STARTED);
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-        }
-        search.closeReaders(
-                CloseReadersRequest.newBuilder().addReaderIds(reader).build());
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         while (first.node().shardState(SHARD.getIndexUuid(), 0) != ShardState.CLOSED) {
             assertThat(System.nanoTime()).as("the copy is still open").isLessThan(deadline);
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
+
+        ShardSearchRequest.Builder all = ShardSearchRequest.newBuilder().setTrackTotalHitsUpTo(-1);
+        all.getQueryBuilder().getMatchAllBuilder();
+        ShardResult result = search.query(NodeQueryRequest.newBuilder()
+                        .addTargets(ShardTarget.newBuilder().setShard(SHARD).setReaderId(reader))
+                        .setShardSearchRequest(all.build().toByteString())
+                        .build())
+                .getResults(0);
+        assertThat(ShardSearchResponse.parseFrom(result.getResponse())
+                        .getTopHits()
+                        .getTotalHits())
+                .isOne();
     }
 
     @Test

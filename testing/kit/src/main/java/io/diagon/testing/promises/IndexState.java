@@ -233,9 +233,8 @@ public enum IndexState {
     }
 
     void create(TableIndex index) {
-        // A move for balance would fail a split, and hide which copy was promoted.
         String settings = """
-            "routing.rebalance.enable": "none", "routing.allocation.include._name": "%s", "write.min_in_sync": %d,""".formatted(
+            "routing.allocation.include._name": "%s", "write.min_in_sync": %d,""".formatted(
                         traits.contains(Trait.ON_TWO_NODES) ? String.join(",", index.cluster.restartable()) : "*",
                         traits.contains(Trait.TWO_IN_SYNC) ? 2 : 1);
         index.send("PUT", "/" + index.name, index.definition(settings));

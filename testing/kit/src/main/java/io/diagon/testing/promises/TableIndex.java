@@ -22,8 +22,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** An index with two shards and a replica, and a model of its documents. Only reads may run concurrently. */
 final class TableIndex implements AutoCloseable {
+    /** A move for balance would fail a split, and hide which copy was promoted. */
     private static final String DEFINITION = """
-        {"settings": {%s "number_of_shards": 2, "number_of_routing_shards": 4, "number_of_replicas": 1, "analysis": {
+        {"settings": {%s "number_of_shards": 2, "number_of_routing_shards": 4, "number_of_replicas": 1,
+           "routing.rebalance.enable": "none", "analysis": {
            "filter": {"synonyms": {"type": "synonym_graph", "synonyms_path": "%s", "updateable": true}},
            "analyzer": {"with_synonyms": {"tokenizer": "standard", "filter": ["synonyms"]}}}},
          "mappings": {"properties": {
