@@ -22,17 +22,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** An index with two shards and a replica, and a model of its documents. Only reads may run concurrently. */
 final class TableIndex implements AutoCloseable {
-    /** A move for balance would fail a split, and hide which copy was promoted. */
-    private static final String DEFINITION = """
-        {"settings": {%s "number_of_shards": 2, "number_of_routing_shards": 4, "number_of_replicas": 1,
-           "routing.rebalance.enable": "none", "analysis": {
-           "filter": {"synonyms": {"type": "synonym_graph", "synonyms_path": "%s", "updateable": true}},
-           "analyzer": {"with_synonyms": {"tokenizer": "standard", "filter": ["synonyms"]}}}},
-         "mappings": {"properties": {
-           "@timestamp": {"type": "date"}, "born": {"type": "date"}, "n": {"type": "long"}, "stock": {"type": "long"},
-           "tenant": {"type": "keyword"}, "parts": {"type": "nested", "properties": {"size": {"type": "long"}}},
-           "text": {"type": "text", "analyzer": "standard", "search_analyzer": "with_synonyms"}}}}""";
-
     /** @param n is also the id */
     record Document(int n, int stock) {
         boolean isNorth() {
@@ -75,7 +64,16 @@ final class TableIndex implements AutoCloseable {
     /** @param settings JSON members, each followed by a comma */
     String definition(String settings) {
         writeSynonyms("up => north");
-        return DEFINITION.formatted(settings, prefix);
+        // A move for balance would fail a split, and hide which copy was promoted.
+        return """
+            {"settings": {%s "number_of_shards": 2, "number_of_routing_shards": 4, "number_of_replicas": 1,
+               "routing.rebalance.enable": "none", "analysis": {
+               "filter": {"synonyms": {"type": "synonym_graph", "synonyms_path": "%s", "updateable": true}},
+               "analyzer": {"with_synonyms": {"tokenizer": "standard", "filter": ["synonyms"]}}}},
+             "mappings": {"properties": {
+               "@timestamp": {"type": "date"}, "born": {"type": "date"}, "n": {"type": "long"}, "stock": {"type": "long"},
+               "tenant": {"type": "keyword"}, "parts": {"type": "nested", "properties": {"size": {"type": "long"}}},
+               "text": {"type": "text", "analyzer": "standard", "search_analyzer": "with_synonyms"}}}}""".formatted(settings, prefix);
     }
 
     void writeSynonyms(String rules) {
