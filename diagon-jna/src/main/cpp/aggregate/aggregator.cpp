@@ -33,8 +33,7 @@ ShardAggregator::ShardAggregator(const Aggregations& aggregations, const QueryCo
     : context_{context, &buckets_, &context, make_top_hits, false, false, &aggregations, max_matches},
       aggregators_(aggregations, context_) {}
 
-void ShardAggregator::collect_live(size_t segment, uint32_t begin, uint32_t end) {
-  const BitSet* live = context_.snapshot.segment(segment).live_docs();
+void ShardAggregator::collect_live(size_t segment, const BitSet* live, uint32_t begin, uint32_t end) {
   if (std::exchange(live_segment_, segment) != segment) {
     aggregators_.begin_segment(segment);
     is_precomputed_ = live == nullptr && aggregators_.skip_precomputed(begin == 0);

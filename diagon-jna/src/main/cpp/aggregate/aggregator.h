@@ -275,7 +275,11 @@ class ShardAggregator {
   // Collects the live documents in [from, to) of a segment in which all documents match. Replaces begin_segment and
   // collect. Ranges ascend, and `from` is a multiple of kBatch. Of the aggregators that are merged, one must get the
   // range that starts at 0.
-  void collect_live(size_t segment, uint32_t from, uint32_t to);
+  void collect_live(size_t segment, uint32_t from, uint32_t to) {
+    collect_live(segment, context_.snapshot.segment(segment).live_docs(), from, to);
+  }
+  // The same for a part of the live documents; null: the segment has no others.
+  void collect_live(size_t segment, const BitSet* live, uint32_t from, uint32_t to);
   // See Aggregator::merge.
   bool can_merge() const { return aggregators_.can_merge(); }
   void merge(ShardAggregator& other) { aggregators_.merge(other.aggregators_, std::array{0u}); }

@@ -2,6 +2,7 @@
 #include <array>
 
 #include "aggregate/aggregator.h"
+#include "aggregate/alias_docs.h"
 #include "aggregate/bucket_order.h"
 #include "aggregate/bucket_ords.h"
 #include "aggregate/composite_keys.h"
@@ -100,15 +101,17 @@ class MultiTermsAggregator final : public Aggregator {
     }
   }
   void find_live_keys() {
+    AliasDocs aliases(context_);
     has_live_keys_ = true;
     std::array<uint32_t, kBatch> docs;
     for (size_t segment = 0; segment < context_.snapshot.segment_count(); ++segment) {
       const SegmentReader& reader = context_.snapshot.segment(segment);
+      const BitSet* live = aliases.live_docs(segment);
       keys_.begin_segment(segment);
       for (uint32_t from = 0; from < reader.max_doc() && !context_.deadline->expired(); from += kBatch) {
         uint32_t count = 0;
         for (uint32_t doc = from; doc < std::min(from + kBatch, reader.max_doc()); ++doc) {
-          if (reader.live_docs() == nullptr || reader.live_docs()->get(doc)) docs[count++] = doc;
+          if (live == nullptr || live->get(doc)) docs[count++] = doc;
         }
         keys_.each_key({docs.data(), count}, nullptr, [&](size_t, const uint64_t* key) { table_.find_or_add(key); });
       }

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "aggregate/aggregator.h"
+#include "aggregate/alias_docs.h"
 #include "aggregate/background.h"
 #include "aggregate/bucket_order.h"
 #include "aggregate/bucket_ords.h"
@@ -263,15 +264,17 @@ class TermsAggregator final : public Aggregator {
     }
   }
   void find_live_keys() {
+    AliasDocs aliases(context_);
     BucketOrds found(context_);
     if (keys_.size() != 0) found.use_range(keys_.first(), keys_.size());
     for (size_t segment = 0; segment < context_.snapshot.segment_count(); ++segment) {
       keys_.begin_segment(segment);
       const SegmentReader& reader = context_.snapshot.segment(segment);
+      const BitSet* live = aliases.live_docs(segment);
       const Column* column = source_.column(segment);
       for (uint32_t doc = 0; column != nullptr && doc < reader.max_doc(); ++doc) {
         if (doc % kBatch == 0) context_.deadline->expired();  // fails if the request was cancelled
-        if (reader.live_docs() != nullptr && !reader.live_docs()->get(doc)) continue;
+        if (live != nullptr && !live->get(doc)) continue;
         each_value(
             column, {&doc, 1},
             [&](size_t, int64_t value) {

@@ -33,6 +33,7 @@ class AnalyzerRegistry {
   // The normalizer that makes collation keys. Throws kIllegalArgument if a parameter is invalid.
   const Analyzer* collation(const std::string& parameters_json) const;
 
+  const v1::AnalysisSettings& settings() const noexcept { return settings_; }
   // The handle of these settings in the text library. The first call opens it.
   uint64_t library_handle() const;
 

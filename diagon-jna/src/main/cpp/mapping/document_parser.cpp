@@ -66,8 +66,8 @@ class DocumentWalker {
           object_values(*direct->object, path, child, depth, 0);
         else
           member(path, child, depth, 0);
-      } catch (const Error&) {
-        if (!options_.acknowledged) throw;
+      } catch (const Error& error) {
+        if (!options_.acknowledged || error.code() == ErrorCode::kCircuitBreaking) throw;
       }
       path.resize(length);
     }

@@ -163,6 +163,28 @@ bool has_match(const QueryContext& context, const v1::Query& query, bool& in_tim
   return response.top_hits().total_hits() > 0;
 }
 
+bool has_suggesters(const v1::ShardSearchRequest& request) {
+  return !request.suggesters().empty() || !request.term_suggesters().empty() || !request.phrase_suggesters().empty() ||
+         !request.collate_queries().empty();
+}
+
+// Returns false after a timeout.
+bool run_suggesters(const QueryContext& context, const v1::ShardSearchRequest& request,
+                    v1::ShardSearchResponse& response) {
+  bool in_time = true;
+  for (const auto& suggester : request.suggesters())
+    in_time &= suggest(context, suggester, *response.add_suggestions());
+  for (const auto& suggester : request.term_suggesters())
+    in_time &= suggest_terms(context, suggester, *response.add_corrections());
+  for (const auto& suggester : request.phrase_suggesters())
+    in_time &= suggest_phrases(context, suggester, *response.add_corrections());
+  reporting_query_errors([&] {
+    for (const auto& query : request.collate_queries())
+      response.add_collate_matches(has_match(context, query, in_time));
+  });
+  return in_time;
+}
+
 }  // namespace
 
 void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, int64_t timeout_millis,
@@ -202,16 +224,14 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
   reporting_query_errors([&] { query_with_prefetch(snapshot, context, request, std::ref(query_phase)); });
   context.profiler = nullptr;
   bool in_time = !deadline.was_noticed();
-  for (const auto& suggester : request.suggesters())
-    in_time &= suggest(context, suggester, *response.add_suggestions());
-  for (const auto& suggester : request.term_suggesters())
-    in_time &= suggest_terms(context, suggester, *response.add_corrections());
-  for (const auto& suggester : request.phrase_suggesters())
-    in_time &= suggest_phrases(context, suggester, *response.add_corrections());
-  reporting_query_errors([&] {
-    for (const auto& query : request.collate_queries())
-      response.add_collate_matches(has_match(context, query, in_time));
-  });
+  if (request.has_alias_filter() && has_suggesters(request)) {
+    const auto aliases = restrict_to_aliases(snapshot, request);
+    QueryContext of_aliases{*aliases, request.now_millis(), nullptr, 0, &memory, &deadline};
+    of_aliases.derived = context.derived;
+    in_time &= run_suggesters(of_aliases, request, response);
+  } else {
+    in_time &= run_suggesters(context, request, response);
+  }
   response.set_timed_out(!in_time);
   search_usage.query_nanos = clock_nanos(CLOCK_MONOTONIC) - start;
   if (request.has_fetch()) {

@@ -202,18 +202,26 @@ class ParsedDocuments::Builder final : public FieldSink {
   // Adds the terms of completion fields with contexts, after the document is parsed: a context may be a value of
   // another field.
   void add_completions() {
-    for (auto& [field, document, contexts, term] : completions_) {
-      for (size_t i = 0; i < field->contexts.size(); ++i) {
-        if (!field->contexts[i].path().empty()) add_contexts(field->contexts[i], context_byte(i), document, contexts);
+    for (Completed& completion : completions_) {
+      try {
+        add_completion(completion);
+      } catch (const Error&) {
+        if (!acknowledged_) throw;
       }
-      std::ranges::sort(contexts);
-      contexts.erase(std::unique(contexts.begin(), contexts.end()), contexts.end());
-      if (contexts.empty() && !acknowledged_)
-        reject_argument("Contexts are mandatory in context enabled completion field [" + field->name + "]");
-      for (const std::string& context : contexts) {
-        if (context.size() + term.size() >= kMaxTermBytes) fail_immense_term(*field);
-        add_term(*field, document, context + Completion::kContextEnd + term);
-      }
+    }
+  }
+  void add_completion(Completed& completion) {
+    auto& [field, document, contexts, term] = completion;
+    for (size_t i = 0; i < field->contexts.size(); ++i) {
+      if (!field->contexts[i].path().empty()) add_contexts(field->contexts[i], context_byte(i), document, contexts);
+    }
+    std::ranges::sort(contexts);
+    contexts.erase(std::unique(contexts.begin(), contexts.end()), contexts.end());
+    if (contexts.empty())
+      reject_argument("Contexts are mandatory in context enabled completion field [" + field->name + "]");
+    for (const std::string& context : contexts) {
+      if (context.size() + term.size() >= kMaxTermBytes) fail_immense_term(*field);
+      add_term(*field, document, context + Completion::kContextEnd + term);
     }
   }
   // Adds the values that the document has in the field of the context.

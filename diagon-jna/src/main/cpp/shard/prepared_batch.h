@@ -29,6 +29,7 @@ class PreparedBatch {
 
   PreparedBatch(std::shared_ptr<const Schema> schema, v1::WriteBatch batch, QueryIndexer index_query);
 
+  const std::shared_ptr<const Schema>& schema() const noexcept { return schema_; }
   const PreparedTokens* tokens() const noexcept { return tokens_.get(); }
   const ParsedDocuments& documents() const noexcept { return documents_; }
   // See WriteOperation.prepared. Throws kIllegalArgument if there is no such operation, or its document is taken.

@@ -21,6 +21,7 @@
 #include "segment/segment.h"
 #include "segment/write_buffer.h"
 #include "shard/commit.h"
+#include "shard/logged_definition.h"
 #include "shard/merge_policy.h"
 #include "shard/prepared_batch.h"
 #include "shard/view.h"
@@ -90,6 +91,7 @@ class Shard {
   };
   struct Buffer {
     WriteBuffer documents;
+    std::shared_ptr<const Schema> logged;  // of the last WriteResult.definition
     TrackedMemory memory{MemoryCategory::kWriteBuffers};
   };
   // A buffer whose segment is being written, and the shard as of the moment at which it was frozen.
@@ -205,6 +207,9 @@ class Shard {
   uint64_t merged_docs_ = 0, merged_bytes_ = 0;  // the inputs of all finished merges
   uint64_t generation_ = 0;
   bool closed_ = false;
+
+  LoggedDefinition logged_;    // the last WriteResult.definition; guarded by write_mutex_
+  LoggedDefinition replayed_;  // the last WriteOperation.definition; no other write runs beside a replay
 
   std::atomic<bool> is_closing_{false}, has_remote_segments_{false};
   std::atomic<uint64_t> buffer_bytes_{0};

@@ -96,7 +96,10 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
   Parsing parsing{prepared, index_query, {}};
   if (has_remote_segments_) load_ids(ids_of(batch.operations()));
   refresh_if_full(max_bytes);  // fails before anything is written
+  if (batch.origin() == v1::PRIMARY && replayed_.schema) replayed_ = {};
   for (auto& operation : *batch.mutable_operations()) {
+    if (batch.origin() == v1::HISTORY && !operation.definition().empty() && operation.definition() != replayed_.bytes)
+      replayed_ = LoggedDefinition::parse(operation.definition(), *schema(), name_.index);
     v1::WriteResult& result = *results.add_results();
     try {
       if (v1::IndexMapping missing; !apply(operation, batch, parsing, result, missing)) {
@@ -136,13 +139,22 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
   PreparedBatch::Entry own;
   if (!is_prepared) own.document = {id, operation.routing(), std::move(*operation.mutable_source())};
   auto& [document, parsed] = is_prepared ? parsing.prepared->entry(operation) : own;
-  const std::shared_ptr<const Schema> own_schema = is_delete || parsed ? nullptr : schema();
+  std::shared_ptr<const Schema> own_schema;
+  if (!is_delete && !parsed) own_schema = replayed_.schema ? replayed_.schema : schema();
   std::optional<Error> failure;  // a version conflict comes first
   bool is_mapped = true;
   try {
     parsing.own.clear();
-    if (own_schema != nullptr)
-      is_mapped = parsing.own.add(*own_schema, document, parse_options(batch, operation, parsing.index_query), missing);
+    if (own_schema != nullptr) {
+      const ParseOptions options = parse_options(batch, operation, parsing.index_query);
+      is_mapped = parsing.own.add(*own_schema, document, options, missing);
+      if (!is_mapped && replayed_.schema) {  // a damaged log has lost the definition of this document
+        replayed_ = {};
+        missing.Clear();
+        own_schema = schema();
+        is_mapped = parsing.own.add(*own_schema, document, options, missing);
+      }
+    }
   } catch (const Error& error) {
     failure = error;
   }
@@ -169,7 +181,14 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
   if (!is_mapped) return false;
   if (!is_delete) {
     state.unlock();
+    const auto& used = parsed ? parsing.prepared->schema() : own_schema;
+    const bool logs_definition = batch.returns_definitions() && buffer_->logged != used;
+    if (logs_definition) {
+      if (logged_.schema != used) logged_ = LoggedDefinition::of(used);
+      result.set_definition(logged_.bytes);
+    }
     buffer_->documents.index(parsed ? parsing.prepared->documents() : parsing.own, parsed.value_or(0));
+    if (logs_definition) buffer_->logged = used;
     state.lock();
   }
   if (current.exists) remove_locked(id);

@@ -18,7 +18,9 @@ constexpr size_t kCachedViews = 64;
 // The documents of a shard, or the nested documents at one path.
 class RestrictedSnapshot final : public Snapshot {
  public:
-  RestrictedSnapshot(const Snapshot& all, const v1::ReadRestriction& restriction) : all_(all), root_(*this) {
+  // A visible document also matches `filter`, unless that is null.
+  RestrictedSnapshot(const Snapshot& all, const v1::ReadRestriction& restriction, const Weight* filter)
+      : all_(all), root_(*this) {
     if (restriction.has_fields()) {
       const Schema& whole = all.schema();
       rules_ = std::make_unique<FieldRules>(restriction.fields());
@@ -28,8 +30,14 @@ class RestrictedSnapshot final : public Snapshot {
     const Deadline never;  // a must_not clause that stops early would show too much
     const QueryContext context{all, restriction.now_millis(), nullptr, 0, &memory, &never};
     auto weight = restriction.has_documents() ? compile(restriction.documents(), context, false) : nullptr;
-    for (size_t i = 0; i < all.segment_count(); ++i)
-      add_segment(weight ? matching_docs(*weight, all.segment(i), i) : BitSet(all.segment(i).max_doc(), true));
+    for (size_t i = 0; i < all.segment_count(); ++i) {
+      BitSet visible = weight ? matching_docs(*weight, all.segment(i), i) : BitSet(all.segment(i).max_doc(), true);
+      if (filter != nullptr) {
+        const BitSet matches = matching_docs(*filter, all.segment(i), i);
+        for (size_t w = 0; w < visible.word_count(); ++w) visible.words()[w] &= matches.words()[w];
+      }
+      add_segment(std::move(visible));
+    }
     for (const auto& [path, definition] : schema().nested()) {  // outer paths come first
       const RestrictedSnapshot& outer = definition.outer == nullptr ? *this : *nested_.at(definition.outer->path);
       nested_[path] = std::make_unique<RestrictedSnapshot>(*all.nested(path), outer);
@@ -96,25 +104,49 @@ std::optional<StoredDocument> find_document(const Snapshot& view, const v1::GetR
   return std::nullopt;
 }
 
-}  // namespace
+std::shared_ptr<const Snapshot> build_view(const Snapshot& shard, const std::string& restriction,
+                                           const Weight* filter) {
+  v1::ReadRestriction parsed;
+  if (!parsed.ParseFromString(restriction)) throw Error(ErrorCode::kIllegalArgument, "read restriction is malformed");
+  return std::make_shared<const RestrictedSnapshot>(shard, parsed, filter);
+}
 
-std::shared_ptr<const Snapshot> restrict_snapshot(const Snapshot& shard, const std::string& restriction) {
-  if (restriction.empty()) return {std::shared_ptr<const Snapshot>(), &shard};  // not owned
+template <typename Build>
+std::shared_ptr<const Snapshot> cached_view(const Snapshot& shard, const std::string& key, Build&& build) {
   auto& [mutex, views] = dynamic_cast<const ShardSnapshot&>(shard).views();
   std::unique_lock lock(mutex);
-  auto found = std::find_if(views.begin(), views.end(), [&](const auto& view) { return view.first == restriction; });
+  auto found = std::find_if(views.begin(), views.end(), [&](const auto& view) { return view.first == key; });
   if (found != views.end()) {
     views.splice(views.begin(), views, found);
     return found->second;
   }
   lock.unlock();  // other users do not wait, but two requests may build the same view
-  v1::ReadRestriction parsed;
-  if (!parsed.ParseFromString(restriction)) throw Error(ErrorCode::kIllegalArgument, "read restriction is malformed");
-  auto view = std::make_shared<const RestrictedSnapshot>(shard, parsed);
+  const std::shared_ptr<const Snapshot> view = build();
   lock.lock();
-  views.emplace_front(restriction, view);
+  views.emplace_front(key, view);
   if (views.size() > kCachedViews) views.pop_back();
   return view;
+}
+
+}  // namespace
+
+std::shared_ptr<const Snapshot> restrict_snapshot(const Snapshot& shard, const std::string& restriction) {
+  if (restriction.empty()) return {std::shared_ptr<const Snapshot>(), &shard};  // not owned
+  return cached_view(shard, restriction, [&] { return build_view(shard, restriction, nullptr); });
+}
+
+std::shared_ptr<const Snapshot> restrict_to_aliases(const Snapshot& shard, const v1::ShardSearchRequest& request) {
+  auto build = [&] {
+    if (NoDiskWait::is_active()) throw WorkerThreadRequired();  // building the view may take long
+    const auto permitted = restrict_snapshot(shard, request.restriction());
+    MemoryBudget memory(request.memory_limit_bytes());
+    const Deadline never;  // as for the query of the restriction
+    const QueryContext context{*permitted, request.now_millis(), nullptr, 0, &memory, &never};
+    return build_view(shard, request.restriction(), compile(request.alias_filter(), context, false).get());
+  };
+  const std::string filter = request.alias_filter().SerializeAsString();
+  if (filter.find("now") != std::string::npos) return build();
+  return cached_view(shard, request.restriction() + '\0' + filter, build);  // no field of a message has the tag 0
 }
 
 v1::GetResponse get_restricted(Shard& shard, const v1::GetRequest& request) {

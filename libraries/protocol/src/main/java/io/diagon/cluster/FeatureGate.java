@@ -48,7 +48,12 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.CreateIndexCommand.history", 1),
             Map.entry("diagon.v1.ShardUpload.check", Uploads.SCRUB_LEVEL),
             Map.entry("diagon.v1.UploadReports.Report.check", Uploads.SCRUB_LEVEL),
-            Map.entry("diagon.v1.ReplicationService.ReadSegment", Uploads.SCRUB_LEVEL)));
+            Map.entry("diagon.v1.ReplicationService.ReadSegment", Uploads.SCRUB_LEVEL),
+            // An older data node ignores it, and answers as it did before the upgrade.
+            Map.entry("diagon.v1.ShardSearchRequest.alias_filter", 1),
+            Map.entry("diagon.v1.WriteBatch.returns_definitions", 2),
+            Map.entry("diagon.v1.WriteOperation.definition", 2),
+            Map.entry("diagon.v1.WriteResult.definition", 2)));
 
     /**
      * Reads the message only while an upgrade is unfinished.
