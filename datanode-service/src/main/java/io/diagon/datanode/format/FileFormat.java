@@ -30,6 +30,11 @@ public enum FileFormat {
         featureLevel = Math.max(level, FeatureLevels.OLDEST);
     }
 
+    /** Whether new records of translogs have {@code WriteOperation.definition}. */
+    public static boolean logsDefinitions() {
+        return featureLevel >= 2;
+    }
+
     /** The version of new files. */
     public int written() {
         return versions[featureLevel - FeatureLevels.OLDEST];

@@ -1,5 +1,6 @@
 package io.diagon.datanode.shard;
 
+import io.diagon.datanode.format.FileFormat;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -88,24 +89,35 @@ public final class DynamicMappingWriter {
      * Writes operations from the log of a primary. Fails if one of them fails.
      *
      * @param write calls the engine
+     * @return the operations for the log of this shard, if they come from another one
      */
-    public void replay(
-            ShardId shard,
+    public List<WriteOperation> replay(
+            IndexShard shard,
             ShardEngine engine,
             List<WriteOperation> operations,
-            long primaryTerm,
             Function<WriteBatch, WriteBatchResult> write) {
         WriteBatch batch = WriteBatch.newBuilder()
                 .addAllOperations(operations)
                 .setOrigin(WriteOrigin.HISTORY)
-                .setPrimaryTerm(primaryTerm)
+                .setPrimaryTerm(shard.assignment().primaryTerm())
+                .setGcDeletesMillis(shard.settings().gcDeletesMillis())
+                .setReturnsDefinitions(FileFormat.logsDefinitions())
                 .setNowMillis(System.currentTimeMillis())
                 .build();
-        for (WriteResult result : write(shard, engine, batch, write)) {
+        List<WriteOperation> logged = new ArrayList<>(operations.size());
+        for (WriteResult result : write(shard.id(), engine, batch, write)) {
             if (result.hasFailure()) {
                 throw new SearchException(result.getFailure());
             }
+            WriteOperation operation = operations.get(logged.size());
+            logged.add(
+                    result.getDefinition().isEmpty()
+                            ? operation
+                            : operation.toBuilder()
+                                    .setDefinition(result.getDefinition())
+                                    .build());
         }
+        return logged;
     }
 
     /** @param refused whether to write only the next operation, without the fields that the mapping lacks */

@@ -192,7 +192,7 @@ public final class IndexShard {
                     && wanted.needsManifest(open.engine().describe(), replicationState.maxSeqNo(), remote.recorded())) {
                 open.maintenance().install(0, source.fetchRecorded(this, store.incoming(key())));
             }
-            new LogReplay(this, open, writes).run();
+            open.maintenance().withoutCommits(new LogReplay(this, open, writes)::run);
             becomePrimary(wanted);
             open.maintenance().written();
             observer.promoted();

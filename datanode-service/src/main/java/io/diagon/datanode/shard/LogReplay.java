@@ -72,7 +72,7 @@ final class LogReplay {
         if (batch.isEmpty()) {
             return;
         }
-        writes.replay(shard.id(), opened.engine(), batch, shard.assignment().primaryTerm(), opened.engine()::write);
+        writes.replay(shard, opened.engine(), batch, opened.engine()::write);
         shard.recovery().replayedLocally(batch.size());
         batch.clear();
         bytes = 0;

@@ -167,13 +167,12 @@ public final class Salvage {
         // With the new term, no if_seq_no from before the accident matches a new number by chance.
         long term = shard.assignment().primaryTerm();
         writes.replay(
-                shard.id(),
+                shard,
                 engine,
                 List.of(operation.toBuilder()
                         .setSeqNo(next++)
                         .setPrimaryTerm(term)
                         .build()),
-                term,
                 engine::write);
     }
 }

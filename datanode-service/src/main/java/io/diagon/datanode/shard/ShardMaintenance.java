@@ -196,6 +196,16 @@ public final class ShardMaintenance {
         }
     }
 
+    /** For a replay. The log has a {@code WriteOperation.definition} only after the views that its primary made. */
+    void withoutCommits(Runnable replay) {
+        flushLock.lock();
+        try {
+            replay.run();
+        } finally {
+            flushLock.unlock();
+        }
+    }
+
     /** Returns the checkpoint. It is never above the global checkpoint, so no later primary undoes a commit. Needs the flush lock. */
     private long commit() {
         assert flushLock.isHeldByCurrentThread();

@@ -24,7 +24,7 @@ import java.util.Map;
  * @param maxFields limit of fields that documents may add to the mapping
  * @param maxDepth limit of levels of objects in documents
  * @param maxNestedObjects limit of nested documents in one document
- * @param gcDeletes how long the version of a deleted document counts
+ * @param gcDeletesMillis how long the version of a deleted document counts
  * @param slowLog from when operations are logged
  * @param isPartial whether uploaded segments leave the disk
  */
@@ -40,7 +40,7 @@ public record ShardSettings(
         int maxFields,
         int maxDepth,
         int maxNestedObjects,
-        Duration gcDeletes,
+        long gcDeletesMillis,
         SlowLog.Settings slowLog,
         boolean isPartial) {
 
@@ -67,7 +67,7 @@ public record ShardSettings(
                 IndexSettings.TOTAL_FIELDS_LIMIT.in(settings),
                 IndexSettings.DEPTH_LIMIT.in(settings),
                 IndexSettings.NESTED_OBJECTS_LIMIT.in(settings),
-                IndexSettings.GC_DELETES.in(settings),
+                Math.clamp(IndexSettings.GC_DELETES.in(settings).toMillis(), 0, Long.MAX_VALUE / 2),
                 SlowLog.Settings.of(settings),
                 IndexSettings.DATA_LOCALITY.in(settings).equals("partial"));
     }

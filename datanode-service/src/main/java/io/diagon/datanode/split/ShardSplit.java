@@ -223,7 +223,7 @@ final class ShardSplit implements Runnable {
     private final class Forwarded implements PrimaryGroup.Batch {
         private final IndexShard shard;
         private final List<WriteOperation> operations;
-        private boolean isApplied;
+        private List<WriteOperation> applied = List.of();
 
         Forwarded(IndexShard shard, List<WriteOperation> operations) {
             this.shard = shard;
@@ -232,24 +232,22 @@ final class ShardSplit implements Runnable {
 
         @Override
         public void run() {
-            context.writes()
+            applied = context.writes()
                     .replay(
-                            shard.id(),
+                            shard,
                             shard.engine(),
                             operations,
-                            shard.assignment().primaryTerm(),
                             part -> context.pool().call(() -> shard.engine().write(part)));
-            isApplied = true;
         }
 
         @Override
         public List<WriteOperation> applied() {
-            return isApplied ? operations : List.of();
+            return applied;
         }
 
         @Override
         public void requireAllApplied(long logged) {
-            if (!isApplied) {
+            if (applied.isEmpty()) {
                 throw new SearchException(
                         ErrorCode.ILLEGAL_STATE, "new shard has only a part of the operations after [" + logged + "]");
             }

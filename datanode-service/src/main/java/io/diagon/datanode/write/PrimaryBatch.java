@@ -2,6 +2,7 @@ package io.diagon.datanode.write;
 
 import com.google.protobuf.ByteString;
 import io.diagon.datanode.admission.WorkerPool;
+import io.diagon.datanode.format.FileFormat;
 import io.diagon.datanode.replication.PrimaryGroup;
 import io.diagon.datanode.shard.DynamicMappingWriter;
 import io.diagon.datanode.shard.IndexShard;
@@ -300,7 +301,8 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                 .setMaxFields(shard.settings().maxFields())
                 .setMaxDepth(shard.settings().maxDepth())
                 .setMaxNestedObjects(shard.settings().maxNestedObjects())
-                .setGcDeletesMillis(Math.clamp(shard.settings().gcDeletes().toMillis(), 0, Long.MAX_VALUE / 2))
+                .setGcDeletesMillis(shard.settings().gcDeletesMillis())
+                .setReturnsDefinitions(FileFormat.logsDefinitions())
                 .build();
     }
 
@@ -323,14 +325,17 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         SlowLog.onWrites(shard, trace, nanosEach, batch);
         for (int i = 0; i < batch.size(); i++) {
             WriteResult result = written.get(i);
+            if (result.getOutcome() != WriteResult.Outcome.FAILED) {
+                applied.add(logged(batch.get(i), result));
+            }
+            if (!result.getDefinition().isEmpty()) {
+                result = result.toBuilder().clearDefinition().build();
+            }
             WriteOperation asked = operations.get(positions.get(i));
             boolean returnSource = asked.hasUpdate() && asked.getUpdate().getReturnSource() && !result.hasFailure();
             results[positions.get(i)] = returnSource
                     ? result.toBuilder().setSource(batch.get(i).getSource()).build()
                     : result;
-            if (result.getOutcome() != WriteResult.Outcome.FAILED) {
-                applied.add(logged(batch.get(i), result));
-            }
         }
     }
 
@@ -348,6 +353,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                 .setVersion(result.getVersion())
                 .setSeqNo(result.getSeqNo())
                 .setPrimaryTerm(result.getPrimaryTerm())
+                .setDefinition(result.getDefinition())
                 .clearIfSeqNo()
                 .clearIfPrimaryTerm()
                 .build();
