@@ -13,6 +13,13 @@ public final class FieldTypes {
         return type == FieldType.OBJECT || type == FieldType.NESTED;
     }
 
+    public static boolean hasDocValuesByDefault(FieldType type) {
+        return switch (type) {
+            case BINARY, COMPLETION, FLAT_OBJECT, PERCOLATOR, RANK_FEATURE, RANK_FEATURES, KNN_VECTOR -> false;
+            default -> true;
+        };
+    }
+
     /** Whether one of the fields, or of the fields in them, has the type. */
     public static boolean occursIn(FieldType type, List<FieldMapping> fields) {
         for (int i = 0; i < fields.size(); i++) { // without an iterator, because every write asks

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 
 /** Merges an update into a mapping. New fields are added; existing fields accept changes of a few parameters only. */
 public final class MappingMerge {
@@ -27,11 +29,29 @@ public final class MappingMerge {
             "use_similarity",
             "coerce",
             "ignore_malformed",
+            "ignore_z_value",
             "copy_to",
             "dynamic",
             "other_parameters",
             "split_queries_on_whitespace",
             "eager_global_ordinals");
+
+    private record RootParameter(String mapper, String name, Function<IndexMapping, Object> value) {}
+
+    /** They decide what is stored of a document, and where. So they are the same for all documents of an index. */
+    private static final List<RootParameter> FIXED = List.of(
+            new RootParameter("_doc", "enabled", root -> !root.hasEnabled() || root.getEnabled()),
+            new RootParameter("_source", "enabled", root -> !root.hasSourceEnabled() || root.getSourceEnabled()),
+            new RootParameter(
+                    "_source",
+                    "includes",
+                    root -> new TreeSet<>(root.getSourceFilter().getIncludesList())),
+            new RootParameter(
+                    "_source",
+                    "excludes",
+                    root -> new TreeSet<>(root.getSourceFilter().getExcludesList())),
+            new RootParameter("_routing", "required", IndexMapping::getRoutingRequired),
+            new RootParameter("_data_stream_timestamp", "timestamp_field", IndexMapping::getTimestampField));
 
     private final boolean inferred;
 
@@ -58,11 +78,28 @@ public final class MappingMerge {
             if (!root.getDynamicDateFormatsList().isEmpty()) {
                 merged.clearDynamicDateFormats();
             }
+            if (root.hasSourceFilter()) {
+                merged.clearSourceFilter();
+            }
             merged.mergeFrom(root);
+            // As in OpenSearch, the first mapping of an index may set everything.
+            if (!current.toBuilder().clearVersion().build().equals(IndexMapping.getDefaultInstance())) {
+                requireSameRoot(current, merged.build());
+            }
         }
         IndexMapping mapping = merged.build();
         MappingRules.check(mapping, settings);
         return mapping;
+    }
+
+    private static void requireSameRoot(IndexMapping current, IndexMapping merged) {
+        for (RootParameter parameter : FIXED) {
+            Object from = parameter.value.apply(current);
+            Object to = parameter.value.apply(merged);
+            if (!from.equals(to)) {
+                throw cannotUpdate(parameter.mapper, parameter.name, from, to);
+            }
+        }
     }
 
     private List<FieldMapping> mergeFields(List<FieldMapping> current, List<FieldMapping> update, String prefix) {
@@ -116,9 +153,29 @@ public final class MappingMerge {
         }
         merged.clearFields().addAllFields(mergeFields(known.getFieldsList(), update.getFieldsList(), path + "."));
         for (FieldDescriptor parameter : FieldMapping.getDescriptor().getFields()) {
-            mergeParameter(known, update, parameter, merged, path);
+            boolean replacesDefault =
+                    parameter.hasPresence() && update.hasField(parameter) && !known.hasField(parameter);
+            FieldMapping effective = replacesDefault && isOnByDefault(known.getType(), parameter.getName())
+                    ? known.toBuilder().setField(parameter, true).build()
+                    : known;
+            if (replacesDefault && UPDATABLE.contains(parameter.getName())) {
+                merged.setField(parameter, update.getField(parameter)); // the default may be a setting of the index
+            } else {
+                mergeParameter(effective, update, parameter, merged, path);
+            }
         }
         return merged.build();
+    }
+
+    /** Protobuf reads an unset flag as false. */
+    private static boolean isOnByDefault(FieldType type, String parameter) {
+        return switch (parameter) {
+            case "index", "enabled", "preserve_separators", "enable_position_increments", "positive_score_impact" ->
+                true;
+            case "doc_values" -> type != FieldType.TEXT && FieldTypes.hasDocValuesByDefault(type);
+            case "norms" -> type == FieldType.TEXT || type == FieldType.SEARCH_AS_YOU_TYPE;
+            default -> false;
+        };
     }
 
     private static void mergeParameter(
@@ -158,10 +215,13 @@ public final class MappingMerge {
 
     private static void requireEqual(Message known, Message update, FieldDescriptor parameter, String path) {
         if (!known.getField(parameter).equals(update.getField(parameter))) {
-            throw conflict("Mapper for [" + path + "] conflicts with existing mapper:\n\tCannot update parameter ["
-                    + parameter.getName() + "] from [" + text(known, parameter) + "] to [" + text(update, parameter)
-                    + "]");
+            throw cannotUpdate(path, parameter.getName(), text(known, parameter), text(update, parameter));
         }
+    }
+
+    private static SearchException cannotUpdate(String mapper, String parameter, Object from, Object to) {
+        return conflict("Mapper for [" + mapper + "] conflicts with existing mapper:\n\tCannot update parameter ["
+                + parameter + "] from [" + from + "] to [" + to + "]");
     }
 
     private static String text(Message mapping, FieldDescriptor parameter) {

@@ -19,6 +19,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -74,6 +76,36 @@ class InputComparisonTest {
         servers.ok("PUT", "/scoring", RandomScoring.INDEX);
         servers.bulk("/scoring", scoring.bulk(100));
         compare("/scoring", REQUESTS / 4, scoring::next);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"dynamic": false}                         | {"_source": {"excludes": ["b"]}}
+            {"dynamic": false}                         | {"_source": {"enabled": false}}
+            {"dynamic": false}                         | {"_source": {"enabled": true}}
+            {"dynamic": false}                         | {"enabled": false}
+            {"dynamic": false}                         | {"_routing": {"required": true}}
+            {"enabled": false}                         | {"enabled": true}
+            {"_source": {"includes": ["a"]}}           | {"_source": {"includes": ["a"]}}
+            {"_source": {"includes": ["a"]}}           | {"_source": {"includes": ["b"]}}
+            {"_source": {"includes": ["a"]}}           | {"dynamic": false}
+            {"properties": {"f": {"type": "object"}}}  | {"properties": {"f": {"type": "object", "enabled": false}}}
+            {"properties": {"f": {"type": "long"}}}    | {"properties": {"f": {"type": "long", "index": false}}}
+            {"properties": {"f": {"type": "long"}}}    | {"properties": {"f": {"type": "long", "index": true}}}
+            {"properties": {"f": {"type": "long"}}}    | {"properties": {"f": {"type": "long", "doc_values": false}}}
+            {"properties": {"f": {"type": "long"}}}    | {"properties": {"f": {"type": "long", "coerce": false}}}
+            {"properties": {"f": {"type": "text"}}}    | {"properties": {"f": {"type": "text", "norms": false}}}
+            """)
+    void ofMappingUpdates(String mapping, String update) {
+        servers.ok("PUT", "/updated", "{\"mappings\": " + mapping + "}");
+        BothServers.Answers answers = servers.send("PUT", "/updated/_mapping", update);
+        BothServers.Answers mapped = servers.send("GET", "/updated/_mapping", "");
+        servers.ok("DELETE", "/updated", "");
+
+        assertThat(answers.ours().status())
+                .as("%s", answers)
+                .isEqualTo(answers.theirs().status() == 200 ? 200 : 400);
+        assertThat(mapped.ours().json()).isEqualTo(mapped.theirs().json());
     }
 
     /** Both accept the same documents, and make the same values of them. */

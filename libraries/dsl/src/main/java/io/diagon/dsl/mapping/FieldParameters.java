@@ -1,6 +1,7 @@
 package io.diagon.dsl.mapping;
 
 import com.google.protobuf.ByteString;
+import io.diagon.index.FieldTypes;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import java.util.Locale;
@@ -158,20 +159,13 @@ public final class FieldParameters {
                 && type != FieldType.SEARCH_AS_YOU_TYPE
                 && type != FieldType.SEMANTIC
                 && type != FieldType.MATCH_ONLY_TEXT
-                && (field.hasDocValues() ? field.getDocValues() : hasDocValuesByDefault(type));
+                && (field.hasDocValues() ? field.getDocValues() : FieldTypes.hasDocValuesByDefault(type));
     }
 
     public static boolean hasFielddata(FieldMapping field) {
         return field.getOtherParametersOrDefault("fielddata", ByteString.EMPTY)
                 .toStringUtf8()
                 .equals("true");
-    }
-
-    static boolean hasDocValuesByDefault(FieldType type) {
-        return switch (type) {
-            case BINARY, COMPLETION, FLAT_OBJECT, PERCOLATOR, RANK_FEATURE, RANK_FEATURES, KNN_VECTOR -> false;
-            default -> true;
-        };
     }
 
     /** Whether {@link VectorParameters} or {@link SemanticParameters} read the parameter. */

@@ -131,7 +131,7 @@ public final class MappingWriter {
         if (type == FieldType.WILDCARD) {
             json.writeBooleanProperty("doc_values", FieldParameters.hasDocValues(field));
         } else if (type == FieldType.SEARCH_AS_YOU_TYPE
-                || (field.hasDocValues() && field.getDocValues() != FieldParameters.hasDocValuesByDefault(type))) {
+                || (field.hasDocValues() && field.getDocValues() != FieldTypes.hasDocValuesByDefault(type))) {
             json.writeBooleanProperty("doc_values", field.getDocValues());
         }
         flag("store", field.getStore(), true);
