@@ -53,7 +53,8 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.ShardSearchRequest.alias_filter", 1),
             Map.entry("diagon.v1.WriteBatch.returns_definitions", 2),
             Map.entry("diagon.v1.WriteOperation.definition", 2),
-            Map.entry("diagon.v1.WriteResult.definition", 2)));
+            Map.entry("diagon.v1.WriteResult.definition", 2),
+            Map.entry("diagon.v1.DeleteIndexCommand.managed_revision", 2)));
 
     /**
      * Reads the message only while an upgrade is unfinished.

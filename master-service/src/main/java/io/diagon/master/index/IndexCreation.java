@@ -144,10 +144,14 @@ public final class IndexCreation {
                 .setAliasesVersion(1);
     }
 
-    /** Adds the index with unassigned shards. Its settings determine their numbers. */
+    /**
+     * Adds the index with unassigned shards. Its settings determine their numbers. Their terms continue after the
+     * highest one of {@code index}, so that no {@code if_primary_term} of an earlier document matches a later one.
+     */
     public static Decision add(ClusterState state, IndexMetadata.Builder index, String reason, long nowMillis) {
         index.getAliasesMap()
                 .forEach((alias, metadata) -> AliasChanges.checkNew(state, alias, metadata, index.getName()));
+        long term = index.getPrimaryTermsList().stream().reduce(0L, Math::max);
         index.setNumberOfShards(IndexSettings.SHARDS.in(index.getSettingsMap()))
                 .setNumberOfReplicas(IndexSettings.REPLICAS.in(index.getSettingsMap()))
                 .clearPrimaryTerms()
@@ -160,7 +164,7 @@ public final class IndexCreation {
         UploadChanges.checkSettings(state, definition);
         IndexRouting.Builder routing = IndexRouting.newBuilder().setIndexUuid(index.getUuid());
         for (int shard = 0; shard < index.getNumberOfShards(); shard++) {
-            index.addPrimaryTerms(0).addInSync(InSyncCopies.getDefaultInstance());
+            index.addPrimaryTerms(term).addInSync(InSyncCopies.getDefaultInstance());
             routing.addAllShards(ReplicaCounts.adjust(
                     definition, List.of(unassigned(shard, true, reason, nowMillis)), reason, nowMillis));
         }
@@ -225,6 +229,10 @@ public final class IndexCreation {
         List<IndexMetadata> indices = new ArrayList<>();
         command.getIndexUuidsList().forEach(uuid -> state.indexByUuid(uuid).ifPresent(indices::add));
         indices.forEach(index -> DataStreamChanges.checkNotWriteIndex(state, index));
+        if (command.hasManagedRevision()) {
+            indices.forEach(index -> PolicyChanges.checkRevision(
+                    index.getName(), index.getManaged().getRevision(), command.getManagedRevision()));
+        }
         command.getDataStreamsList().forEach(name -> indices.addAll(DataStreams.backingIndices(state, name)));
         checkNotInSnapshot(state, indices, "delete");
         return new Decision(indices.stream().map(Decision::remove).toList());

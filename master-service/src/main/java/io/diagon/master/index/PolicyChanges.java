@@ -38,7 +38,7 @@ public final class PolicyChanges {
                 .build()));
     }
 
-    private static void checkRevision(String name, long current, long expected) {
+    static void checkRevision(String name, long current, long expected) {
         if (current != expected) {
             throw new SearchException(
                     ErrorCode.VERSION_CONFLICT,

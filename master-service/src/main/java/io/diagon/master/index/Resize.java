@@ -110,6 +110,7 @@ public final class Resize {
                 .setAnalysis(source.getAnalysis())
                 .setMapping(source.getMapping())
                 .putAllAliases(command.getTarget().getAliasesMap())
+                .addAllPrimaryTerms(source.getPrimaryTermsList())
                 .setMappingVersion(source.getMappingVersion())
                 .setSettingsVersion(1)
                 .setAliasesVersion(1)

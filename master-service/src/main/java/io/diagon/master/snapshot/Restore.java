@@ -31,14 +31,28 @@ public final class Restore {
 
     /** @param uuids one for each index */
     public static Decision decide(ClusterState state, RestoreCommand command, List<String> uuids, long nowMillis) {
-        List<Decision.Decider> steps = new ArrayList<>(globalState(command.getGlobal()));
+        List<Decision.Decider> steps = new ArrayList<>(globalState(command.getGlobal(), nowMillis));
         for (int i = 0; i < uuids.size(); i++) {
-            IndexMetadata index =
-                    command.getIndices(i).toBuilder().setUuid(uuids.get(i)).build();
+            IndexMetadata index = command.getIndices(i).toBuilder()
+                    .setUuid(uuids.get(i))
+                    .addAllPrimaryTerms(usedTerms(state, command.getIndices(i).getName()))
+                    .build();
             steps.add(next -> removeClosed(next, index));
             steps.add(next -> add(next, index, nowMillis));
         }
         return Decision.inSequence(state, steps);
+    }
+
+    /**
+     * A restore uses sequence numbers again, so it needs a new term. A deleted index has left no terms, but each of
+     * them took a version of the state.
+     */
+    private static List<Long> usedTerms(ClusterState state, String name) {
+        List<Long> terms = new ArrayList<>(state.indices()
+                .getOrDefault(name, IndexMetadata.getDefaultInstance())
+                .getPrimaryTermsList());
+        terms.add(state.version());
+        return terms;
     }
 
     private static Decision removeClosed(ClusterState state, IndexMetadata index) {
@@ -78,7 +92,7 @@ public final class Restore {
     }
 
     /** Entries of the cluster with other names stay. */
-    private static List<Decision.Decider> globalState(GlobalState global) {
+    private static List<Decision.Decider> globalState(GlobalState global, long nowMillis) {
         List<Decision.Decider> steps = new ArrayList<>();
         steps.add(state -> ClusterSettingsChange.update(
                 state,
@@ -95,9 +109,14 @@ public final class Restore {
         global.getPoliciesList()
                 .forEach(policy -> steps.add(state -> {
                     Policy known = state.policy(policy.getKind(), policy.getName());
+                    // Its templates apply to the indices that are created from now on, as after any other change.
                     return PolicyChanges.put(
                             state,
                             policy.toBuilder()
+                                    .setUpdatedMillis(
+                                            policy.getKind() == Policy.Kind.INDEX
+                                                    ? nowMillis
+                                                    : policy.getUpdatedMillis())
                                     .setRevision(known == null ? 0 : known.getRevision())
                                     .build());
                 }));

@@ -12,7 +12,9 @@ import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.ChangeIndexStateCommand;
 import io.diagon.protocol.cluster.CreateIndexCommand;
+import io.diagon.protocol.cluster.DeleteIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.ManageIndexCommand;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.PutMappingCommand;
@@ -73,6 +75,20 @@ class IndexDecidersTest {
         assertThat(IndexChanges.putMapping(mapped, mapping(true, field("year", FieldType.TEXT)))
                         .records())
                 .isEmpty();
+    }
+
+    @Test
+    void aPolicyThatWasRemovedMeanwhileDeletesNothing() {
+        DeleteIndexCommand byPolicy = DeleteIndexCommand.newBuilder()
+                .addIndexUuids("uuid-films")
+                .setManagedRevision(0)
+                .build();
+        ManageIndexCommand removal =
+                ManageIndexCommand.newBuilder().setIndexUuid("uuid-films").build();
+        ClusterState removed = apply(state, PolicyChanges.manage(state, removal));
+
+        assertThat(IndexCreation.delete(state, byPolicy).records()).hasSize(1);
+        assertThatThrownBy(() -> IndexCreation.delete(removed, byPolicy)).hasMessageContaining("version conflict");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.lifecycle;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.api.lifecycle.IndexCondition.Measure;
 import io.diagon.coordinator.api.snapshot.SnapshotCommands;
 import io.diagon.coordinator.api.snapshot.SnapshotOptions;
@@ -7,12 +8,14 @@ import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.index.AliasJson;
+import io.diagon.coordinator.core.index.IndexBlocks;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.SettingsParser;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.DeleteIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.RolloverCommand;
 import io.diagon.protocol.cluster.UpdateAliasesCommand;
@@ -102,11 +105,7 @@ final class IndexActions {
                                     TIMEOUT);
                     return true;
                 });
-            case "delete" ->
-                only(options, (index, cluster) -> {
-                    cluster.commands().delete(List.of(index), TIMEOUT);
-                    return true;
-                });
+            case "delete" -> only(options, IndexActions::delete);
             default -> throw options.error(ErrorCode.UNSUPPORTED_OPERATION, "action is not supported [" + name + "]");
         };
     }
@@ -151,6 +150,18 @@ final class IndexActions {
     private static IndexAction only(Json options, IndexAction action, String... members) {
         options.allowOnly("action", members);
         return action;
+    }
+
+    /** The masters refuse it if a user has removed or changed the policy, and this coordinator has not seen that. */
+    private static boolean delete(IndexMetadata index, IndexAction.Clients cluster) {
+        ClusterState state = cluster.commands().state();
+        IndexBlocks.check(state, index, IndexBlocks.Level.DELETE);
+        DeleteIndexCommand.Builder command = DeleteIndexCommand.newBuilder().addIndexUuids(index.getUuid());
+        if (state.featureLevel() >= 2) {
+            command.setManagedRevision(index.getManaged().getRevision());
+        }
+        cluster.commands().execute(ClusterCommand.newBuilder().setDeleteIndex(command), TIMEOUT);
+        return true;
     }
 
     private static IndexAction settings(Map<String, String> settings) {

@@ -5,6 +5,7 @@ import io.diagon.coordinator.core.access.Access;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Policy;
@@ -71,7 +72,21 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
             List<IndexCondition> conditions,
             @Nullable Schedule schedule) {}
 
-    public record Template(List<String> patterns, int priority) {}
+    public record Template(List<String> patterns, int priority) {
+        /** A pattern after a minus excludes names. A name that begins with a dot needs a pattern that does so too. */
+        boolean matches(String name) {
+            return included()
+                            .anyMatch(pattern -> Wildcards.matches(pattern, name)
+                                    && (pattern.startsWith(".") || !name.startsWith(".")))
+                    && patterns.stream()
+                            .noneMatch(pattern ->
+                                    pattern.startsWith("-") && Wildcards.matches(pattern.substring(1), name));
+        }
+
+        Stream<String> included() {
+            return patterns.stream().filter(pattern -> !pattern.startsWith("-"));
+        }
+    }
 
     public static IndexPolicy of(Policy policy) {
         return parse(Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition()));
@@ -119,6 +134,14 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
         states.values()
                 .forEach(state ->
                         state.actions.forEach(step -> IndexActions.authorize(step.name, step.options, index, access)));
+    }
+
+    /** Whether an index in this state of another policy would start anew, and could be deleted for that reason. */
+    boolean needsStateAfter(String state) {
+        return !states.containsKey(state)
+                && states.values().stream()
+                        .flatMap(each -> each.actions.stream())
+                        .anyMatch(step -> step.name.equals("delete"));
     }
 
     public State state(String name) {

@@ -105,16 +105,25 @@ final class ManagedIndexEndpoint implements RestEndpoint {
         resolve(request).forEach(index -> parsed.authorize(index, request.access()));
         String state = body.find("state").map(Json::asText).orElse("");
         parsed.state(state.isEmpty() ? parsed.defaultState() : state);
-        List<String> included =
-                body.valuesAt("include.state").stream().map(Json::asText).toList();
+        List<String> included = body.find("include").stream()
+                .flatMap(filters -> filters.asList().stream())
+                .map(filter -> filter.required("state").asText())
+                .toList();
         return update(request, managed -> included.isEmpty() || included.contains(managed.getState()), managed -> {
             require(managed.hasPolicy(), NOT_MANAGED);
+            require(!state.isEmpty() || !parsed.needsStateAfter(managed.getState()), ManagedIndices.NEEDS_STATE);
             boolean fits = state.isEmpty()
                     && parsed.states().containsKey(managed.getState())
                     && actions(parsed, managed).equals(actions(IndexPolicy.of(managed.getPolicy()), managed));
-            return fits
-                    ? managed.toBuilder().setPolicy(policy).clearNextPolicy()
-                    : managed.toBuilder().setNextPolicy(policy).setNextState(state);
+            if (!fits) {
+                return managed.toBuilder().setNextPolicy(policy).setNextState(state);
+            }
+            // A cron condition counts from the end of the actions. Its times before the change are not due.
+            boolean isActing = managed.getAction() < actions(parsed, managed).size();
+            return managed.toBuilder()
+                    .setPolicy(policy)
+                    .clearNextPolicy()
+                    .setActionMillis(isActing ? managed.getActionMillis() : System.currentTimeMillis());
         });
     }
 
@@ -165,7 +174,12 @@ final class ManagedIndexEndpoint implements RestEndpoint {
         Map<IndexMetadata, String> failures = new LinkedHashMap<>();
         for (IndexMetadata index : selected) {
             try {
-                indices.update(index, edit);
+                indices.update(index, edit.andThen(next -> {
+                    require(
+                            !next.hasPolicy() || !ManagedIndices.isRestricted(index),
+                            "Matches restricted index pattern");
+                    return next;
+                }));
             } catch (SearchException failure) {
                 failures.put(index, failure.toFailure().getReason());
             }

@@ -3,13 +3,13 @@ package io.diagon.coordinator.api.lifecycle;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ManageIndexCommand;
 import io.diagon.protocol.lifecycle.ManagedIndex;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.Split;
+import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
 import java.util.Comparator;
 import java.util.List;
@@ -20,6 +20,9 @@ import java.util.function.Function;
 public final class ManagedIndices {
     /** Ends a run in a policy whose transitions form a cycle. */
     private static final int MAX_STEPS = 50;
+
+    static final String NEEDS_STATE =
+            "The new policy deletes indices and lacks the state of this one, so change_policy needs a [state]";
 
     private final IndexAction.Clients cluster;
 
@@ -75,16 +78,26 @@ public final class ManagedIndices {
                 .toList();
         for (IndexMetadata index :
                 templates.isEmpty() ? List.<IndexMetadata>of() : state.indices().values()) {
-            if (!index.hasManaged() && (index.hasBacking() || !IndexSettings.HIDDEN.in(index.getSettingsMap()))) {
+            if (!index.hasManaged() && !isRestricted(index)) {
                 String name = index.hasBacking() ? index.getBacking().getDataStream() : index.getName();
+                // A hidden index is marked as having no policy. So it gets none when it becomes visible.
+                boolean isHidden = !index.hasBacking() && IndexSettings.HIDDEN.in(index.getSettingsMap());
                 templates.stream()
                         .filter(match -> match.policy().getUpdatedMillis() <= index.getCreationMillis()
-                                && match.template().patterns().stream()
-                                        .anyMatch(pattern -> Wildcards.matches(pattern, name)))
+                                && match.template().matches(name))
                         .findFirst()
-                        .ifPresent(match -> store(index, begin(match.policy(), "", System.currentTimeMillis())));
+                        .ifPresent(match -> store(
+                                index,
+                                isHidden
+                                        ? ManagedIndex.newBuilder()
+                                        : begin(match.policy(), "", System.currentTimeMillis())));
             }
         }
+    }
+
+    /** No policy acts on the saved objects of OpenSearch Dashboards. */
+    static boolean isRestricted(IndexMetadata index) {
+        return index.getName().startsWith(".kibana") || index.getName().startsWith(".opensearch_dashboards");
     }
 
     /** Takes steps until the index has to wait. */
@@ -95,7 +108,9 @@ public final class ManagedIndices {
                     .indexByUuid(uuid)
                     .filter(ManagedIndices::isRunning)
                     .orElse(null);
-            if (index == null) {
+            if (index == null
+                    || !ClusterSettings.ISM_ENABLED.in(
+                            cluster.commands().state().settings())) {
                 return;
             }
             ManagedIndex.Builder next = step(index, index.getManaged());
@@ -114,6 +129,7 @@ public final class ManagedIndices {
     static boolean isRunning(IndexMetadata index) {
         return index.getManaged().hasPolicy()
                 && !index.getManaged().getFailed()
+                && !isRestricted(index)
                 && index.getSplit().getPhase() != Split.Phase.RETIRED;
     }
 
@@ -124,7 +140,7 @@ public final class ManagedIndices {
             return act(index, state.actions().get(managed.getAction()), now);
         }
         if (managed.hasNextPolicy()) {
-            return begin(managed.getNextPolicy(), managed.getNextState(), now);
+            return changePolicy(managed, now);
         }
         for (IndexPolicy.Transition transition : state.transitions()) {
             if ((transition.schedule() == null || transition.schedule().next(managed.getActionMillis()) <= now)
@@ -143,6 +159,24 @@ public final class ManagedIndices {
                         state.transitions().isEmpty()
                                 ? "The policy is completed"
                                 : "Evaluating transition conditions [index=" + index.getName() + "]");
+    }
+
+    /** Without a named state, the index stays in its own, whose actions it has done. */
+    private static ManagedIndex.Builder changePolicy(ManagedIndex managed, long now) {
+        Policy policy = managed.getNextPolicy();
+        IndexPolicy parsed = IndexPolicy.of(policy);
+        if (!managed.getNextState().isEmpty()) {
+            return begin(policy, managed.getNextState(), now);
+        }
+        if (parsed.needsStateAfter(managed.getState())) {
+            return managed.toBuilder().clearNextPolicy().setFailed(true).setMessage(NEEDS_STATE);
+        }
+        IndexPolicy.State same = parsed.states().get(managed.getState());
+        return same == null
+                ? begin(policy, "", now)
+                : begin(policy, managed.getState(), now)
+                        .setStateMillis(managed.getStateMillis())
+                        .setAction(same.actions().size());
     }
 
     private ManagedIndex.Builder act(IndexMetadata index, IndexPolicy.Step step, long now) {

@@ -88,8 +88,8 @@ public final class Policies {
             boolean overlaps = IndexPolicy.of(other).templates().stream()
                     .anyMatch(theirs -> policy.templates().stream()
                             .anyMatch(own -> own.priority() == theirs.priority()
-                                    && own.patterns().stream()
-                                            .anyMatch(pattern -> theirs.patterns().stream()
+                                    && own.included()
+                                            .anyMatch(pattern -> theirs.included()
                                                     .anyMatch(their -> Wildcards.overlap(pattern, their)))));
             if (overlaps && !other.getName().equals(name)) {
                 throw new SearchException(

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,23 +32,8 @@ final class SnapshotJobs {
 
     /** Runs the jobs that are due, one after the other. */
     void run(Policy policy) {
-        SnapshotPolicy parsed = SnapshotPolicy.of(policy);
-        run(
-                policy.getName(),
-                parsed,
-                parsed.creation(),
-                Policy::getCreation,
-                Policy.Builder::setCreation,
-                this::create);
-        if (parsed.deletion() != null) {
-            run(
-                    policy.getName(),
-                    parsed,
-                    parsed.deletion(),
-                    Policy::getDeletion,
-                    Policy.Builder::setDeletion,
-                    this::delete);
-        }
+        run(policy.getName(), SnapshotPolicy::creation, Policy::getCreation, Policy.Builder::setCreation, this::create);
+        run(policy.getName(), SnapshotPolicy::deletion, Policy::getDeletion, Policy.Builder::setDeletion, this::delete);
     }
 
     /** Returns the message for the explain API. */
@@ -56,15 +42,20 @@ final class SnapshotJobs {
         String run(Policy policy, SnapshotPolicy parsed, PolicyRun run);
     }
 
+    /** Reads the policy anew, because a user may have stopped or changed it during the job before. */
     private void run(
             String name,
-            SnapshotPolicy parsed,
-            SnapshotPolicy.Job job,
+            Function<SnapshotPolicy, SnapshotPolicy.@Nullable Job> choose,
             Function<Policy, PolicyRun> read,
             BiConsumer<Policy.Builder, PolicyRun> write,
             Work work) {
         Policy policy = cluster.commands().state().policy(Policy.Kind.SNAPSHOT, name);
         if (policy == null) {
+            return;
+        }
+        SnapshotPolicy parsed = SnapshotPolicy.of(policy);
+        SnapshotPolicy.Job job = choose.apply(parsed);
+        if (job == null) {
             return;
         }
         PolicyRun.Builder run = read.apply(policy).toBuilder();
