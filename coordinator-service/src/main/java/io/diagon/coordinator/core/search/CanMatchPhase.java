@@ -37,10 +37,7 @@ final class CanMatchPhase {
                 && !plan.request().options().statistics()
                 && !PipelineReducer.hasScripts(plan.body().getAggregationsList())
                 && !search.hasDerived()
-                && search.getSuggestersCount() == 0
-                && search.getTermSuggestersCount() == 0
-                && search.getPhraseSuggestersCount() == 0
-                && search.getAggregationsList().stream().noneMatch(CanMatchPhase::needsAllShards)
+                && readsOnlyMatches(search)
                 && requiredRanges(search.getQuery()).findAny().isPresent();
     }
 
@@ -104,6 +101,14 @@ final class CanMatchPhase {
                         .flatMap(CanMatchPhase::requiredRanges);
             default -> Stream.empty();
         };
+    }
+
+    /** Whether the response shows nothing of the documents that the query does not match. */
+    static boolean readsOnlyMatches(ShardSearchRequest search) {
+        return search.getSuggestersCount() == 0
+                && search.getTermSuggestersCount() == 0
+                && search.getPhraseSuggestersCount() == 0
+                && search.getAggregationsList().stream().noneMatch(CanMatchPhase::needsAllShards);
     }
 
     /** Whether the aggregation also depends on documents that the query does not match. */

@@ -26,11 +26,13 @@ public record SearchPlan(
         return shards.size() + skipped;
     }
 
-    /** Asks the same shards something else, within the same read restrictions. */
+    /** Asks the same shards something else, within the same read restrictions and aliases. */
     SearchPlan withRequest(ShardSearchRequest other) {
         return withRequests(requests.stream()
-                .map(each ->
-                        other.toBuilder().setRestriction(each.getRestriction()).build())
+                .map(each -> {
+                    ShardSearchRequest.Builder within = other.toBuilder().setRestriction(each.getRestriction());
+                    return (each.hasAliasFilter() ? within.setAliasFilter(each.getAliasFilter()) : within).build();
+                })
                 .toList());
     }
 

@@ -162,7 +162,15 @@ public final class SearchPlanner {
                 .setSkip(shards == 1 ? body.getFrom() : 0)
                 .setMaxBuckets(maxBuckets())
                 .setRestriction(variant.restriction)
-                .setQuery(filtered(boosted(query, variant.boost), variant.filters));
+                .setQuery(boosted(query, variant.boost));
+        if (!variant.filters.isEmpty()) {
+            Query filter = anyOf(variant.filters);
+            shard.setQuery(Query.newBuilder()
+                    .setBool(BoolQuery.newBuilder().addMust(shard.getQuery()).addFilter(filter)));
+            if (!CanMatchPhase.readsOnlyMatches(body.getShard())) {
+                shard.setAliasFilter(filter);
+            }
+        }
         int hybridDepth = HybridReducer.depth(body);
         if (hybridDepth > 0) { // no shard knows which of its hits are on the page
             shard.setHybridDepth(hybridDepth).setSkip(0);
@@ -215,17 +223,11 @@ public final class SearchPlanner {
         return boost == 1 ? query : query.toBuilder().setBoost(own * boost).build();
     }
 
-    private static Query filtered(Query query, List<Query> filters) {
-        if (filters.isEmpty()) {
-            return query;
-        }
-        Query filter = filters.size() == 1
+    private static Query anyOf(List<Query> filters) {
+        return filters.size() == 1
                 ? filters.get(0)
                 : Query.newBuilder()
                         .setBool(BoolQuery.newBuilder().addAllShould(filters))
                         .build();
-        return Query.newBuilder()
-                .setBool(BoolQuery.newBuilder().addMust(query).addFilter(filter))
-                .build();
     }
 }
