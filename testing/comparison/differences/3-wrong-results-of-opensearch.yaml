@@ -224,3 +224,30 @@ differences:
     request: POST /terminate-after-with-shortcuts/_search
     body: {"size": 0, "terminate_after": 1}
     shows: {at: /hits/total/value, opensearch: 3, diagon: 1}
+
+  excluded-names:
+    case: An exclusion or `expand_wildcards` that meets an alias, a data stream, or a hidden or closed index, as in `of-*,-of-south`
+    opensearch: may select what is excluded. It reads an index without any filter if its only alias is excluded
+    diagon: '[leaves it out](index-expressions.md)'
+    why: wrong
+    index: &tenants
+      mapping: {"tenant": {"type": "keyword"}}
+      documents: [{"tenant": "north"}, {"tenant": "south"}]
+    before:
+      - request: PUT /excluded-names/_alias/of-south
+        body: {"filter": {"term": {"tenant": "south"}}}
+    request: GET /of-*,-of-south/_count
+    shows: {at: /count, opensearch: 2, diagon: 0}
+
+  terms-outside-an-alias:
+    case: 'Suggesters, and `terms` or `multi_terms` with `min_doc_count: 0`, through an alias with a filter'
+    opensearch: return terms and documents from outside the filter
+    diagon: stay within the filter
+    why: wrong
+    index: *tenants
+    before:
+      - request: PUT /terms-outside-an-alias/_alias/north
+        body: {"filter": {"term": {"tenant": "north"}}}
+    request: POST /north/_search
+    body: {"size": 0, "aggs": {"a": {"terms": {"field": "tenant", "min_doc_count": 0}}}}
+    shows: {at: /aggregations/a/buckets/1/key, opensearch: "south", diagon: null}

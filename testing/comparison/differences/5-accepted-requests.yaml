@@ -133,3 +133,52 @@ differences:
     request: POST /small/_search
     body: {"_source": false, "derived": {"d": {"type": "long", "script": "emit(1)"}}, "query": {"exists": {"field": "d"}}}
     shows: {at: /hits/total/value, opensearch: 0, diagon: 4}
+
+  exclusions-in-snapshots:
+    case: A snapshot or a restore that excludes a missing index, or excludes after `_all` or a name
+    opensearch: fails, so a backup stops when an excluded index is deleted. A restore ignores `expand_wildcards`
+    diagon: takes the other indices, and follows `expand_wildcards`
+    why: fails
+    before:
+      - request: PUT /_snapshot/exclusions
+        body: {"type": "fs", "settings": {"location": "exclusions"}}
+    request: PUT /_snapshot/exclusions/one?wait_for_completion=true
+    body: {"indices": "small*,-missing"}
+    after:
+      - request: DELETE /_snapshot/exclusions/*
+      - request: DELETE /_snapshot/exclusions
+    shows: {at: status, opensearch: 404, diagon: 200}
+
+  statistics-of-closed-indices:
+    case: '`_cat/shards`, `_validate/query?ignore_unavailable` and `_data_stream/NAME/_stats` with a closed index, and the last with `_all`'
+    opensearch: fails
+    diagon: answers
+    why: fails
+    index: {mapping: {}}
+    before:
+      - request: POST /statistics-of-closed-indices/_close
+    request: GET /_cat/shards/statistics-of-closed-indices
+    shows: {at: status, opensearch: 400, diagon: 200}
+
+  point-in-time-without-indices:
+    case: A point in time for a pattern that matches no index
+    opensearch: fails with a `null_pointer_exception`
+    diagon: has no documents
+    why: fails
+    request: POST /none*/_search/point_in_time?keep_alive=1s
+    shows: {at: status, opensearch: 400, diagon: 200}
+
+  deletion-of-hidden-indices:
+    case: '`DELETE /*?expand_wildcards=all` beside a data stream'
+    opensearch: fails at its write index
+    diagon: leaves the backing indices, unless the pattern begins with a dot
+    why: fails
+    before:
+      - request: PUT /_index_template/beside
+        body: {"index_patterns": "beside", "data_stream": {}}
+      - request: PUT /_data_stream/beside
+    request: DELETE /*-beside-0*?expand_wildcards=all
+    after:
+      - request: DELETE /_data_stream/beside
+      - request: DELETE /_index_template/beside
+    shows: {at: status, opensearch: 400, diagon: 200}

@@ -188,3 +188,14 @@ differences:
     request: POST /small/_search
     body: {"query": {"query_string": {"query": "at:x body:y [", "lenient": false}}}
     shows: {at: /error/root_cause/0/type, opensearch: "parse_exception", diagon: "query_shard_exception"}
+
+  status-of-a-refused-expression:
+    case: An index expression that both refuse, mostly one with several faults
+    opensearch: status 400 or 404; `_cluster/health` answers red
+    diagon: may report another fault, with the other status
+    why: engine
+    index: {mapping: {}}
+    before:
+      - request: POST /status-of-a-refused-expression/_close
+    request: GET /status-of-a-refused-expression,none*/_search?expand_wildcards=none
+    shows: {at: status, opensearch: 400, diagon: 404}

@@ -3,6 +3,7 @@ package io.diagon.coordinator.http;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.core.index.IndexResolver.Names;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.protocol.cluster.IndexMetadata;
 import java.util.List;
@@ -23,23 +24,37 @@ public final class IndexParameters {
     /** Patterns match open indices. A pattern may match none. */
     public static final IndexOptions OPEN = new IndexOptions(false, true, true, false, false);
 
+    /** Like {@link #OPEN}, and the request may name closed indices. */
+    public static final IndexOptions OPEN_OR_NAMED = OPEN.allowingClosed(true);
+
     /** Like {@link #OPEN}, and patterns match closed indices. */
     public static final IndexOptions OPEN_AND_CLOSED = new IndexOptions(false, true, true, true, false);
 
     /** Like {@link #OPEN_AND_CLOSED}, and patterns match hidden indices. */
     public static final IndexOptions ALL = new IndexOptions(false, true, true, true, true);
 
+    /** Like {@link #OPEN_AND_CLOSED}, but each pattern must match. */
+    public static final IndexOptions EXISTING = new IndexOptions(false, false, true, true, false);
+
+    /** Like {@link #OPEN_OR_NAMED}, but missing indices are skipped. */
+    public static final IndexOptions AVAILABLE = new IndexOptions(true, true, true, false, false).allowingClosed(true);
+
     private IndexParameters() {}
 
     /** Resolves the index expression in the path of the request; all indices if it has none. */
     public static List<IndexMetadata> resolve(ClusterState state, RestRequest request, IndexOptions defaults) {
-        return IndexResolver.resolve(state, request.variable("index", "_all"), read(request, defaults)).stream()
+        return resolve(state, request, defaults, Names.ALL);
+    }
+
+    public static List<IndexMetadata> resolve(
+            ClusterState state, RestRequest request, IndexOptions defaults, Names kinds) {
+        return IndexResolver.resolve(state, request.variable("index", "_all"), read(request, defaults), kinds).stream()
                 .map(ResolvedIndex::index)
                 .toList();
     }
 
     public static IndexOptions read(RestRequest request, IndexOptions otherwise) {
-        return read(request.parameters(), otherwise);
+        return read(request.parameters(), otherwise).lenientIf(!request.access().isUnrestricted());
     }
 
     public static IndexOptions read(ParameterValues values, IndexOptions otherwise) {
@@ -48,7 +63,9 @@ public final class IndexParameters {
                 values.get(ALLOW_NO_INDICES, otherwise.allowNoIndices()),
                 otherwise.expandOpen(),
                 otherwise.expandClosed(),
-                otherwise.expandHidden());
+                otherwise.expandHidden(),
+                otherwise.allowClosed(),
+                otherwise.lenient());
         return values.has(EXPAND_WILDCARDS) ? options.expanding(values.list(EXPAND_WILDCARDS)) : options;
     }
 }

@@ -32,11 +32,10 @@ public final class DataStreams {
                         .equals(index.getUuid());
     }
 
-    /** The names of the data streams that match one of the patterns, in ascending order. */
+    /** The names of the data streams that the patterns select, in ascending order. */
     public static List<String> matching(ClusterState state, List<String> patterns) {
         return state.table().members().keySet().stream()
-                .filter(name -> patterns.stream()
-                        .anyMatch(pattern -> pattern.equals("_all") || Wildcards.matches(pattern, name)))
+                .filter(name -> Wildcards.selects(patterns, name))
                 .filter(name -> !backingIndices(state, name).isEmpty())
                 .toList();
     }

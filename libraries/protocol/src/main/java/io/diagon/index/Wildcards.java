@@ -1,5 +1,7 @@
 package io.diagon.index;
 
+import java.util.List;
+
 /** Matches names against patterns in which {@code *} stands for any sequence of characters, also an empty one. */
 public final class Wildcards {
     private Wildcards() {}
@@ -32,6 +34,18 @@ public final class Wildcards {
             p++;
         }
         return p == pattern.length();
+    }
+
+    /** Whether the last of the patterns that matches the name has no minus before it. {@code _all} matches all. */
+    public static boolean selects(List<String> patterns, String name) {
+        for (String part : patterns.reversed()) {
+            boolean excludes = part.startsWith("-");
+            String pattern = excludes ? part.substring(1) : part;
+            if (pattern.equals("_all") || matches(pattern, name)) {
+                return !excludes;
+            }
+        }
+        return false;
     }
 
     /** Whether a text exists that matches both patterns. */

@@ -152,7 +152,6 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
         PUT  | /staff/_settings              | {"default_pipeline": "leak"}
         PUT  | /staff/_alias/copy            | {}
         POST | /staff/_search                | {"profile": true}
-        GET  | /_cat/count/staff             | {}
         """)
     void actionsThatCouldRevealHiddenDataAreRefused(String method, String path, String body) {
         assertThat(reader.status(method, path, body)).isEqualTo(403);

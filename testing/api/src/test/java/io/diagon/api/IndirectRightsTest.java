@@ -34,6 +34,33 @@ class IndirectRightsTest extends SecureClusterTest {
     }
 
     @Test
+    void anAliasFilterAddsToTheRulesAndFindsNoHiddenField() {
+        ADMIN.ok("PUT", "/ruled-secret", "");
+        ADMIN.ok("PUT", "/ruled", """
+                {"mappings": {"properties": {"hint": {"type": "completion"}, "n": {"type": "long"}}},
+                 "aliases": {"high": {"filter": {"range": {"n": {"gte": 1}}}},
+                             "probe": {"filter": {"exists": {"field": "hidden"}}}}}""");
+        for (int n = 0; n < 3; n++) {
+            ADMIN.ok("PUT", "/ruled/_doc/" + n + "?refresh", "{\"hint\": \"a\", \"hidden\": 1, \"n\": " + n + "}");
+        }
+        Client reader = user("reader", """
+                {"index_permissions": [{"index_patterns": ["ruled"], "allowed_actions": ["*"], "fls": ["~hidden"],
+                 "dls": "{\\"range\\": {\\"n\\": {\\"lte\\": 1}}}"}]}""");
+        String search = """
+                {"size": 0, "aggs": {"a": {"global": {}, "aggs": {"b": {"top_hits": {}}}}},
+                 "suggest": {"s": {"prefix": "a", "completion": {"field": "hint"}}}}""";
+
+        assertThat(reader.ok("POST", "/hig*,-ruled-secret/_search", search).findValuesAsString("_id"))
+                .containsExactly("1", "1");
+        assertThat(reader.ok("GET", "/_cat/count/high?format=json", "")
+                        .at("/0/count")
+                        .asInt())
+                .isOne();
+        assertThat(reader.ok("POST", "/probe/_search", search).findValuesAsString("_id"))
+                .isEmpty();
+    }
+
+    @Test
     void statisticsNameNoHiddenField() {
         ADMIN.ok("PUT", "/hints", """
             {"mappings": {"properties": {"shown": {"type": "completion"}, "hidden": {"type": "completion"}}}}""");

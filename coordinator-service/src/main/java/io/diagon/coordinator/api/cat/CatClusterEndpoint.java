@@ -258,7 +258,7 @@ final class CatClusterEndpoint implements RestEndpoint {
                     if (alias.getIsHidden() && !showsHidden) {
                         return;
                     }
-                    if (names.isEmpty() || names.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))) {
+                    if (names.isEmpty() || Wildcards.selects(names, name)) {
                         table.add(alias(name, index.getName(), alias));
                     }
                 }));

@@ -7,6 +7,10 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ClusterHealth;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.search.Caller;
+import io.diagon.coordinator.core.search.PipelineChoice;
+import io.diagon.coordinator.core.search.SearchOptions;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
@@ -55,8 +59,10 @@ final class CatIndicesEndpoint implements RestEndpoint {
 
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
+    private final Searches searches;
 
-    CatIndicesEndpoint(ClusterStateWatcher watcher, StatsCollector stats) {
+    CatIndicesEndpoint(ClusterStateWatcher watcher, StatsCollector stats, Searches searches) {
+        this.searches = searches;
         this.watcher = watcher;
         this.stats = stats;
     }
@@ -129,12 +135,15 @@ final class CatIndicesEndpoint implements RestEndpoint {
     }
 
     private RestResponse count(RestRequest request) {
-        ClusterState state = request.view(watcher.current());
-        List<IndexMetadata> indices = resolve(state, request);
-        indices.forEach(index -> request.access().checkAllDocuments(index, "_cat/count"));
-        long count = stats.ofIndices(state, indices).byIndex().values().stream()
-                .mapToLong(StatsCollector::docs)
-                .sum();
+        long count = searches.search(
+                        Caller.of(request.access(), request.memory(), request.body()),
+                        request.variable("index", ""),
+                        (body, _) -> body.getShardBuilder().setSize(0).setTrackTotalHitsUpTo(Long.MAX_VALUE),
+                        SearchOptions.ALL_SHARDS
+                                .withIndices(IndexParameters.read(request, IndexParameters.OPEN))
+                                .withPipeline(PipelineChoice.NONE))
+                .hits()
+                .total();
         long seconds = Instant.now().getEpochSecond();
         CatTable table = new CatTable(COUNT);
         table.add(List.of(Cell.of(seconds), Cell.timeOfDay(seconds), Cell.of(count)));

@@ -80,7 +80,8 @@ final class CatRecoveryEndpoint implements RestEndpoint {
 
     private RestResponse recovery(RestRequest request) {
         ClusterState state = request.view(watcher.current());
-        List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.ALL);
+        List<IndexMetadata> indices = IndexParameters.resolve(
+                state, request, request.hasVariable("index") ? IndexParameters.OPEN_AND_CLOSED : IndexParameters.ALL);
         CatTable table = new CatTable(COLUMNS);
         stats.recoveries(state, indices, request.get(ACTIVE_ONLY, false)).forEach(recovery -> table.add(row(recovery)));
         return CatResponse.of(request, table);

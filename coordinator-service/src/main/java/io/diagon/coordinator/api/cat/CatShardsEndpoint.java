@@ -101,7 +101,8 @@ final class CatShardsEndpoint implements RestEndpoint {
 
     private RestResponse shards(RestRequest request) {
         ClusterState state = request.view(watcher.current());
-        List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.ALL);
+        List<IndexMetadata> indices = IndexParameters.resolve(
+                state, request, request.hasVariable("index") ? IndexParameters.OPEN_OR_NAMED : IndexParameters.ALL);
         Map<CopyKey, ShardStats> statsByCopy = new HashMap<>();
         stats.ofIndices(state, indices)
                 .nodes()

@@ -82,7 +82,9 @@ final class ClusterStateEndpoint implements RestEndpoint {
                     .writeStringProperty("cluster_name", watcher.current().clusterName()));
         }
         ClusterState state = request.view(watcher.current());
-        List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.ALL);
+        List<IndexMetadata> indices = request.variable("index", "_all").equals("_all")
+                ? List.copyOf(state.indices().values())
+                : IndexParameters.resolve(state, request, IndexParameters.AVAILABLE);
         return RestResponse.object(json -> {
             if (waits) {
                 json.writeBooleanProperty("wait_for_timed_out", false);

@@ -10,6 +10,7 @@ import io.diagon.coordinator.core.admin.ClusterHealth.Status;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.core.index.IndexOptions;
+import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
@@ -155,10 +156,8 @@ final class HealthEndpoint implements RestEndpoint {
                     "wait_for_relocating_shards has been removed, use wait_for_no_relocating_shards [true/false] instead");
         }
         Predicate<ClusterState> condition = ClusterState::known;
-        String index = request.variable("index", "_all");
-        if (!index.equals("_all") && index.indexOf('*') < 0) {
-            condition = condition.and(state ->
-                    request.variableList("index").stream().allMatch(name -> exists(request.view(state), name)));
+        if (request.hasVariable("index")) {
+            condition = condition.and(state -> namesExist(state, request));
         }
         if (request.has(WAIT_FOR_STATUS)) {
             Status expected = status(request.get(WAIT_FOR_STATUS, ""));
@@ -186,8 +185,16 @@ final class HealthEndpoint implements RestEndpoint {
         return condition;
     }
 
-    private static boolean exists(ClusterState state, String name) {
-        return state.indices().containsKey(name) || !state.members(name).isEmpty();
+    private static boolean namesExist(ClusterState state, RestRequest request) {
+        try {
+            var _ = IndexResolver.resolve(
+                    request.view(state),
+                    request.variable("index"),
+                    IndexParameters.ALL.lenientIf(!request.access().isUnrestricted()));
+            return true;
+        } catch (SearchException failure) {
+            return failure.code() != ErrorCode.INDEX_NOT_FOUND; // the response reports any other failure
+        }
     }
 
     private static ClusterHealth health(ClusterState state, RestRequest request) {

@@ -23,7 +23,6 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.index.DocumentRouter;
-import io.diagon.index.Wildcards;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -34,7 +33,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -65,7 +63,7 @@ final class SearchShardsEndpoint implements RestEndpoint {
         ClusterState state = request.view(watcher.current());
         String expression = request.variable("index", "_all");
         List<ResolvedIndex> indices =
-                IndexResolver.resolve(state, expression, IndexParameters.read(request, IndexParameters.OPEN));
+                IndexResolver.resolve(state, expression, IndexParameters.read(request, IndexParameters.AVAILABLE));
         Preference preference = Preference.parse(request.get(PREFERENCE, ""));
         Optional<SearchSlice> slice =
                 request.hasBody() ? slice(request.json(), indices, request.memory()) : Optional.empty();
@@ -97,7 +95,7 @@ final class SearchShardsEndpoint implements RestEndpoint {
                     .forEach(node -> ClusterStateEndpoint.node(node, json));
             json.writeEndObject();
             json.writeObjectPropertyStart("indices");
-            indices.forEach(index -> write(index, expression, json));
+            indices.forEach(index -> write(index, json));
             json.writeEndObject();
             json.writeArrayPropertyStart("shards");
             for (Shard shard : shards) {
@@ -118,12 +116,9 @@ final class SearchShardsEndpoint implements RestEndpoint {
         return SearchSlice.of(search.getShard().getQuery());
     }
 
-    private static void write(ResolvedIndex index, String expression, JsonGenerator json) {
+    private static void write(ResolvedIndex index, JsonGenerator json) {
         json.writeObjectPropertyStart(index.index().getName());
-        List<String> aliases = index.index().getAliasesMap().keySet().stream()
-                .filter(alias -> isNamed(alias, expression))
-                .sorted()
-                .toList();
+        List<String> aliases = index.aliases();
         if (!aliases.isEmpty()) {
             json.writeArrayPropertyStart("aliases");
             aliases.forEach(json::writeString);
@@ -137,14 +132,5 @@ final class SearchShardsEndpoint implements RestEndpoint {
             RawJson.write(json, (filters.size() == 1 ? filters.getFirst() : QueryNormalizer.anyOf(filters)).toBytes());
         }
         json.writeEndObject();
-    }
-
-    /** Whether the index expression names the alias, or has a pattern for it. A pattern for all indices has none. */
-    private static boolean isNamed(String alias, String expression) {
-        List<String> parts = List.of(expression.split(",", -1));
-        Stream<String> excluded =
-                parts.stream().filter(part -> part.startsWith("-")).map(part -> part.substring(1));
-        return parts.stream().anyMatch(part -> !part.equals("*") && Wildcards.matches(part, alias))
-                && excluded.noneMatch(part -> Wildcards.matches(part, alias));
     }
 }

@@ -13,7 +13,6 @@ import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
-import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -67,11 +66,8 @@ final class StatsEndpoint implements RestEndpoint {
     private RestResponse stats(RestRequest request) {
         ShardStatsWriter.Selection selection = ShardStatsWriter.Selection.parse(request, "metric");
         ClusterState state = request.view(watcher.current());
-        // Patterns match closed indices only by expand_wildcards.
-        boolean acceptsClosed =
-                !request.get(FORBID_CLOSED_INDICES, true) && !Wildcards.isPattern(request.variable("index", "*"));
         List<IndexMetadata> indices = IndexParameters.resolve(
-                state, request, acceptsClosed ? IndexParameters.OPEN_AND_CLOSED : IndexParameters.OPEN);
+                state, request, IndexParameters.OPEN.allowingClosed(!request.get(FORBID_CLOSED_INDICES, true)));
         StatsCollector.Collected collected = stats.ofIndices(state, indices);
         Map<String, List<ShardStats>> shards = collected.byIndex();
         List<ShardStats> all = shards.values().stream().flatMap(List::stream).toList();

@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.index.AliasJson;
 import io.diagon.coordinator.core.index.IndexNames;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.core.index.IndexResolver.Names;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses changes of aliases into one action for each index and alias. */
 public final class AliasActions {
-    private static final IndexOptions ONLY_EXISTING = new IndexOptions(false, false, true, true, false);
+    private static final IndexOptions ONLY_EXISTING =
+            new IndexOptions(false, false, true, false, false).allowingClosed(true);
     /** Indices and aliases multiply, and the master decides about nothing else while it applies the actions. */
     private static final int MAX_ACTIONS = 50_000;
 
@@ -56,7 +58,7 @@ public final class AliasActions {
     public static List<UpdateAliasesCommand.Action> add(
             ClusterState state, Access access, String expression, String alias, AliasMetadata metadata) {
         AliasActions parser = new AliasActions(state, access);
-        parser.add(parser.indices(expression), List.of(alias), metadata);
+        parser.add(parser.indices(access, expression), List.of(alias), metadata);
         return parser.actions;
     }
 
@@ -64,7 +66,7 @@ public final class AliasActions {
     public static List<UpdateAliasesCommand.Action> remove(
             ClusterState state, Access access, String expression, List<String> aliases) {
         AliasActions parser = new AliasActions(state, access);
-        parser.remove(parser.indices(expression), aliases, true);
+        parser.remove(parser.indices(access, expression), aliases, true);
         return parser.actions;
     }
 
@@ -98,7 +100,7 @@ public final class AliasActions {
                 }
             }
         }
-        if (expressions.isEmpty()) {
+        if (expressions.isEmpty() || expressions.contains("")) {
             throw namedAction.error(ErrorCode.ILLEGAL_ARGUMENT, "One of [index] or [indices] is required");
         }
         if (aliases.isEmpty() && !entry.getKey().equals("remove_index")) {
@@ -106,20 +108,16 @@ public final class AliasActions {
         }
         String expression = String.join(",", expressions);
         switch (entry.getKey()) {
-            case "add" -> add(indices(expression), aliases, metadata.build());
-            case "remove" -> remove(indices(expression), aliases, mustExist);
+            case "add" -> add(indices(access, expression), aliases, metadata.build());
+            case "remove" -> remove(indices(access, expression), aliases, mustExist);
             case "remove_index" ->
-                ConcreteIndices.resolve(
-                                view(access.to(Action.DELETE_INDEX), expression),
-                                expression,
-                                new IndexOptions(false, true, true, true, false))
-                        .forEach(index -> {
-                            access.targets().accept(index.getName());
-                            append(UpdateAliasesCommand.Action.newBuilder()
-                                    .setType(UpdateAliasesCommand.Action.Type.REMOVE_INDEX)
-                                    .setIndexUuid(index.getUuid())
-                                    .build());
-                        });
+                indices(access.to(Action.DELETE_INDEX), expression).forEach(index -> {
+                    access.targets().accept(index.getName());
+                    append(UpdateAliasesCommand.Action.newBuilder()
+                            .setType(UpdateAliasesCommand.Action.Type.REMOVE_INDEX)
+                            .setIndexUuid(index.getUuid())
+                            .build());
+                });
             default ->
                 throw namedAction.error(ErrorCode.PARSING, "[alias_action] unknown field [" + entry.getKey() + "]");
         }
@@ -146,7 +144,7 @@ public final class AliasActions {
         int before = actions.size();
         for (IndexMetadata index : indices) {
             for (String alias : index.getAliasesMap().keySet().stream().sorted().toList()) {
-                if (aliases.stream().anyMatch(pattern -> pattern.equals("_all") || Wildcards.matches(pattern, alias))) {
+                if (Wildcards.selects(aliases, alias)) {
                     access.checkAlias(alias, index);
                     append(UpdateAliasesCommand.Action.newBuilder()
                             .setType(UpdateAliasesCommand.Action.Type.REMOVE)
@@ -171,13 +169,12 @@ public final class AliasActions {
         actions.add(action);
     }
 
-    private ClusterState view(Access to, String expression) {
+    /** It takes no aliases, because the action would apply to the whole of their indices. */
+    private List<IndexMetadata> indices(Access to, String expression) {
         to.checkExpression(state, expression);
-        return to.view(state);
-    }
-
-    private List<IndexMetadata> indices(String expression) {
-        return IndexResolver.resolve(view(access, expression), expression, ONLY_EXISTING).stream()
+        return IndexResolver.resolve(
+                        to.view(state), expression, ONLY_EXISTING.lenientIf(!to.isUnrestricted()), Names.INDICES)
+                .stream()
                 .map(ResolvedIndex::index)
                 .toList();
     }

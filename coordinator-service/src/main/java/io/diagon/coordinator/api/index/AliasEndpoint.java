@@ -4,6 +4,7 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.AliasJson;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.core.index.IndexResolver.Names;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.ParameterSet;
@@ -110,30 +111,19 @@ final class AliasEndpoint implements RestEndpoint {
         List<ResolvedIndex> indices = IndexResolver.resolve(
                 request.view(commands.state()),
                 request.variable("index", "_all"),
-                IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED));
+                IndexParameters.read(request, IndexParameters.ALL),
+                Names.WITHOUT_DATA_STREAMS);
         List<String> names = request.variableList("name");
         Map<IndexMetadata, SortedMap<String, AliasMetadata>> selected = new LinkedHashMap<>();
         for (ResolvedIndex resolved : indices) {
             SortedMap<String, AliasMetadata> aliases = new TreeMap<>();
             resolved.index().getAliasesMap().forEach((name, alias) -> {
-                if (names.isEmpty() || isSelected(names, name)) {
+                if (names.isEmpty() || Wildcards.selects(names, name)) {
                     aliases.put(name, alias);
                 }
             });
             if (names.isEmpty() || !aliases.isEmpty()) {
                 selected.put(resolved.index(), aliases);
-            }
-        }
-        return selected;
-    }
-
-    /** Later names override earlier ones. A name after {@code -} excludes aliases. */
-    private static boolean isSelected(List<String> names, String alias) {
-        boolean selected = false;
-        for (String name : names) {
-            boolean excludes = name.startsWith("-");
-            if (matches(excludes ? name.substring(1) : name, alias)) {
-                selected = !excludes;
             }
         }
         return selected;

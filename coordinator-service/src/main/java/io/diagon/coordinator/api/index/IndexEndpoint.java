@@ -11,6 +11,7 @@ import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.IndexNames;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.core.index.IndexResolver.Names;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.core.index.SettingsParser;
 import io.diagon.coordinator.core.index.SettingsWriter;
@@ -27,7 +28,6 @@ import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.mapping.MappingWriter;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.AnalysisSettings;
@@ -40,6 +40,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -147,19 +148,20 @@ final class IndexEndpoint implements RestEndpoint {
     private RestResponse delete(RestRequest request) {
         checkNamed(request);
         ClusterState state = request.view(commands.state());
-        List<IndexMetadata> indices = ConcreteIndices.resolve(
-                state, request.variable("index"), IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED));
+        List<IndexMetadata> indices =
+                IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED, Names.INDICES);
         commands.delete(indices, TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }
 
     private RestResponse block(RestRequest request) {
+        checkNamed(request);
         String block = request.variable("block");
         if (!List.of("read", "write", "read_only", "metadata").contains(block)) {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "No block found with name " + block);
         }
-        List<IndexMetadata> indices =
-                resolve(request).stream().map(ResolvedIndex::index).toList();
+        List<IndexMetadata> indices = IndexParameters.resolve(
+                request.view(commands.state()), request, IndexParameters.OPEN_OR_NAMED, Names.WITHOUT_DATA_STREAMS);
         SettingsParser.Parsed setting = new SettingsParser.Parsed(
                 new TreeMap<>(Map.of("index.blocks." + block, "true")),
                 new TreeSet<>(),
@@ -181,11 +183,12 @@ final class IndexEndpoint implements RestEndpoint {
 
     private RestResponse exists(RestRequest request) {
         try {
-            List<ResolvedIndex> found = resolve(request);
-            boolean pattern = request.variable("index").indexOf('*') >= 0;
-            return RestResponse.exists(
-                    !found.isEmpty() || (pattern && request.get(IndexParameters.ALLOW_NO_INDICES, true)));
-        } catch (SearchException missing) {
+            var _ = resolve(request);
+            return RestResponse.exists(true);
+        } catch (SearchException failure) {
+            if (failure.code() != ErrorCode.INDEX_NOT_FOUND) {
+                throw failure;
+            }
             return RestResponse.exists(false);
         }
     }
@@ -194,22 +197,23 @@ final class IndexEndpoint implements RestEndpoint {
         return IndexResolver.resolve(
                 request.view(commands.state()),
                 request.variable("index"),
-                IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED));
+                IndexParameters.read(request, IndexParameters.OPEN_OR_NAMED));
     }
 
     /** {@code _resolve/index}: the indices and aliases with these names. */
     private RestResponse resolveNames(RestRequest request) {
         IndexOptions options = IndexParameters.read(request, IndexParameters.OPEN);
-        List<String> patterns = request.variableList("index");
+        Set<String> selected =
+                IndexResolver.resolveNames(request.view(commands.state()), request.variableList("index"), options);
         List<IndexMetadata> indices = request.view(commands.state()).indices().values().stream()
-                .filter(index -> matches(patterns, index.getName()) && isIncluded(index, options))
+                .filter(index -> selected.contains(index.getName()))
                 .toList();
         SortedMap<String, List<String>> aliases = new TreeMap<>();
         request.view(commands.state())
                 .indices()
                 .values()
                 .forEach(index -> index.getAliasesMap().keySet().stream()
-                        .filter(alias -> matches(patterns, alias))
+                        .filter(selected::contains)
                         .forEach(alias -> aliases.computeIfAbsent(alias, key -> new ArrayList<>())
                                 .add(index.getName())));
         return RestResponse.object(json -> {
@@ -237,7 +241,9 @@ final class IndexEndpoint implements RestEndpoint {
             json.writeEndArray();
             json.writeArrayPropertyStart("data_streams");
             ClusterState state = request.view(commands.state());
-            for (String name : DataStreams.matching(state, patterns)) {
+            for (String name : DataStreams.matching(state, List.of("*")).stream()
+                    .filter(selected::contains)
+                    .toList()) {
                 List<IndexMetadata> backing = DataStreams.backingIndices(state, name);
                 json.writeStartObject().writeStringProperty("name", name);
                 texts(
@@ -253,16 +259,6 @@ final class IndexEndpoint implements RestEndpoint {
         });
     }
 
-    private static boolean matches(List<String> patterns, String name) {
-        return patterns.stream().anyMatch(pattern -> pattern.equals("_all") || Wildcards.matches(pattern, name));
-    }
-
-    private static boolean isIncluded(IndexMetadata index, IndexOptions options) {
-        boolean isOpen = index.getState() == IndexMetadata.State.OPEN;
-        boolean isHidden = IndexSettings.HIDDEN.in(index.getSettingsMap());
-        return (isOpen ? options.expandOpen() : options.expandClosed()) && (!isHidden || options.expandHidden());
-    }
-
     private static void texts(String name, List<String> texts, JsonGenerator json) {
         json.writeArrayPropertyStart(name);
         texts.forEach(json::writeString);
@@ -270,12 +266,6 @@ final class IndexEndpoint implements RestEndpoint {
     }
 
     private RestResponse get(RestRequest request) {
-        if (request.variable("index").startsWith("_")
-                && !request.variable("index").equals("_all")) {
-            throw new SearchException(
-                    ErrorCode.INVALID_INDEX_NAME,
-                    "Invalid index name [" + request.variable("index") + "], must not start with '_'.");
-        }
         List<ResolvedIndex> found = resolve(request);
         return RestResponse.object(json -> {
             for (ResolvedIndex resolved : found) {
@@ -310,14 +300,12 @@ final class IndexEndpoint implements RestEndpoint {
 
     /** Opens or closes indices. A closed index keeps its shards on their nodes, but rejects searches and writes. */
     private List<IndexMetadata> changeState(RestRequest request, IndexMetadata.State to) {
-        IndexOptions options = IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED);
-        // The request can name an index that is already closed.
-        IndexOptions withClosed = new IndexOptions(
-                options.ignoreUnavailable(), options.allowNoIndices(), true, true, options.expandHidden());
-        List<IndexMetadata> indices =
-                IndexResolver.resolve(request.view(commands.state()), request.variable("index"), withClosed).stream()
-                        .map(ResolvedIndex::index)
-                        .toList();
+        boolean opens = to == IndexMetadata.State.OPEN;
+        List<IndexMetadata> indices = IndexParameters.resolve(
+                request.view(commands.state()),
+                request,
+                IndexParameters.OPEN_OR_NAMED.expanding(List.of(opens ? "closed" : "open")),
+                Names.WITHOUT_DATA_STREAMS);
         commands.changeState(indices, to, TimeoutParameters.master(request));
         return indices;
     }
@@ -331,6 +319,7 @@ final class IndexEndpoint implements RestEndpoint {
     }
 
     private RestResponse open(RestRequest request) {
+        checkNamed(request);
         int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, 0);
         Duration timeout = TaskRunner.timeout(request);
         String description = "open indices [" + request.variable("index") + "]";
@@ -350,7 +339,7 @@ final class IndexEndpoint implements RestEndpoint {
     private void checkNamed(RestRequest request) {
         String names = request.variable("index");
         if (ClusterSettings.DESTRUCTIVE_REQUIRES_NAME.in(commands.state().settings())
-                && (names.contains("*") || names.equals("_all"))) {
+                && (names.contains("*") || request.variableList("index").contains("_all"))) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT, "Wildcard expressions or all indices are not allowed");
         }

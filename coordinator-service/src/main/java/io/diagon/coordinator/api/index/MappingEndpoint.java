@@ -80,12 +80,7 @@ final class MappingEndpoint implements RestEndpoint {
     }
 
     private List<IndexMetadata> resolve(RestRequest request) {
-        // A closed index is returned if the request names it.
-        boolean isPattern = Wildcards.isPattern(request.variable("index", "*"));
-        return IndexParameters.resolve(
-                request.view(commands.state()),
-                request,
-                isPattern ? IndexParameters.OPEN : IndexParameters.OPEN_AND_CLOSED);
+        return IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN_OR_NAMED);
     }
 
     private RestResponse get(RestRequest request) {
@@ -102,7 +97,7 @@ final class MappingEndpoint implements RestEndpoint {
         ClusterState state = request.view(commands.state());
         List<IndexMetadata> indices = request.get(WRITE_INDEX_ONLY, false)
                 ? writeIndices(state, request)
-                : IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
+                : IndexParameters.resolve(state, request, IndexParameters.EXISTING);
         if (indices.isEmpty()) {
             throw new SearchException(ErrorCode.INDEX_NOT_FOUND, "no such index [" + request.variable("index") + "]");
         }
@@ -115,7 +110,7 @@ final class MappingEndpoint implements RestEndpoint {
 
     /** One index for each element of the expression: the write index of an alias or data stream, or the only match. */
     private static List<IndexMetadata> writeIndices(ClusterState state, RestRequest request) {
-        IndexOptions options = IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED);
+        IndexOptions options = IndexParameters.read(request, IndexParameters.EXISTING);
         List<IndexMetadata> indices = new ArrayList<>();
         for (String name : request.variableList("index")) {
             if (!state.members(name).isEmpty()) {
@@ -143,37 +138,41 @@ final class MappingEndpoint implements RestEndpoint {
     }
 
     private RestResponse fields(RestRequest request) {
-        List<IndexMetadata> indices = resolve(request);
+        List<IndexMetadata> indices = resolve(request).stream()
+                .filter(index -> index.getState() == IndexMetadata.State.OPEN)
+                .toList();
         List<String> patterns = request.variableList("fields");
-        return RestResponse.object(json -> indices.forEach(index -> {
-            json.writeObjectPropertyStart(index.getName());
-            json.writeObjectPropertyStart("mappings");
-            SortedMap<String, Runnable> writers = new TreeMap<>();
-            FieldCatalog.forEachField(index.getMapping(), (name, field) -> {
-                if (field.getPropertiesCount() == 0) {
-                    writers.put(
-                            name,
-                            () -> MappingWriter.writeField(
-                                    request.get(INCLUDE_DEFAULTS, false) ? withDefaults(field) : field,
-                                    json.writeName(field.getName()),
-                                    RawJson::write));
-                }
-            });
-            index.getMapping()
-                    .getDerivedMap()
-                    .forEach((name, field) -> writers.put(
-                            name, () -> DerivedFieldJson.write(field, json.writeName(name), RawJson::write)));
-            writers.forEach((name, writer) -> {
-                if (patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))) {
-                    json.writeObjectPropertyStart(name)
-                            .writeStringProperty("full_name", name)
-                            .writeObjectPropertyStart("mapping");
-                    writer.run();
-                    json.writeEndObject().writeEndObject();
-                }
-            });
-            json.writeEndObject();
-            json.writeEndObject();
-        }));
+        return RestResponse.object(
+                indices.isEmpty() ? 404 : 200,
+                json -> indices.forEach(index -> {
+                    json.writeObjectPropertyStart(index.getName());
+                    json.writeObjectPropertyStart("mappings");
+                    SortedMap<String, Runnable> writers = new TreeMap<>();
+                    FieldCatalog.forEachField(index.getMapping(), (name, field) -> {
+                        if (field.getPropertiesCount() == 0) {
+                            writers.put(
+                                    name,
+                                    () -> MappingWriter.writeField(
+                                            request.get(INCLUDE_DEFAULTS, false) ? withDefaults(field) : field,
+                                            json.writeName(field.getName()),
+                                            RawJson::write));
+                        }
+                    });
+                    index.getMapping()
+                            .getDerivedMap()
+                            .forEach((name, field) -> writers.put(
+                                    name, () -> DerivedFieldJson.write(field, json.writeName(name), RawJson::write)));
+                    writers.forEach((name, writer) -> {
+                        if (patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))) {
+                            json.writeObjectPropertyStart(name)
+                                    .writeStringProperty("full_name", name)
+                                    .writeObjectPropertyStart("mapping");
+                            writer.run();
+                            json.writeEndObject().writeEndObject();
+                        }
+                    });
+                    json.writeEndObject();
+                    json.writeEndObject();
+                }));
     }
 }

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.index;
 
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.SettingsParser;
 import io.diagon.coordinator.core.index.SettingsWriter;
 import io.diagon.coordinator.http.GlobalParameters;
@@ -59,12 +60,12 @@ final class SettingsEndpoint implements RestEndpoint {
         routes.on(RestMethod.PUT, "/{index}/_settings", Action.PUT_SETTINGS, this::put, PUT);
     }
 
-    private List<IndexMetadata> resolve(RestRequest request) {
-        return IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN_AND_CLOSED);
+    private List<IndexMetadata> resolve(RestRequest request, IndexOptions defaults) {
+        return IndexParameters.resolve(request.view(commands.state()), request, defaults);
     }
 
     private RestResponse get(RestRequest request) {
-        List<IndexMetadata> indices = resolve(request);
+        List<IndexMetadata> indices = resolve(request, IndexParameters.OPEN_OR_NAMED);
         boolean flat = request.get(FLAT_SETTINGS, false);
         boolean defaults = request.get(INCLUDE_DEFAULTS, false);
         List<String> names = request.variableList("name");
@@ -103,7 +104,7 @@ final class SettingsEndpoint implements RestEndpoint {
         Json body = request.json();
         Json nested = body.members().size() == 1 ? body.members().get("settings") : null;
         commands.putSettings(
-                resolve(request),
+                resolve(request, IndexParameters.EXISTING),
                 SettingsParser.parse(nested == null ? body : nested),
                 request.get(PRESERVE_EXISTING, false),
                 TimeoutParameters.master(request));

@@ -9,6 +9,11 @@ import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.index.IndexBlocks;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.IndexNames;
+import io.diagon.coordinator.core.index.IndexOptions;
+import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.core.index.IndexResolver.Names;
+import io.diagon.coordinator.core.index.ResolvedIndex;
+import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -26,7 +31,6 @@ import io.diagon.protocol.shard.ShardStats;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
@@ -81,22 +85,35 @@ final class DataStreamEndpoint implements RestEndpoint {
     }
 
     /** The backing indices that the user may see, by data stream. */
-    private SortedMap<String, List<IndexMetadata>> select(RestRequest request) {
+    private SortedMap<String, List<IndexMetadata>> select(RestRequest request, IndexOptions options, Names kinds) {
         ClusterState view = request.view(commands.state());
-        List<String> patterns = request.hasVariable("index") ? request.variableList("index") : List.of("*");
         SortedMap<String, List<IndexMetadata>> found = new TreeMap<>();
-        DataStreams.matching(view, patterns).forEach(name -> found.put(name, DataStreams.backingIndices(view, name)));
-        patterns.stream()
-                .filter(name -> !Wildcards.isPattern(name) && !name.equals("_all") && !found.containsKey(name))
-                .findFirst()
-                .ifPresent(name -> {
-                    throw SearchException.noSuchIndex(name);
-                });
+        IndexResolver.resolve(
+                        view,
+                        request.variable("index", "*"),
+                        options.lenientIf(!request.access().isUnrestricted()),
+                        kinds)
+                .stream()
+                .filter(ResolvedIndex::isNamedByDataStream)
+                .forEach(each -> found.computeIfAbsent(
+                        each.index().getBacking().getDataStream(), name -> DataStreams.backingIndices(view, name)));
         return found;
     }
 
     private RestResponse delete(RestRequest request) {
-        Set<String> names = select(request).keySet();
+        ClusterState view = request.view(commands.state());
+        // As in OpenSearch, a name may be missing, and _all is a name like others. An excluded one must exist.
+        List<String> parts = request.variableList("index").stream()
+                .filter(part -> !part.equals("_all"))
+                .toList();
+        for (String part : parts) {
+            if (part.startsWith("-")
+                    && !Wildcards.isPattern(part)
+                    && DataStreams.backingIndices(view, part.substring(1)).isEmpty()) {
+                throw SearchException.noSuchIndex(part.substring(1));
+            }
+        }
+        List<String> names = DataStreams.matching(view, parts);
         for (String name : names) {
             for (IndexMetadata index : DataStreams.backingIndices(commands.state(), name)) {
                 request.access().checkName(commands.state(), index.getName());
@@ -111,7 +128,8 @@ final class DataStreamEndpoint implements RestEndpoint {
     }
 
     private RestResponse get(RestRequest request) {
-        SortedMap<String, List<IndexMetadata>> streams = select(request);
+        SortedMap<String, List<IndexMetadata>> streams =
+                select(request, IndexParameters.OPEN_AND_CLOSED, Names.WITHOUT_ALIASES);
         ClusterState state = commands.state();
         return RestResponse.object(json -> {
             json.writeArrayPropertyStart("data_streams");
@@ -141,7 +159,7 @@ final class DataStreamEndpoint implements RestEndpoint {
     }
 
     private RestResponse stats(RestRequest request) {
-        SortedMap<String, List<IndexMetadata>> streams = select(request);
+        SortedMap<String, List<IndexMetadata>> streams = select(request, IndexParameters.OPEN_OR_NAMED, Names.ALL);
         ClusterState state = commands.state();
         List<IndexMetadata> all =
                 streams.values().stream().flatMap(List::stream).toList();

@@ -106,7 +106,10 @@ final class FieldCapsEndpoint implements RestEndpoint {
     private RestResponse get(RestRequest request) {
         List<String> patterns = new ArrayList<>(request.list(FIELDS));
         List<IndexMetadata> indices =
-                IndexParameters.resolve(request.view(watcher.current()), request, IndexParameters.OPEN);
+                IndexParameters.resolve(request.view(watcher.current()), request, IndexParameters.OPEN_OR_NAMED)
+                        .stream()
+                        .filter(index -> index.getState() == IndexMetadata.State.OPEN)
+                        .toList();
         if (request.hasBody()) {
             for (Map.Entry<String, Json> member : request.json().members().entrySet()) {
                 switch (member.getKey()) {

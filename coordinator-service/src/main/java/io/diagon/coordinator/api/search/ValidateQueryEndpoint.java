@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.search;
 
 import com.google.protobuf.TextFormat;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.search.Caller;
 import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.SearchRequest;
@@ -79,7 +80,10 @@ final class ValidateQueryEndpoint implements RestEndpoint {
                 Caller.of(request.access(), request.memory(), request.body()),
                 parameters.indices(),
                 JsonSearch.ofQuery(request, parameters),
-                parameters.optionsWithoutPipeline());
+                parameters
+                        .optionsWithoutPipeline()
+                        .withIndices(
+                                IndexParameters.read(request, new IndexOptions(false, false, true, false, false))));
         SearchBody.Builder checked = search.body().toBuilder();
         checked.getShardBuilder().setSize(0).setTerminateAfter(1);
         checked.getFetchBuilder().clearExplain();

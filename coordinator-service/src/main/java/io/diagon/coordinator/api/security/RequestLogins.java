@@ -139,7 +139,9 @@ public final class RequestLogins implements RestSecurity {
 
     private static List<String> matching(ClusterState state, String expression) {
         try {
-            return IndexResolver.resolve(state, expression, new IndexOptions(true, true, true, true, true)).stream()
+            return IndexResolver.resolve(
+                            state, expression, new IndexOptions(true, true, true, true, true).lenientIf(true))
+                    .stream()
                     .map(resolved -> resolved.index().getName())
                     .toList();
         } catch (SearchException invalid) {

@@ -164,10 +164,9 @@ public final class RepositoryClient {
             }
         }
         return all.stream()
-                .filter(snapshot -> patterns.stream()
-                        .anyMatch(pattern -> pattern.equals("_all")
-                                || Wildcards.matches(pattern, snapshot.getName())
-                                || (pattern.equals("_current") && snapshot.getState() == Snapshot.State.IN_PROGRESS)))
+                .filter(snapshot -> patterns.contains(snapshot.getName())
+                        || Wildcards.selects(patterns, snapshot.getName())
+                        || (patterns.contains("_current") && snapshot.getState() == Snapshot.State.IN_PROGRESS))
                 .toList();
     }
 

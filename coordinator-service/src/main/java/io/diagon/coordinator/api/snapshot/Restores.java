@@ -11,7 +11,7 @@ import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.IndexNames;
 import io.diagon.coordinator.core.index.IndexResolver;
-import io.diagon.coordinator.core.index.ResolvedIndex;
+import io.diagon.coordinator.core.index.IndexResolver.Names;
 import io.diagon.coordinator.core.index.SettingsParser;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
@@ -33,6 +33,7 @@ import io.diagon.settings.Setting;
 import io.diagon.settings.ValueType;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -141,22 +142,25 @@ public final class Restores {
 
     /** The indices that the body names. Those that it names without their data stream are no backing indices any more. */
     static List<IndexMetadata> select(SnapshotMetadata metadata, Json body) {
-        String expression = SnapshotOptions.indices(body);
+        // As in OpenSearch, an exclusion applies wherever it stands.
+        String expression = Stream.of(SnapshotOptions.indices(body).split(",", -1))
+                .sorted(Comparator.comparing(part -> part.startsWith("-")))
+                .collect(Collectors.joining(","));
 
         ClusterState state = ClusterState.UNKNOWN.withIndices(metadata.getIndicesList().stream()
                 .map(index ->
                         index.toBuilder().setState(IndexMetadata.State.OPEN).build())
                 .toList());
-        List<String> streams = DataStreams.matching(state, List.of(expression.split(",", -1)));
+
         return IndexResolver.resolve(
                         state,
                         expression.startsWith("-") ? "*," + expression : expression,
-                        SnapshotOptions.options(body))
+                        SnapshotOptions.options(body),
+                        Names.WITHOUT_ALIASES)
                 .stream()
-                .map(ResolvedIndex::index)
-                .map(index -> streams.contains(index.getBacking().getDataStream())
-                        ? index
-                        : index.toBuilder().clearBacking().build())
+                .map(each -> each.isNamedByDataStream()
+                        ? each.index()
+                        : each.index().toBuilder().clearBacking().build())
                 .toList();
     }
 
@@ -186,7 +190,9 @@ public final class Restores {
         }
         // A policy could delete an old index at once. So only the restore of a whole cluster keeps it, and no template
         // attaches one.
-        return body.flag("include_global_state", false) ? index : index.setManaged(ManagedIndex.getDefaultInstance());
+        boolean keepsPolicy =
+                body.flag("include_global_state", false) && index.getName().equals(source.getName());
+        return index.setManaged(keepsPolicy ? source.getManaged() : ManagedIndex.getDefaultInstance());
     }
 
     private static Map<String, String> settings(IndexMetadata source, Json body) {

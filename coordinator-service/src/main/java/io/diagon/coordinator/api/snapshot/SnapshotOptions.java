@@ -66,10 +66,12 @@ public record SnapshotOptions(
     static IndexOptions options(Json body) {
         IndexOptions options = new IndexOptions(
                 body.flag("ignore_unavailable", false), body.flag("allow_no_indices", true), true, false, true);
-        return body.find("expand_wildcards")
+        IndexOptions asked = body.find("expand_wildcards")
                 .map(states -> options.expanding(
                         List.of(String.join(",", states.asTexts()).split(",", -1))))
                 .orElse(options);
+        // A backup goes on when an index is deleted that it excludes.
+        return asked.allowingClosed(asked.expandClosed()).lenientIf(true);
     }
 
     /** Fails unless the user may see everything that the snapshot has besides indices. */

@@ -1,187 +1,229 @@
 package io.diagon.coordinator.core.index;
 
-import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
-import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.settings.IndexSettings;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/** Resolves an index expression: names, aliases, data streams and patterns, separated by commas, and exclusions that begin with a minus. */
+/**
+ * Resolves an index expression: names and patterns of indices, aliases and data streams, separated by commas. After a
+ * pattern, a part that begins with a minus is an exclusion.
+ *
+ * <p>Each index keeps the names that have selected it, and leaves with the last one. So an exclusion never adds a
+ * document. OpenSearch resolves indices and filters apart, and searches an index without a filter if its only alias is
+ * excluded.
+ */
 public final class IndexResolver {
-    private IndexResolver() {}
+    /** The kinds of names that a request takes. */
+    public enum Names {
+        ALL(true, true),
+        WITHOUT_ALIASES(false, true),
+        WITHOUT_DATA_STREAMS(true, false),
+        INDICES(false, false);
 
-    /** @throws SearchException INDEX_NOT_FOUND or INDEX_CLOSED, unless the options allow it */
+        private final boolean hasAliases;
+        private final boolean hasDataStreams;
+
+        Names(boolean hasAliases, boolean hasDataStreams) {
+            this.hasAliases = hasAliases;
+            this.hasDataStreams = hasDataStreams;
+        }
+    }
+
+    private final ClusterState state;
+    private final IndexOptions options;
+    private final Names kinds;
+    private final Map<String, ResolvedIndex> selected = new LinkedHashMap<>();
+
+    private IndexResolver(ClusterState state, IndexOptions options, Names kinds) {
+        this.state = state;
+        this.options = options;
+        this.kinds = kinds;
+    }
+
+    /**
+     * @param expression empty: all indices
+     * @throws SearchException INDEX_NOT_FOUND or INDEX_CLOSED, unless the options allow it
+     */
     public static List<ResolvedIndex> resolve(ClusterState state, String expression, IndexOptions options) {
-        Map<String, Resolution> resolved = new LinkedHashMap<>();
-        boolean patternSeen = false;
-        for (String part : parts(expression)) {
-            if (part.startsWith("-") && patternSeen) {
-                String excluded = part.substring(1);
-                resolved.values()
-                        .removeIf(each -> Wildcards.matches(excluded, each.index.getName())
-                                || (each.index.hasBacking()
-                                        && Wildcards.matches(
-                                                excluded,
-                                                each.index.getBacking().getDataStream())));
-            } else if (part.indexOf('*') >= 0) {
-                patternSeen = true;
-                addMatching(state, part, options, resolved);
-            } else {
-                addNamed(state, part, options, resolved);
-            }
-        }
-        if (resolved.isEmpty() && !options.allowNoIndices()) {
-            throw notFound(expression);
-        }
-        return resolved.values().stream().map(Resolution::toResolvedIndex).toList();
+        return resolve(state, expression.isEmpty() ? "_all" : expression, options, Names.ALL);
     }
 
-    /** Like {@link #resolve}, but a closed index is an error or skipped, also if a pattern expands to it. */
-    public static List<ResolvedIndex> resolveOpen(ClusterState state, String expression, IndexOptions options) {
-        List<ResolvedIndex> resolved = resolve(state, expression, options);
-        List<ResolvedIndex> open = resolved.stream()
-                .filter(index -> index.index().getState() == IndexMetadata.State.OPEN)
+    /** @param expression empty: no index */
+    public static List<ResolvedIndex> resolve(
+            ClusterState state, String expression, IndexOptions options, Names kinds) {
+        return new IndexResolver(state, options, kinds).select(expression);
+    }
+
+    /** The names that the parts select, without going from aliases and data streams to their indices. Some may not exist. */
+    public static Set<String> resolveNames(ClusterState state, List<String> parts, IndexOptions options) {
+        IndexResolver resolver = new IndexResolver(state, options, Names.ALL);
+        Set<String> found = new HashSet<>();
+        boolean hasPattern = false;
+        for (String part : parts.equals(List.of("_all")) ? List.of("*") : parts) {
+            boolean excludes = hasPattern && part.startsWith("-");
+            String name = excludes ? part.substring(1) : part;
+            hasPattern |= Wildcards.isPattern(name);
+            List<String> names =
+                    Wildcards.isPattern(name) && resolver.expands() ? resolver.matching(name) : List.of(name);
+            if (names.isEmpty() && !options.allowNoIndices()) {
+                throw SearchException.noSuchIndex(name);
+            }
+            names.forEach(excludes ? found::remove : found::add);
+        }
+        return found;
+    }
+
+    private List<String> matching(String pattern) {
+        return state.indices().values().stream()
+                .flatMap(index -> names(index, true).stream()
+                        .filter(name -> expandsTo(pattern, index, name)
+                                && (hasExpandedState(index) || !name.equals(index.getName()))))
                 .toList();
-        if (open.size() < resolved.size() && !options.ignoreUnavailable()) {
-            throw resolved.stream()
-                    .filter(index -> !open.contains(index))
-                    .map(index -> SearchException.indexClosed(index.index().getName()))
-                    .findFirst()
-                    .orElseThrow();
-        }
-        return open;
     }
 
-    private static List<String> parts(String expression) {
-        if (expression.isEmpty() || expression.equals("_all")) {
-            return List.of("*");
+    private boolean expands() {
+        return options.expandOpen() || options.expandClosed();
+    }
+
+    private boolean hasExpandedState(IndexMetadata index) {
+        return index.getState() == IndexMetadata.State.OPEN ? options.expandOpen() : options.expandClosed();
+    }
+
+    private List<ResolvedIndex> select(String expression) {
+        String[] parts = expression.split(",", -1);
+        boolean isAll = expression.equals("_all") || expression.equals("*");
+        if (isAll || (options.lenient() && expression.startsWith("_all,-"))) {
+            parts[0] = "*";
         }
-        List<String> parts = new ArrayList<>();
-        for (String part : expression.split(",", -1)) {
-            if (!part.isEmpty()) {
-                parts.add(part.equals("_all") ? "*" : part);
+        // As in OpenSearch, allow_no_indices alone decides about a single part that is not expanded.
+        boolean mayBeMissing = options.ignoreUnavailable() || (!expands() && parts.length == 1);
+        boolean mayExclude = false;
+        for (String part : parts) {
+            if (part.startsWith("_") && expands()) {
+                throw new SearchException(
+                        ErrorCode.INVALID_INDEX_NAME, "Invalid index name [" + part + "], must not start with '_'.");
+            } else if (part.startsWith("-") && mayExclude) {
+                exclude(part.substring(1));
+            } else if (Wildcards.isPattern(part) && expands()) {
+                addMatching(part, isAll);
+            } else if (!part.isEmpty()) {
+                named(part, mayBeMissing).forEach(index -> add(index, part));
             }
+            mayExclude |= Wildcards.isPattern(part) || options.lenient();
         }
-        return parts;
+        selected.values().removeIf(each -> isSkipped(each.index()));
+        if (selected.isEmpty() && !options.allowNoIndices()) {
+            throw SearchException.noSuchIndex(expression);
+        }
+        return List.copyOf(selected.values());
     }
 
-    private static void addMatching(
-            ClusterState state, String pattern, IndexOptions options, Map<String, Resolution> resolved) {
-        boolean matched = false;
+    private void add(IndexMetadata index, String name) {
+        selected.computeIfAbsent(index.getName(), _ -> new ResolvedIndex(index, new LinkedHashSet<>()))
+                .names()
+                .add(name);
+    }
+
+    private List<IndexMetadata> named(String name, boolean mayBeMissing) {
+        IndexMetadata index = state.indices().get(name);
+        if (index != null) {
+            return List.of(index);
+        }
+        List<IndexMetadata> members = state.members(name);
+        boolean isAlias = !members.isEmpty() && members.getFirst().containsAliases(name);
+        if (!members.isEmpty() && (isAlias ? kinds.hasAliases : kinds.hasDataStreams)) {
+            return members;
+        }
+        if (mayBeMissing) {
+            return List.of();
+        }
+        throw isAlias
+                ? new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "The provided expression [" + name
+                                + "] matches an alias, specify the corresponding concrete indices instead.")
+                : SearchException.noSuchIndex(name);
+    }
+
+    /** @param isAll the pattern means every index, not every name: a visible alias does not reveal a hidden index */
+    private void addMatching(String pattern, boolean isAll) {
+        requireMatch(pattern);
         for (IndexMetadata index : state.indices().values()) {
-            boolean open = index.getState() == IndexMetadata.State.OPEN;
-            if (open ? !options.expandOpen() : !options.expandClosed()) {
-                continue;
-            }
-            boolean hidden = IndexSettings.HIDDEN.in(index.getSettingsMap());
-            if (matches(pattern, index.getName(), hidden, options)
-                    || (index.hasBacking()
-                            && Wildcards.matches(pattern, index.getBacking().getDataStream()))) {
-                resolved.computeIfAbsent(index.getName(), name -> new Resolution(index))
-                        .addWhole();
-                matched = true;
-                continue;
-            }
-            if (pattern.equals("*")) {
-                continue; // "*" means every index, not every name: a visible alias does not reveal a hidden index
-            }
-            for (Map.Entry<String, AliasMetadata> alias : index.getAliasesMap().entrySet()) {
-                if (matches(pattern, alias.getKey(), alias.getValue().getIsHidden(), options)) {
-                    resolved.computeIfAbsent(index.getName(), name -> new Resolution(index))
-                            .add(alias.getValue());
-                    matched = true;
+            if (hasExpandedState(index)) {
+                for (String name : names(index, !isAll)) {
+                    if (expandsTo(pattern, index, name)) {
+                        add(index, name);
+                    }
                 }
             }
         }
-        if (!matched && !options.allowNoIndices()) {
-            throw notFound(pattern);
+    }
+
+    /** The name of an alias takes back only that alias. As in OpenSearch, a pattern for it excludes its indices. */
+    private void exclude(String part) {
+        boolean isPattern = Wildcards.isPattern(part);
+        if (isPattern) {
+            requireMatch(part);
+        } else if (!options.lenient() || !state.members(part).isEmpty()) {
+            var _ = named(part, options.ignoreUnavailable()); // a misspelled exclusion would protect nothing
+        }
+        selected.values().removeIf(each -> {
+            IndexMetadata index = each.index();
+            each.names().removeIf(name -> Wildcards.matches(part, name));
+            return each.names().isEmpty()
+                    || names(index, isPattern).stream()
+                            .anyMatch(name -> isPattern ? expandsTo(part, index, name) : name.equals(part));
+        });
+    }
+
+    private void requireMatch(String pattern) {
+        if (!options.allowNoIndices()
+                && state.indices().values().stream()
+                        .flatMap(index -> names(index, true).stream())
+                        .noneMatch(name -> Wildcards.matches(pattern, name))) {
+            throw SearchException.noSuchIndex(pattern);
         }
     }
 
-    /** A pattern that begins with a dot also matches hidden names that begin with a dot. */
-    private static boolean matches(String pattern, String name, boolean hidden, IndexOptions options) {
-        boolean visible = !hidden || options.expandHidden() || (name.startsWith(".") && pattern.startsWith("."));
-        return visible && Wildcards.matches(pattern, name);
+    private List<String> names(IndexMetadata index, boolean withAliases) {
+        List<String> names = new ArrayList<>();
+        names.add(index.getName());
+        if (kinds.hasDataStreams && index.hasBacking()) {
+            names.add(index.getBacking().getDataStream());
+        }
+        if (kinds.hasAliases && withAliases) {
+            names.addAll(index.getAliasesMap().keySet());
+        }
+        return names;
     }
 
-    private static void addNamed(
-            ClusterState state, String name, IndexOptions options, Map<String, Resolution> resolved) {
-        IndexMetadata index = state.indices().get(name);
-        if (index != null) {
-            add(index, null, options, resolved);
-            return;
+    /** A pattern that begins with a dot also matches hidden names. No other one deletes a backing index. */
+    private boolean expandsTo(String pattern, IndexMetadata index, String name) {
+        if (!Wildcards.matches(pattern, name)) {
+            return false;
         }
-        List<IndexMetadata> members = state.members(name);
-        members.forEach(member -> add(member, member.getAliasesMap().get(name), options, resolved));
-        if (members.isEmpty() && !options.ignoreUnavailable()) {
-            throw notFound(name);
-        }
+        boolean isHidden = name.equals(index.getName())
+                ? IndexSettings.HIDDEN.in(index.getSettingsMap())
+                : index.containsAliases(name) && index.getAliasesOrThrow(name).getIsHidden();
+        return pattern.startsWith(".")
+                || ((!isHidden || options.expandHidden()) && !(kinds == Names.INDICES && index.hasBacking()));
     }
 
-    private static void add(
-            IndexMetadata index,
-            @Nullable AliasMetadata alias,
-            IndexOptions options,
-            Map<String, Resolution> resolved) {
-        if (index.getState() == IndexMetadata.State.CLOSED && !options.expandClosed()) {
-            if (options.ignoreUnavailable()) {
-                return;
-            }
+    private boolean isSkipped(IndexMetadata index) {
+        boolean isUnavailable = index.getState() == IndexMetadata.State.CLOSED && !options.allowClosed();
+        if (isUnavailable && !options.ignoreUnavailable()) {
             throw SearchException.indexClosed(index.getName());
         }
-        Resolution entry = resolved.computeIfAbsent(index.getName(), name -> new Resolution(index));
-        if (alias == null) {
-            entry.addWhole();
-        } else {
-            entry.add(alias);
-        }
-    }
-
-    private static SearchException notFound(String name) {
-        return SearchException.noSuchIndex(name);
-    }
-
-    private static final class Resolution {
-        private final IndexMetadata index;
-        private final Set<ByteString> filters = new LinkedHashSet<>();
-        private final Set<String> routing = new LinkedHashSet<>();
-        private boolean unfiltered;
-        private boolean unrouted;
-
-        Resolution(IndexMetadata index) {
-            this.index = index;
-        }
-
-        void addWhole() {
-            unfiltered = true;
-            unrouted = true;
-        }
-
-        void add(AliasMetadata alias) {
-            if (alias.getFilter().isEmpty()) {
-                unfiltered = true;
-            } else {
-                filters.add(alias.getFilter());
-            }
-            if (alias.getSearchRouting().isEmpty()) {
-                unrouted = true;
-            } else {
-                routing.addAll(List.of(alias.getSearchRouting().split(",", -1)));
-            }
-        }
-
-        ResolvedIndex toResolvedIndex() {
-            return new ResolvedIndex(
-                    index, unfiltered ? List.of() : List.copyOf(filters), unrouted ? Set.of() : Set.copyOf(routing));
-        }
+        return isUnavailable;
     }
 }

@@ -1,14 +1,48 @@
 package io.diagon.coordinator.core.index;
 
 import com.google.protobuf.ByteString;
+import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexMetadata;
 import java.util.List;
 import java.util.Set;
 
 /**
- * An index that an expression resolves to.
+ * An index that an expression selects.
  *
- * @param aliasFilters JSON filters of the aliases that the index was addressed by; a document has to match one of them; empty: all documents
- * @param searchRouting search routing of these aliases; empty: all shards
+ * @param names by which it is selected: its own, that of its data stream, or those of aliases; at least one
  */
-public record ResolvedIndex(IndexMetadata index, List<ByteString> aliasFilters, Set<String> searchRouting) {}
+public record ResolvedIndex(IndexMetadata index, Set<String> names) {
+    public List<String> aliases() {
+        return names.stream().filter(index::containsAliases).sorted().toList();
+    }
+
+    public boolean isNamedByDataStream() {
+        return index.hasBacking() && names.contains(index.getBacking().getDataStream());
+    }
+
+    /** Queries as JSON. A document has to match one of them; empty: all documents. */
+    public List<ByteString> aliasFilters() {
+        if (names.contains(index.getName())) {
+            return List.of();
+        }
+        List<ByteString> filters =
+                names.stream().map(name -> alias(name).getFilter()).distinct().toList();
+        return filters.contains(ByteString.EMPTY) ? List.of() : filters;
+    }
+
+    /** Only the shards of these routing values are searched; empty: all shards. */
+    public Set<String> searchRouting() {
+        if (names.contains(index.getName())) {
+            return Set.of();
+        }
+        List<String> lists =
+                names.stream().map(name -> alias(name).getSearchRouting()).toList();
+        return lists.contains("")
+                ? Set.of()
+                : Set.copyOf(List.of(String.join(",", lists).split(",", -1)));
+    }
+
+    private AliasMetadata alias(String name) {
+        return index.getAliasesOrDefault(name, AliasMetadata.getDefaultInstance());
+    }
+}

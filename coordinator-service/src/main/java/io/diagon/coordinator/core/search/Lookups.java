@@ -65,10 +65,12 @@ record Lookups(
                                 (body, context) -> {
                                     SearchBodyParser.parseQuery(query, body, context);
                                     body.getShardBuilder()
-                                            .setSize(IndexResolver.resolveOpen(
+                                            .setSize(IndexResolver.resolve(
                                                             context.state(),
                                                             indices,
-                                                            SearchOptions.ALL_SHARDS.indices())
+                                                            SearchOptions.ALL_SHARDS
+                                                                    .indices()
+                                                                    .lenientIf(true))
                                                     .stream()
                                                     .mapToInt(index -> IndexSettings.MAX_RESULT_WINDOW.in(
                                                             index.index().getSettingsMap()))

@@ -66,7 +66,9 @@ final class SearchRequestBuilder {
                     "Validation Failed: 1: [indices] cannot be used with point in time. Do not specify any index with point in time.;");
         }
         requireKnown(now);
-        List<ResolvedIndex> indices = pit ? List.of() : IndexResolver.resolveOpen(now, expression, options.indices());
+        List<ResolvedIndex> indices = pit
+                ? List.of()
+                : IndexResolver.resolve(now, expression, options.indices().lenientIf(!access.isUnrestricted()));
         Supplier<Collection<IndexMapping>> mappings =
                 () -> (pit ? now.indices().values().stream() : indices.stream().map(ResolvedIndex::index))
                         .map(index -> index.getMapping())

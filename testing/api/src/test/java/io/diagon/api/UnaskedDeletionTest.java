@@ -1,0 +1,107 @@
+package io.diagon.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.testing.Poll;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+/** Policies and patterns delete only the things that a user has asked for. */
+class UnaskedDeletionTest extends SharedClusterTest {
+    private static final String ISM = "/_plugins/_ism/";
+
+    @BeforeAll
+    static void prepare() {
+        rest.put("/_cluster/settings", "{\"persistent\": {\"plugins.index_state_management.job_interval\": \"1s\"}}");
+        rest.put("/_snapshot/unasked", "{\"type\": \"fs\", \"settings\": {\"location\": \"unasked\"}}");
+    }
+
+    private static void putDeletingPolicy(String name, String patterns) {
+        rest.put(ISM + "policies/" + name, """
+                {"policy": {"default_state": "gone", "ism_template": {"index_patterns": [%s], "priority": %d},
+                 "states": [{"name": "gone", "actions": [{"delete": {}}]},
+                            {"name": "kept", "actions": [{"read_only": {}}]}]}}""".formatted(patterns, name.length()));
+    }
+
+    /** Templates take the indices in the order of their names. */
+    private static void awaitDeletionOfNew(String index) {
+        rest.put("/" + index + "?wait_for_active_shards=0", "");
+        Poll.until(
+                index + " is deleted", () -> rest.send("HEAD", "/" + index, "").status() == 404);
+    }
+
+    private static void assertUnmanaged(String indices) {
+        assertThat(rest.get(ISM + "explain/" + indices)
+                        .path("total_managed_indices")
+                        .asInt())
+                .isZero();
+    }
+
+    @Test
+    void aChangeOfThePolicyKeepsTheState() {
+        rest.put(ISM + "policies/old", """
+                {"policy": {"default_state": "kept", "states": [{"name": "kept"}, {"name": "own"}]}}""");
+        putDeletingPolicy("new", "");
+        for (String state : List.of("kept", "own")) {
+            rest.put("/" + state, "");
+            rest.post(ISM + "add/" + state, "{\"policy_id\": \"old\", \"state\": \"" + state + "\"}");
+        }
+        JsonNode state = rest.get(ISM + "explain/kept").at("/kept/state");
+
+        JsonNode changed = rest.post(ISM + "change_policy/kept,own", "{\"policy_id\": \"new\"}");
+
+        assertThat(changed.findValuesAsString("index_name")).containsExactly("own");
+        await(ISM + "explain/kept", "/kept/policy_id", "new");
+        assertThat(rest.get(ISM + "explain/kept").at("/kept/state")).isEqualTo(state);
+        assertBadRequest("POST", ISM + "change_policy/kept", "{\"policy_id\": \"old\", \"include\": [{}]}", "state");
+    }
+
+    @Test
+    void aTemplateForAllLeavesSystemHiddenAndExcludedIndices() {
+        putDeletingPolicy("everything", "\"*\", \"-spared*\"");
+        try {
+            List.of("/.kibana_2", "/.own", "/spared-1").forEach(index -> rest.put(index, ""));
+            rest.put("/hidden", "{\"settings\": {\"hidden\": true}}");
+            awaitDeletionOfNew("z1");
+            rest.put("/hidden/_settings", "{\"hidden\": false}");
+            awaitDeletionOfNew("z2");
+
+            assertThat(rest.text("POST", ISM + "add/.kib*", "{\"policy_id\": \"everything\"}"))
+                    .contains("restricted");
+            assertUnmanaged(".kibana_2,.own,spared-1,hidden");
+        } finally {
+            rest.ok("DELETE", ISM + "policies/everything", "");
+        }
+    }
+
+    @Test
+    void aRestoredPolicyLeavesExistingIndices() {
+        putDeletingPolicy("restored", "\"young-*\"");
+        rest.put("/_snapshot/unasked/policy?wait_for_completion=true", "{\"indices\": \"none*\"}");
+        rest.ok("DELETE", ISM + "policies/restored", "");
+        rest.put("/young-1", "");
+
+        rest.post("/_snapshot/unasked/policy/_restore", "{\"include_global_state\": true}");
+        awaitDeletionOfNew("young-2");
+
+        assertUnmanaged("young-1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/_data_stream/, ''", "/_snapshot/unasked/, ?wait_for_completion=true", "/aliased/_alias/alias-, ''"})
+    void aDeletionLeavesExcludedNames(String path, String parameters) {
+        rest.put("/_index_template/streams", "{\"index_patterns\": \"s-*\", \"data_stream\": {}}");
+        rest.send("PUT", "/aliased", "");
+        rest.put(path + "s-gone" + parameters, "");
+        rest.put(path + "s-left" + parameters, "");
+
+        rest.ok("DELETE", path + "s-*,-*left", "");
+
+        assertThat(rest.send("GET", path + "s-gone", "").status()).isEqualTo(404);
+        rest.get(path + "s-left");
+    }
+}
