@@ -11,6 +11,9 @@ if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
 set(CMAKE_CXX_FLAGS_RELEASE "-O3 -fno-omit-frame-pointer")
+# Tests run the type Checked. All types but Release have assertions; -O2 wins back the time to compile them.
+set(CMAKE_CXX_FLAGS_CHECKED "-O2 -fno-omit-frame-pointer")
+set(CMAKE_CXX_FLAGS_COVERAGE "-O1 --coverage -fprofile-update=atomic")
 set(CMAKE_CXX_FLAGS_ASAN "-O1 -g1 -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all")
 set(CMAKE_CXX_FLAGS_FUZZ "-O1 -g1 -fno-omit-frame-pointer -fsanitize=address,undefined,fuzzer-no-link -fno-sanitize-recover=all")
 set(CMAKE_CXX_FLAGS_TSAN "-O1 -g1 -fno-omit-frame-pointer -fsanitize=thread")
@@ -70,7 +73,7 @@ set(result_sources ${proto_out}/diagon/v1/common.pb.cc ${proto_out}/diagon/v1/pa
 set_source_files_properties(${proto_sources} PROPERTIES UNITY_GROUP requests)
 set_source_files_properties(${result_sources} PROPERTIES UNITY_GROUP results)
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/diagon_proto.dir/Unity/unity_requests_cxx.cxx
-                            PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
+                            PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release,Checked>:-O1>)
 set_target_properties(diagon_proto PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
 target_link_libraries(diagon_proto PUBLIC ${Protobuf_LITE_LIBRARIES})
 
@@ -111,6 +114,7 @@ set(gcc_warnings $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict> $<$<CXX_COMPILER_ID:GNU
 # -ffp-contract=off: scores must be the same on CPUs with and without fused multiply-add.
 target_compile_options(diagon_objects PRIVATE -ffp-contract=off -Wall -Wextra -Wshadow -Werror ${gcc_warnings} -fvisibility=hidden -fvisibility-inlines-hidden)
 target_compile_definitions(diagon_objects PUBLIC XXH_INLINE_ALL $<$<CONFIG:Asan,Tsan,Fuzz>:DIAGON_SANITIZED>)
+target_compile_definitions(diagon_objects PUBLIC $<$<NOT:$<CONFIG:Release>>:DIAGON_ASSERTIONS _GLIBCXX_ASSERTIONS>)
 target_link_libraries(diagon_objects PUBLIC diagon_proto simdjson::simdjson ICU::uc ${ZSTD_LIBRARY} ${SODIUM_LIBRARY} ${HWY_LIBRARY} Threads::Threads)
 
 add_library(diagon SHARED $<TARGET_OBJECTS:diagon_objects> $<TARGET_OBJECTS:diagon_proto>)
@@ -162,7 +166,7 @@ endif()
 # Counts the instructions of searches. They depend on the compiler options, but not on the machine, because valgrind supports no vectors wider than AVX2.
 find_program(VALGRIND valgrind)
 find_path(CALLGRIND_INCLUDE valgrind/callgrind.h)
-if(DIAGON_TESTS AND VALGRIND AND CALLGRIND_INCLUDE AND CMAKE_BUILD_TYPE STREQUAL "Release")
+if(DIAGON_TESTS AND VALGRIND AND CALLGRIND_INCLUDE AND CMAKE_BUILD_TYPE MATCHES "Release|Checked")
   add_library(diagon_instructions_main OBJECT ${CMAKE_CURRENT_SOURCE_DIR}/../../instructions/cpp/instructions.cpp)
   target_include_directories(diagon_instructions_main SYSTEM PRIVATE ${CALLGRIND_INCLUDE})
   target_compile_options(diagon_instructions_main PRIVATE -O0 -Wall -Wextra -Werror ${gcc_warnings})

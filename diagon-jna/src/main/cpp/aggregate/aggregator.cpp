@@ -18,6 +18,7 @@ constexpr size_t kMaxShared = 32;
 }  // namespace
 
 void select_codes(const Column& column, const DocWindow& window, uint32_t* out) {
+  DIAGON_ASSERT(window.is_valid() && column.is_narrow() && !column.multi_valued());
   constexpr uint32_t kSparseRatio = 24;  // reading single codes takes about so many times as long
   if (window.count == window.size) return column.codes.read(window.from, window.size, out);
   alignas(64) std::array<uint32_t, kBatch> all;
@@ -34,6 +35,7 @@ ShardAggregator::ShardAggregator(const Aggregations& aggregations, const QueryCo
       aggregators_(aggregations, context_) {}
 
 void ShardAggregator::collect_live(size_t segment, const BitSet* live, uint32_t begin, uint32_t end) {
+  DIAGON_ASSERT(begin % kBatch == 0);
   if (std::exchange(live_segment_, segment) != segment) {
     aggregators_.begin_segment(segment);
     is_precomputed_ = live == nullptr && aggregators_.skip_precomputed(begin == 0);
@@ -133,6 +135,7 @@ void SubAggregators::begin_segment(size_t segment) {
 }
 
 void SubAggregators::collect(std::span<const uint32_t> docs, const uint32_t* buckets) {
+  DIAGON_ASSERT(std::ranges::is_sorted(docs));
   for (size_t i = 0; doc_counts_ != nullptr && i < docs.size(); ++i) {
     if (!doc_counts_->has_value(docs[i])) continue;
     make_room(more_documents_, owner_at(buckets, i), context_);
@@ -147,6 +150,7 @@ void SubAggregators::collect(std::span<const uint32_t> docs, const uint32_t* buc
 }
 
 void SubAggregators::collect_window(const DocWindow& window) {
+  DIAGON_ASSERT(window.is_valid());
   if (window.count == 0) return;
   std::array<uint32_t, kBatch> docs;
   bool listed = false;
@@ -159,6 +163,7 @@ void SubAggregators::collect_window(const DocWindow& window) {
 }
 
 void SubAggregators::collect_bucket(const DocWindow& window, uint32_t bucket) {
+  DIAGON_ASSERT(window.is_valid());
   if (window.count == 0) return;
   std::vector<uint32_t> docs, buckets;  // not on the stack, because sub-aggregations may be nested deeply
   auto list = [&] {

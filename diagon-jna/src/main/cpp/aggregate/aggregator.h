@@ -27,6 +27,10 @@ struct DocWindow {
   uint32_t count;  // number of set bits
 
   uint32_t word_count() const noexcept { return (size + 63) / 64; }
+  bool is_valid() const noexcept {
+    return from % 64 == 0 && size <= kBatch && count == count_bits(words, word_count()) &&
+           (size % 64 == 0 || words[size / 64] >> size % 64 == 0);
+  }
   // Calls f with the parts of kPackedBlock documents that have a match.
   template <typename F>
   void each_zone(F&& f) const {
@@ -269,7 +273,10 @@ class ShardAggregator {
 
   void begin_segment(size_t segment) { aggregators_.begin_segment(segment); }
   // Collects live matches of the segment, at most kBatch, in ascending order over all calls.
-  void collect(std::span<const uint32_t> docs) { aggregators_.collect(docs, nullptr); }
+  void collect(std::span<const uint32_t> docs) {
+    DIAGON_ASSERT(is_batch(docs.data(), static_cast<uint32_t>(docs.size())));
+    aggregators_.collect(docs, nullptr);
+  }
   // The same, as a bit set.
   void collect_window(const DocWindow& window) { aggregators_.collect_window(window); }
   // Collects the live documents in [from, to) of a segment in which all documents match. Replaces begin_segment and

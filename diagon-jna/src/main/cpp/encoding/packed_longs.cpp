@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "base/also_avx2.h"
+#include "base/assertions.h"
 #include "store/format_limits.h"
 
 namespace diagon {
@@ -184,6 +185,7 @@ void PackedLongs::decode(uint64_t number, uint64_t* out) const {
 
 template <typename T>
 void PackedLongs::read(uint64_t from, size_t count, T* out) const {
+  DIAGON_ASSERT(count == 0 || (from + count - 1) / kPackedBlock * kPackedBlock < size_);  // the last block is padded
   if (headers_ == nullptr) return void(std::fill_n(out, count, static_cast<T>(constant_)));
   for (const uint64_t end = from + count; from < end;) {
     const size_t skipped = from % kPackedBlock, taken = std::min(kPackedBlock - skipped, end - from);
@@ -201,6 +203,7 @@ void PackedLongs::read(uint64_t from, size_t count, T* out) const {
 
 template <typename T>
 void PackedLongs::gather(std::span<const uint32_t> indexes, T* out) const {
+  DIAGON_ASSERT(indexes.empty() || std::ranges::max(indexes) < size_);
   if (headers_ == nullptr) return void(std::fill_n(out, indexes.size(), static_cast<T>(constant_)));
   for (size_t i = 0; i < indexes.size();) {
     const uint32_t block = indexes[i] / kPackedBlock, first = block * kPackedBlock;

@@ -8,6 +8,8 @@
 #include <immintrin.h>
 #endif
 
+#include "base/assertions.h"
+
 namespace diagon {
 namespace {
 
@@ -78,6 +80,7 @@ uint32_t bits_required(const uint32_t* values, uint32_t count) noexcept {
 }
 
 void pack_bits(const uint32_t* values, uint32_t count, uint32_t bits, std::vector<uint32_t>& words) {
+  DIAGON_ASSERT(bits_required(values, count) <= bits && bits <= 32);
   uint64_t pending = 0;
   uint32_t filled = 0;
   for (uint32_t i = 0; i < count; ++i) {
@@ -93,6 +96,7 @@ void pack_bits(const uint32_t* values, uint32_t count, uint32_t bits, std::vecto
 }
 
 void pack_interleaved(const uint32_t* values, uint32_t bits, std::vector<uint32_t>& words) {
+  DIAGON_ASSERT(bits_required(values, kPackedBlock) <= bits && bits <= 32);
   if (bits == 0) return;
   words.resize(words.size() + interleaved_words(bits));
   Row* out = reinterpret_cast<Row*>(words.data() + words.size()) - bits;

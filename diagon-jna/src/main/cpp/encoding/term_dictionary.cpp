@@ -4,6 +4,7 @@
 #include <array>
 #include <cstring>
 
+#include "base/assertions.h"
 #include "encoding/packing.h"
 #include "store/format_limits.h"
 
@@ -192,6 +193,7 @@ inline std::string_view TermDictionary::suffix_of(const Entry& entry, std::strin
 }
 
 TermDictionary::Place TermDictionary::locate(uint32_t ordinal) const {
+  DIAGON_ASSERT(ordinal < size());
   const uint8_t* block = reinterpret_cast<const uint8_t*>(terms_.data()) + blocks_[ordinal / kTermsPerBlock];
   __builtin_prefetch(block);
   return {block, ordinal % kTermsPerBlock};

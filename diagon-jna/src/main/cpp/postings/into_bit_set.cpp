@@ -3,6 +3,8 @@
 
 #include "postings/postings.h"
 
+#include "base/assertions.h"
+
 namespace diagon {
 namespace {
 
@@ -59,6 +61,7 @@ void each_block(const PostingsList& list, uint32_t block, uint32_t from, uint32_
 }  // namespace
 
 void PostingsList::into_bit_set(uint32_t& block, uint32_t from, uint32_t to, uint64_t* bits) const {
+  DIAGON_ASSERT(!is_short() && from % 64 == 0);
   block = find_block_near(block, from);
   each_block(*this, block, from, to, bits, [&](uint32_t at) {
     uint32_t docs[kPostingsBlock];

@@ -4,6 +4,7 @@
 #include <bit>
 #include <cstring>
 
+#include "base/assertions.h"
 #include "base/error.h"
 #include "encoding/packing.h"
 #include "postings/norm.h"
@@ -46,6 +47,7 @@ void InvertedWriter::add_occurrences(uint32_t freq, const uint32_t* positions) {
 }
 
 void InvertedWriter::add_docs(std::span<const uint32_t> docs, uint32_t base) {
+  DIAGON_ASSERT(!has_freqs());
   while (!docs.empty()) {
     const size_t count = std::min<size_t>(kPostingsBlock - pending_, docs.size());
     uint32_t* added = docs_ + pending_;
@@ -91,6 +93,7 @@ void InvertedWriter::flush_block() {
   const uint64_t offset = format_limits::postings_bytes.check(docs_words_.size() - starts_.words);
   BlockReference reference{static_cast<uint32_t>(offset / sizeof(uint32_t)), 0, 0, 0};
   const uint32_t first = last_docs_.empty() ? 0 : last_docs_.back() + 1, last = docs_[pending_ - 1];
+  DIAGON_ASSERT(docs_[0] >= first && is_strictly_ascending({docs_, pending_}) && last < seen_.size());
   uint32_t gaps[kPostingsBlock];
   gaps[0] = docs_[0] - first;
   for (uint32_t i = 1; i < pending_; ++i) gaps[i] = docs_[i] - docs_[i - 1] - 1;
@@ -144,6 +147,7 @@ bool InvertedWriter::end_term(std::string_view term) {
 }
 
 void InvertedWriter::write_short() {
+  DIAGON_ASSERT(is_strictly_ascending({docs_, pending_}));
   if (pending_ == 1 && !stats_.has_freqs) return;
   for (uint32_t i = pending_ - 1; i > 0; --i) docs_[i] -= docs_[i - 1] + 1;
   if (!stats_.has_freqs) {

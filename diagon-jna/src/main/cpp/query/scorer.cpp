@@ -20,6 +20,7 @@ uint32_t Scorer::next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, doub
 }
 
 uint32_t Scorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
+  DIAGON_ASSERT(is_batch(docs, count));
   uint32_t kept = 0;
   for (uint32_t i = 0; i < count; ++i) {
     uint32_t doc = docs[i];
@@ -33,12 +34,14 @@ uint32_t Scorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t cou
 }
 
 void Scorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
+  DIAGON_ASSERT(from % 64 == 0);
   for (uint32_t doc = seek(from); doc < to; doc = advance(doc + 1)) {
     words[(doc - from) >> 6] |= uint64_t{1} << ((doc - from) & 63);
   }
 }
 
 void Scorer::add_scores(uint32_t from, uint32_t to, uint64_t* words, double* sums) {
+  DIAGON_ASSERT(from % 64 == 0);
   std::array<uint32_t, kBatch> docs;
   std::array<double, kBatch> scores;
   set_min_competitive_score(-1);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "base/assertions.h"
 #include "base/bit_set.h"
 #include "segment/segment_reader.h"
 
@@ -17,6 +18,10 @@ class Explanation;
 
 // The documents in one batch, and the size of the largest window that is evaluated at once.
 inline constexpr uint32_t kBatch = 4096;
+
+inline bool is_batch(const uint32_t* docs, uint32_t count) noexcept {
+  return count <= kBatch && is_strictly_ascending({docs, count});
+}
 
 // The least cost of a scorer that runs scripts. Scorers around it add up costs, so they have at least this cost too.
 inline constexpr uint64_t kScriptCost = uint64_t{1} << 44;

@@ -160,6 +160,7 @@ bool ShardSearcher::top_scores_slice(const Slice& slice) {
     uint32_t limit = counts_hits_ || top_scores_->full() || slice.to - from <= window_ ? slice.to : from + window_;
     if (!top_scores_->full()) window_ = std::min(window_ * 2, kDocsPerDeadlineCheck);
     uint32_t count = matches_->next_batch(from, limit, docs.data(), scores.data());
+    DIAGON_ASSERT(count == 0 || (docs[0] >= slice.from && docs[count - 1] < std::min(from, limit)));
     count = drop_deleted(live, docs.data(), scores.data(), count);
     if (counts_hits_) {
       total_ += count;
@@ -337,6 +338,7 @@ bool ShardSearcher::collect_batch(size_t segment, uint32_t* docs, double* scores
 }
 
 uint32_t ShardSearcher::drop_deleted(const BitSet* live, uint32_t* docs, double* scores, uint32_t count) const {
+  DIAGON_ASSERT(is_batch(docs, count));
   if (live == nullptr) return count;
   return keep_if(docs, scores, count, [&](uint32_t i) { return live->get(docs[i]); });
 }

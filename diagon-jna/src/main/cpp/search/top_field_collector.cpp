@@ -151,7 +151,7 @@ void TopFieldCollector::collect(std::span<const uint32_t> docs, const double* sc
 void TopFieldCollector::collect_step(std::span<const uint32_t> docs, const double* scores, const uint32_t* owners) {
   size_t fields = comparators_.size();
   read_batch(docs, scores);
-  Hits* hits = &owners_[0];
+  Hits* hits = owners_.data();
   for (size_t i = 0; i < docs.size(); ++i) {
     if (owners != nullptr) hits = &hits_of(owners[i]);
     if (batch_[i] > hits->max_first_key) continue;

@@ -27,6 +27,7 @@ class CombinedFieldsScorer final : public Scorer {
       : fields_(std::move(fields)), cost_(cost), similarity_(similarity), weight_(weight) {}
 
   uint32_t advance(uint32_t target) override {
+    DIAGON_ASSERT(before(target));
     uint32_t next = kNoMoreDocs;
     for (Field& field : fields_) {
       if (field.cursor == nullptr) continue;

@@ -69,6 +69,7 @@ class ConstantScoreScorer final : public Scorer {
     return count;
   }
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
+    DIAGON_ASSERT(is_batch(docs, count));
     if (scores == nullptr || occur == Occur::kMustNot) return filter_->apply(occur, docs, scores, count);
     std::vector<uint32_t> matches(docs, docs + count);
     uint32_t matching = filter_->apply(Occur::kMust, matches.data(), nullptr, count);

@@ -33,6 +33,7 @@ class ProximityScorer final : public Scorer {
   ProximityScorer(const Column& column, const Proximity& proximity) : column_(column), proximity_(proximity) {}
 
   uint32_t advance(uint32_t target) override {
+    DIAGON_ASSERT(before(target));
     while (target < column_.max_doc && !column_.has_value(target)) ++target;
     return doc_ = target < column_.max_doc ? target : kNoMoreDocs;
   }

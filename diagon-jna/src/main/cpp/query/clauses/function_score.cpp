@@ -164,6 +164,7 @@ class FunctionScorer final : public Scorer {
       : live_(live), query_(std::move(query)), functions_(std::move(functions)), min_score_(min_score) {}
 
   uint32_t advance(uint32_t target) override {
+    DIAGON_ASSERT(before(target));
     for (doc_ = query_->seek(target); doc_ != kNoMoreDocs; doc_ = query_->advance(doc_ + 1)) {
       if (live_ != nullptr && !live_->get(doc_)) continue;
       if (!min_score_) break;

@@ -27,6 +27,7 @@ class JoinScorer final : public WindowScorer {
     return count;
   }
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
+    DIAGON_ASSERT(is_batch(docs, count));
     count = WindowScorer::apply(occur, docs, scores, count);
     for (uint32_t i = 0; i < count && scores != nullptr && occur != Occur::kMustNot; ++i) {
       if (docs_.get(docs[i])) scores[i] += score_of(docs[i]);

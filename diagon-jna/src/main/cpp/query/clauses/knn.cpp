@@ -15,6 +15,7 @@ class KnnScorer final : public Scorer {
   KnnScorer(std::span<const KnnMatch> matches, float boost) : left_(matches), cost_(matches.size()), boost_(boost) {}
 
   uint32_t advance(uint32_t target) override {
+    DIAGON_ASSERT(before(target));
     while (!left_.empty() && left_.front().doc < target) left_ = left_.subspan(1);
     return doc_ = left_.empty() ? kNoMoreDocs : left_.front().doc;
   }

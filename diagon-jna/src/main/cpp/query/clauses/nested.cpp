@@ -20,6 +20,7 @@ class NestedScorer final : public Scorer {
       : matches_(std::move(matches)), parents_(std::move(parents)), mode_(mode), max_doc_(max_doc) {}
 
   uint32_t advance(uint32_t target) override {
+    DIAGON_ASSERT(before(target));
     for (; target < max_doc_; target = window_to_) {
       load(target);
       for (uint32_t w = (target - window_) / 64; w < words_.size(); ++w) {
@@ -53,6 +54,7 @@ class NestedScorer final : public Scorer {
   }
 
   void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override {
+    DIAGON_ASSERT(from % 64 == 0);
     to = std::min(to, max_doc_);
     for (uint32_t at = from; at < to; at = window_to_) {
       load(at);

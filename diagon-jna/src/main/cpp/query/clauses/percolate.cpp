@@ -13,6 +13,7 @@ class PercolateScorer final : public Scorer {
       : documents_(documents), queries_(queries) {}
 
   uint32_t advance(uint32_t target) override {
+    DIAGON_ASSERT(before(target));
     for (move_to(target); at_ < queries_.candidates.size(); ++at_) {
       score_ = documents_.score(queries_, queries_.candidates[at_]);
       if (score_ >= 0) return doc_ = queries_.candidates[at_];
@@ -23,6 +24,7 @@ class PercolateScorer final : public Scorer {
   uint64_t cost() const override { return queries_.candidates.size(); }
 
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
+    DIAGON_ASSERT(is_batch(docs, count));
     uint32_t kept = 0;
     for (uint32_t i = 0; i < count; ++i) {
       move_to(docs[i]);

@@ -18,6 +18,7 @@ class SynonymScorer final : public Scorer {
         weight_(weight) {}
 
   uint32_t advance(uint32_t target) override {
+    DIAGON_ASSERT(before(target));
     uint32_t min_doc = kNoMoreDocs;
     for (auto& cursor : cursors_) {
       uint32_t doc = cursor->doc();

@@ -61,6 +61,7 @@ class RangeScorer final : public WindowScorer {
   }
 
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
+    DIAGON_ASSERT(is_batch(docs, count));
     if (occur == Occur::kShould || count == 0) return count;
     if (count > kFew && docs[count - 1] - docs[0] < uint64_t{count} * kFarApart)
       return WindowScorer::apply(occur, docs, scores, count);

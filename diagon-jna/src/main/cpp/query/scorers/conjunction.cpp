@@ -45,6 +45,7 @@ ConjunctionScorer::ConjunctionScorer(std::vector<RequiredClause> required, std::
 }
 
 uint32_t ConjunctionScorer::advance(uint32_t target) {
+  DIAGON_ASSERT(before(target));
   Scorer& lead = *required_[0].scorer;
   uint32_t doc = lead.seek(target);
   while (doc != kNoMoreDocs) {
@@ -236,6 +237,7 @@ void ConjunctionScorer::required_into_bit_set(uint32_t from, uint32_t to, uint64
 }
 
 void ConjunctionScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
+  DIAGON_ASSERT(from % 64 == 0);
   if (use_bit_sets_) {
     while (from < to) {
       uint32_t end = from + std::min(window_size_, to - from), count = (end - from + 63) / 64;

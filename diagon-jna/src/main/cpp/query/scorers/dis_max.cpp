@@ -28,6 +28,7 @@ DisMaxScorer::Clauses& DisMaxScorer::clauses() {
 }
 
 uint32_t DisMaxScorer::advance(uint32_t target) {
+  DIAGON_ASSERT(before(target));
   uint32_t doc = kNoMoreDocs;
   for (auto& clause : clauses()) doc = std::min(doc, clause->seek(target));
   return doc_ = doc;
@@ -45,6 +46,7 @@ float DisMaxScorer::score() {
 }
 
 void DisMaxScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
+  DIAGON_ASSERT(from % 64 == 0);
   for (auto& clause : clauses()) clause->into_bit_set(from, to, words);
 }
 
@@ -88,6 +90,7 @@ void DisMaxScorer::score_clauses(const uint32_t* docs, uint32_t count, bool scor
 }
 
 uint32_t DisMaxScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
+  DIAGON_ASSERT(is_batch(docs, count));
   bool scoring = scores != nullptr && occur != Occur::kMustNot;
   if (occur == Occur::kShould && !scoring) return count;
   score_clauses(docs, count, scoring);
@@ -107,6 +110,7 @@ uint32_t DisMaxScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32
 }
 
 void DisMaxScorer::add_scores(uint32_t from, uint32_t to, uint64_t* words, double* sums) {
+  DIAGON_ASSERT(from % 64 == 0);
   uint32_t width = (to - from + 63) / 64;
   clause_scores_.best.assign(size_t{width} * 64, 0);
   clause_scores_.sum.assign(size_t{width} * 64, 0);

@@ -33,6 +33,7 @@ DisjunctionScorer::DisjunctionScorer(std::vector<std::unique_ptr<Scorer>> clause
 }
 
 uint32_t DisjunctionScorer::advance(uint32_t target) {
+  DIAGON_ASSERT(before(target));
   for (;;) {
     uint32_t doc = kNoMoreDocs;
     uint32_t matching = 0;
@@ -89,6 +90,7 @@ uint32_t DisjunctionScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t*
 }
 
 uint32_t DisjunctionScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
+  DIAGON_ASSERT(is_batch(docs, count));
   bool scoring = scores != nullptr && occur != Occur::kMustNot;
   if (occur == Occur::kShould && !scoring) return count;
   if (!scoring && can_reread_window_ && count >= kSparse && docs[count - 1] - (docs[0] & ~63u) < kBatch)
@@ -131,6 +133,7 @@ uint32_t DisjunctionScorer::apply_as_bit_set(Occur occur, uint32_t* docs, double
 }
 
 void DisjunctionScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
+  DIAGON_ASSERT(from % 64 == 0);
   if (minimum_should_match_ == 1) {
     for (auto& clause : clauses_) clause->into_bit_set(from, to, words);
     return;

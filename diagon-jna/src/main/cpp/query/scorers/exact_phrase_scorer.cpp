@@ -261,6 +261,7 @@ uint32_t ExactPhraseScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t*
 }
 
 uint32_t ExactPhraseScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
+  DIAGON_ASSERT(is_batch(docs, count));
   if (occur == Occur::kShould && scores == nullptr) return count;
   std::array<uint32_t, kBatch> found;
   std::copy_n(docs, count, found.data());
@@ -279,6 +280,7 @@ uint32_t ExactPhraseScorer::apply(Occur occur, uint32_t* docs, double* scores, u
 }
 
 void ExactPhraseScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
+  DIAGON_ASSERT(from % 64 == 0);
   std::array<uint32_t, kBatch> docs;
   for (uint32_t at = from; at < to;) {
     uint32_t count = next_matches(at, to, -1, docs.data());
@@ -287,6 +289,7 @@ void ExactPhraseScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words
 }
 
 uint32_t ExactPhraseScorer::advance(uint32_t target) {
+  DIAGON_ASSERT(before(target));
   std::array<uint32_t, kBatch> docs;
   for (;; ++buffer_at_) {
     while (buffer_at_ == buffered_docs_.size()) {

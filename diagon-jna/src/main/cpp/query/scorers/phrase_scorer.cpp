@@ -81,6 +81,7 @@ void PhraseScorer::load_positions(PositionIterator& iterator) {
 }
 
 uint32_t PhraseScorer::advance(uint32_t target) {
+  DIAGON_ASSERT(before(target));
   for (;;) {
     doc_ = next_candidate(target);
     if (doc_ == kNoMoreDocs || matches(-1)) return doc_;
@@ -170,6 +171,7 @@ bool PhraseScorer::matches_at(uint32_t doc) {
 }
 
 uint32_t PhraseScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
+  DIAGON_ASSERT(is_batch(docs, count));
   if (occur == Occur::kShould && scores == nullptr) return count;
   uint32_t kept = 0;
   for (uint32_t i = 0; i < count; ++i) {
@@ -183,6 +185,7 @@ uint32_t PhraseScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32
 }
 
 void PhraseScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
+  DIAGON_ASSERT(from % 64 == 0);
   for (uint32_t at = from; at < to;) {
     for_each_match(at, to, -1, [&] {
       words[(doc_ - from) >> 6] |= uint64_t{1} << ((doc_ - from) & 63);

@@ -51,6 +51,7 @@ uint32_t PositionsScorer::keep_matches(uint32_t* docs, double* scores, uint32_t 
 }
 
 uint32_t PositionsScorer::advance(uint32_t target) {
+  DIAGON_ASSERT(before(target));
   for (uint32_t doc = approximation_->seek(target); doc != kNoMoreDocs; doc = approximation_->advance(doc + 1)) {
     double score;
     if (keep_matches(&doc, &score, 1) == 0) continue;
@@ -68,6 +69,7 @@ uint32_t PositionsScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t* d
 }
 
 uint32_t PositionsScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
+  DIAGON_ASSERT(is_batch(docs, count));
   if (occur == Occur::kShould && scores == nullptr) return count;
   std::array<uint32_t, diagon::kBatch> found;
   std::array<double, diagon::kBatch> own;
@@ -88,6 +90,7 @@ uint32_t PositionsScorer::apply(Occur occur, uint32_t* docs, double* scores, uin
 }
 
 void PositionsScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
+  DIAGON_ASSERT(from % 64 == 0);
   std::array<uint32_t, diagon::kBatch> docs;
   for (uint32_t at = from; at < to;) {
     uint32_t count = next_batch(at, to, docs.data(), nullptr);

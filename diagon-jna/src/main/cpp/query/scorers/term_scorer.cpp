@@ -34,6 +34,7 @@ uint32_t TermScorer::last_doc(uint32_t block) const noexcept {
 }
 
 uint32_t TermScorer::advance(uint32_t target) {
+  DIAGON_ASSERT(before(target));
   uint32_t block = block_of(target);
   if (cursor_->block() != block || cursor_->doc() > target) cursor_->to_block(block);
   return doc_ = cursor_->doc() == kNoMoreDocs || cursor_->doc() >= target ? cursor_->doc() : cursor_->advance(target);
@@ -185,6 +186,7 @@ uint32_t TermScorer::rank_of(uint32_t word) noexcept {
 }
 
 uint32_t TermScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
+  DIAGON_ASSERT(is_batch(docs, count));
   bool scoring = scores != nullptr && occur != Occur::kMustNot;
   uint32_t kept = 0;
   OpenBlock open;
@@ -227,10 +229,12 @@ uint32_t TermScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t
 }
 
 void TermScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
+  DIAGON_ASSERT(from % 64 == 0);
   cursor_->into_bit_set(bit_set_block_, from, to, words);
 }
 
 void TermScorer::add_scores(uint32_t from, uint32_t to, uint64_t* words, double* sums) {
+  DIAGON_ASSERT(from % 64 == 0);
   for_each_block(from, to, [&](uint32_t begin, uint32_t end) {
     const uint32_t* docs = cursor_->docs() + begin;
     uint32_t count = end - begin;

@@ -19,6 +19,7 @@ class TermUnionScorer final : public WindowScorer {
       : WindowScorer(max_doc, cost), lists_(std::move(lists)), rest_(rest) {}
 
   void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override {
+    DIAGON_ASSERT(from % 64 == 0);
     evaluate(from, std::min(to, max_doc()), words);
   }
 

@@ -31,6 +31,7 @@ uint32_t TwoPhaseScorer::read(uint32_t& from, uint32_t limit, bool scores) {
 }
 
 uint32_t TwoPhaseScorer::advance(uint32_t target) {
+  DIAGON_ASSERT(before(target));
   for (;;) {
     while (position_ < size_ && docs_[position_] < target) ++position_;
     if (position_ < size_) return doc_ = docs_[position_];
@@ -50,6 +51,7 @@ uint32_t TwoPhaseScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t* do
 }
 
 uint32_t TwoPhaseScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
+  DIAGON_ASSERT(is_batch(docs, count));
   if (has_read_ahead()) return Scorer::apply(occur, docs, scores, count);
   const bool scoring = scores != nullptr && occur != Occur::kMustNot;
   double* buffer = score_buffer(scoring);
@@ -65,6 +67,7 @@ uint32_t TwoPhaseScorer::apply(Occur occur, uint32_t* docs, double* scores, uint
 }
 
 void TwoPhaseScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
+  DIAGON_ASSERT(from % 64 == 0);
   if (has_read_ahead()) return Scorer::into_bit_set(from, to, words);
   for (uint32_t at = from; at < to;) {
     uint32_t count = read(at, to, false);

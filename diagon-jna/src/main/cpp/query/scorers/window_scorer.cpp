@@ -20,6 +20,7 @@ bool WindowScorer::matches(uint32_t doc) {
 }
 
 uint32_t WindowScorer::advance(uint32_t target) {
+  DIAGON_ASSERT(before(target));
   while (target < max_doc_) {
     if (loaded_from_ != target / width_ * width_) load(target);
     uint32_t i = target - loaded_from_;
@@ -52,6 +53,7 @@ uint32_t WindowScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t* docs
 }
 
 uint32_t WindowScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
+  DIAGON_ASSERT(is_batch(docs, count));
   if (occur == Occur::kShould) return count;
   uint32_t kept = 0;
   for (uint32_t i = 0; i < count; ++i) {
@@ -64,6 +66,7 @@ uint32_t WindowScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32
 }
 
 void WindowScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
+  DIAGON_ASSERT(from % 64 == 0);
   to = std::min(to, max_doc_);
   for (; from < to; from += kBatch, words += kBatch / 64) evaluate(from, std::min(from + kBatch, to), words);
 }

@@ -142,6 +142,7 @@ public final class ReaderLeases {
         }
 
         synchronized void release(Lease lease) {
+            assert lease.users > 0 : "a lease was closed twice";
             lease.users--;
             if (lease.users == 0 && (closed || lease.keepUntil - nanoTime.getAsLong() <= 0)) {
                 drop(lease);
@@ -180,6 +181,7 @@ public final class ReaderLeases {
         }
 
         private void drop(Lease lease) {
+            assert Thread.holdsLock(this) && lease.users == 0;
             byGeneration.remove(lease.generation);
             lease.searcher.close();
         }

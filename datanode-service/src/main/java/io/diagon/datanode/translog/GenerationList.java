@@ -65,6 +65,7 @@ final class GenerationList {
     }
 
     synchronized void grow(LogRecord record) {
+        assert !current().sealed();
         generations.addLast(generations.removeLast().with(record));
     }
 

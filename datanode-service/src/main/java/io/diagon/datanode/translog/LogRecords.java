@@ -45,6 +45,8 @@ public final class LogRecords {
     }
 
     private static LogRecord encode(List<WriteOperation> operations) {
+        assert operations.getLast().getSeqNo() - operations.getFirst().getSeqNo() == operations.size() - 1
+                : "sequence numbers must be consecutive";
         byte[] bytes = new byte
                 [operations.stream()
                         .mapToInt(CodedOutputStream::computeMessageSizeNoTag)

@@ -107,6 +107,7 @@ public final class Translog implements Closeable {
             byte[] bytes = RecordFormat.encode(records);
             current.write(generations.current().bytes(), bytes, bytes.length);
             for (LogRecord record : records) {
+                assert record.getFirstSeqNo() > generations.current().maxSeqNo() : "sequence numbers must ascend";
                 generations.grow(record);
                 appendedOperations += record.getOperations();
             }
@@ -127,6 +128,7 @@ public final class Translog implements Closeable {
 
     /** Returns when everything up to the position is on the disk. */
     public void sync(long position) {
+        assert position <= appended : position;
         if (synced >= position) {
             return;
         }
@@ -147,6 +149,7 @@ public final class Translog implements Closeable {
     }
 
     private void syncHoldingLock() throws IOException {
+        assert syncLock.isHeldByCurrentThread();
         long position;
         long filePosition;
         long operations;
@@ -175,11 +178,14 @@ public final class Translog implements Closeable {
 
     /** @param upTo number of operations that are durable now */
     private void notifySynced(long upTo, long nanos) {
+        assert syncLock.isHeldByCurrentThread() && upTo >= syncedOperations;
         listener.synced(upTo - syncedOperations, nanos);
         syncedOperations = upTo;
     }
 
     private void writeCheckpoint(long syncedPosition) throws IOException {
+        assert syncLock.isHeldByCurrentThread()
+                && syncedPosition <= generations.current().bytes();
         byte[] bytes =
                 new Checkpoint(generations.oldest(), generations.current().number(), syncedPosition).encode();
         checkpointFile.write(0, bytes, bytes.length);

@@ -89,6 +89,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
 
     /** Parses the documents. The caller does not hold the write lock yet, so that the batches of one shard use several cores. */
     void prepare() {
+        assert !shard.writeLock().isHeldByCurrentThread();
         boolean usesLibrary = engine.needsPrepare();
         if (usesLibrary || shard.remote().mayWait() || operations.size() >= MIN_PREPARED) {
             prepared = pool.call(() -> engine.prepare(request(
@@ -136,6 +137,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
 
     @Override
     public void run() {
+        assert shard.writeLock().isHeldByCurrentThread();
         begun = true;
         applied = new ArrayList<>();
         part.close();

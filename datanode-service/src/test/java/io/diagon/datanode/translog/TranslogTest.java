@@ -270,15 +270,20 @@ class TranslogTest {
         Translog log = Translog.open(directory, (operations, nanos) -> syncs.incrementAndGet());
         int writers = 16;
         int rounds = 20;
+        AtomicInteger seqNo = new AtomicInteger();
         CountDownLatch start = new CountDownLatch(1);
         List<Future<?>> running = new ArrayList<>();
         try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int writer = 0; writer < writers; writer++) {
-                long base = (long) writer * rounds;
+
                 running.add(executor.submit(() -> {
                     start.await();
                     for (int round = 0; round < rounds; round++) {
-                        log.sync(log.append(operations(base + round, base + round + 1)));
+                        long position;
+                        synchronized (seqNo) { // the write lock of a shard
+                            position = log.append(operations(seqNo.get(), seqNo.incrementAndGet()));
+                        }
+                        log.sync(position);
                     }
                     return null;
                 }));

@@ -44,7 +44,8 @@ public final class FairShare {
     }
 
     public void release(String user, long amount) {
-        used.addAndGet(-amount);
+        long left = used.addAndGet(-amount);
+        assert left >= 0 : "more was released than acquired";
         if (!user.isEmpty()) {
             held.computeIfPresent(user, (_, own) -> own == amount ? null : own - amount);
         }

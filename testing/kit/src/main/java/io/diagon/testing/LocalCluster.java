@@ -27,10 +27,14 @@ public final class LocalCluster implements AutoCloseable {
             + " -XX:+UseTransparentHugePages -XX:-UsePerfData -Dspring.backgroundpreinitializer.ignore=true"
             + " -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0";
 
+    /** A failed assertion ends the process. Otherwise a retry on another copy would hide it from the test. */
+    private static final String ASSERTIONS = " -ea:io.diagon... -XX:+UnlockDiagnosticVMOptions"
+            + " -XX:AbortVMOnException=java.lang.AssertionError -XX:-CreateCoredumpOnCrash";
+
     private static final Map<String, String> SHORT_RUNS = Map.of(
-            "DIAGON_MASTER_OPTS", "-Xmx192m" + QUICK_START,
-            "DIAGON_DATA_NODE_OPTS", "-Xmx256m" + QUICK_START,
-            "DIAGON_COORDINATOR_OPTS", "-Xmx512m" + QUICK_START);
+            "DIAGON_MASTER_OPTS", "-Xmx192m" + QUICK_START + ASSERTIONS,
+            "DIAGON_DATA_NODE_OPTS", "-Xmx256m" + QUICK_START + ASSERTIONS,
+            "DIAGON_COORDINATOR_OPTS", "-Xmx512m" + QUICK_START + ASSERTIONS);
 
     private volatile Path checkout;
     private final Path directory;
@@ -108,11 +112,11 @@ public final class LocalCluster implements AutoCloseable {
         return new LocalCluster(
                 Directories.create(),
                 Map.of(
-                        "DIAGON_MASTER_OPTS", "-Xmx307m",
+                        "DIAGON_MASTER_OPTS", "-Xmx307m" + ASSERTIONS,
                         "DIAGON_DATA_NODE_OPTS",
                                 "-Xmx256m -Ddiagon.native-memory.limit-bytes=" + (384 << 20)
-                                        + " -Ddiagon.native-memory.process-limit-bytes=" + (921 << 20),
-                        "DIAGON_COORDINATOR_OPTS", "-Xmx512m"),
+                                        + " -Ddiagon.native-memory.process-limit-bytes=" + (921 << 20) + ASSERTIONS,
+                        "DIAGON_COORDINATOR_OPTS", "-Xmx512m" + ASSERTIONS),
                 List.of("--secure", "--data-nodes", "1"));
     }
 
