@@ -1,7 +1,7 @@
 CLANG_FORMAT ?= clang-format-16
 CPP := $(shell find diagon-jna/src -name '*.cpp' -o -name '*.h' 2>/dev/null)
 
-.PHONY: run build test test-full test-arm64 dist bench bench-vectors bench-knn bench-hybrid bench-cluster bench-quality bench-rest bench-logs bench-scripts bench-snapshots bench-indices images instructions sanitize fuzz format check clean
+.PHONY: run build test test-full test-arm64 dist bench bench-vectors bench-knn bench-hybrid bench-cluster bench-quality bench-rest bench-logs bench-scripts bench-snapshots bench-indices images instructions coverage sanitize fuzz format check clean
 
 # RUN: --secure turns on TLS and logins
 run:
@@ -25,7 +25,7 @@ test-full:
 # The C++ tests for Arm64, in an emulator
 test-arm64:
 	scripts/prerequisites g++-aarch64-linux-gnu qemu-user mmdebstrap
-	diagon-jna/build-native diagon-jna/target/native Release diagon-jna/target/classes/linux-x86-64
+	scripts/engine Release
 	diagon-jna/test-arm64
 
 # All files of a release, in target/dist. DIST: --archive builds only the archive
@@ -36,8 +36,14 @@ dist: build
 # Records the number of instructions of searches, with which the tests compare
 instructions:
 	scripts/prerequisites valgrind
-	scripts/maven package -DskipTests -pl diagon-jna -am
+	scripts/engine Checked
+	diagon-jna/test-instructions diagon-jna/target/native-Checked/diagon_instructions write
+	scripts/engine Release
 	diagon-jna/test-instructions diagon-jna/target/native/diagon_instructions write
+
+# The lines that the short tests execute, by module
+coverage:
+	scripts/coverage
 
 # The C++ tests with each sanitizer
 sanitize:

@@ -81,6 +81,7 @@
     <uap-java.version>1.6.1</uap-java.version>
     <calcite.version>1.42.0</calcite.version>
     <picocli.version>4.7.7</picocli.version>
+    <jacoco.version>0.8.14</jacoco.version>
     <palantir-java-format.version>2.90.0</palantir-java-format.version>
 
     <!-- Dependencies that the enforcer forbids. Modules that use services override it -->
@@ -99,6 +100,8 @@
     <tests.unused>true</tests.unused>
 
     <test.directory>${java.io.tmpdir}</test.directory>
+    <!-- make coverage sets it -->
+    <test.agent />
 
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- Most tests end before the optimizing compiler pays off. The full suite uses it, as users do -->
@@ -431,7 +434,7 @@
           <version>3.5.6</version>
           <configuration>
             <!-- The classes of OpenSearch assert the exact version of Lucene -->
-            <argLine>${jvm.flags} ${test.jvm.flags} -Djava.io.tmpdir=${test.directory} -Xmx1g -da:org.opensearch...</argLine>
+            <argLine>${jvm.flags} ${test.jvm.flags} ${test.agent} -Djava.io.tmpdir=${test.directory} -Xmx1g -da:org.opensearch...</argLine>
             <!-- Classes share clusters, so a repeatable run needs a fixed order -->
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
@@ -544,6 +547,37 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
+      </plugin>
+      <!-- The tools of make coverage -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.9.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>jacoco</id>
+            <configuration>
+              <outputDirectory>target/coverage</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.jacoco</groupId>
+                  <artifactId>org.jacoco.agent</artifactId>
+                  <version>${jacoco.version}</version>
+                  <classifier>runtime</classifier>
+                  <destFileName>agent.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.jacoco</groupId>
+                  <artifactId>org.jacoco.cli</artifactId>
+                  <version>${jacoco.version}</version>
+                  <classifier>nodeps</classifier>
+                  <destFileName>cli.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
