@@ -1,25 +1,38 @@
 package io.diagon.master.discovery;
 
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Uploads;
 import io.diagon.master.allocation.ClusterReports;
 import io.diagon.master.allocation.DiskUsage;
 import io.diagon.master.allocation.WriteRates;
 import io.diagon.protocol.cluster.HeartbeatRequest;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.LocalShard;
+import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.RegisterRequest;
+import io.diagon.protocol.cluster.ShardRouting;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /**
  * The last heartbeat of each node, and the nodes that have become unresponsive. It exists only in the memory of the leader: a new leader gives
  * every node the full timeout again. Thread-safe.
  */
 public final class NodeRegistry {
+    /** A node is steady while its heartbeats are at most this far apart. */
+    private static final long MAX_STEADY_GAP_NANOS = Duration.ofSeconds(3).toNanos();
+
     private final LongSupplier nanoTime;
     private final Map<String, Heartbeat> heartbeats = new ConcurrentHashMap<>();
     private Map<String, Heartbeat> reported = Map.of();
@@ -33,12 +46,18 @@ public final class NodeRegistry {
      * @param disconnected for a node whose connection has closed
      * @param connected for a node whose connection is open, or that this leader has not heard from yet
      */
-    public record Timeouts(Duration disconnected, Duration connected) {}
+    public record Timeouts(Duration disconnected, Duration connected) {
+        /** For a connected node that blocks the writes to a shard which another node could take over. */
+        Duration failover() {
+            return Collections.max(List.of(disconnected, connected.dividedBy(4)));
+        }
+    }
 
     /** @param connected whether the connection of the heartbeat is still open */
     private record Heartbeat(
             String ephemeralId,
             long receivedNanos,
+            long steadySinceNanos,
             BooleanSupplier connected,
             List<LocalShard> shards,
             long diskTotal,
@@ -55,6 +74,7 @@ public final class NodeRegistry {
                 new Heartbeat(
                         request.getNode().getEphemeralId(),
                         nanoTime.getAsLong(),
+                        nanoTime.getAsLong(),
                         connected,
                         request.getShardsList(),
                         0,
@@ -63,11 +83,16 @@ public final class NodeRegistry {
 
     /** @param connected tells at any later time whether the connection of the request is still open */
     public void heartbeat(HeartbeatRequest request, BooleanSupplier connected) {
+        long now = nanoTime.getAsLong();
+        Heartbeat last = heartbeats.get(request.getNodeId());
         heartbeats.put(
                 request.getNodeId(),
                 new Heartbeat(
                         request.getEphemeralId(),
-                        nanoTime.getAsLong(),
+                        now,
+                        last == null || now - last.receivedNanos() > MAX_STEADY_GAP_NANOS
+                                ? now
+                                : last.steadySinceNanos(),
                         connected,
                         request.getShardsList(),
                         request.getDiskTotalBytes(),
@@ -91,7 +116,7 @@ public final class NodeRegistry {
         heartbeats.computeIfPresent(
                 nodeId,
                 (_, last) -> last.ephemeralId().isEmpty()
-                        ? new Heartbeat("", last.receivedNanos(), () -> false, List.of(), 0, 0)
+                        ? new Heartbeat("", last.receivedNanos(), last.receivedNanos(), () -> false, List.of(), 0, 0)
                         : last);
     }
 
@@ -100,7 +125,7 @@ public final class NodeRegistry {
     }
 
     private static Heartbeat noHeartbeat(long since) {
-        return new Heartbeat("", since, () -> true, List.of(), 0, 0);
+        return new Heartbeat("", since, since, () -> true, List.of(), 0, 0);
     }
 
     /** The nodes among these whose last heartbeat is too old. A node without a heartbeat gets the full timeout from now on. */
@@ -115,6 +140,40 @@ public final class NodeRegistry {
             }
         }
         return unresponsive;
+    }
+
+    /**
+     * The nodes that exceed {@link Timeouts#failover} and have a primary with a successor. The successor must have been
+     * steady for that time. So a pause of the leader, or of all nodes, removes none.
+     */
+    public List<String> frozen(ClusterState state, Timeouts timeouts) {
+        long now = nanoTime.getAsLong();
+        long timeout = timeouts.failover().toNanos();
+        List<String> silent = new ArrayList<>();
+        Set<String> steady = new HashSet<>();
+        for (Node node : state.dataNodes(false)) {
+            Heartbeat last = heartbeats.getOrDefault(node.getId(), noHeartbeat(now));
+            if (now - last.receivedNanos() > timeout) {
+                silent.add(node.getId());
+            } else if (now - last.receivedNanos() <= MAX_STEADY_GAP_NANOS && now - last.steadySinceNanos() > timeout) {
+                steady.add(node.getId());
+            }
+        }
+        silent.removeIf(node -> steady.isEmpty()
+                || state.allIndices().stream().noneMatch(index -> hasSuccessor(state, index, node, steady)));
+        return silent;
+    }
+
+    private static boolean hasSuccessor(ClusterState state, IndexMetadata index, String node, Set<String> steady) {
+        List<ShardRouting> copies = state.shards(index.getUuid());
+        Set<Integer> replicated = copies.stream()
+                .filter(copy -> steady.contains(copy.getNodeId()) && ShardCopies.isInSync(index, copy))
+                .map(ShardRouting::getShard)
+                .collect(Collectors.toSet());
+        return copies.stream()
+                .filter(copy -> copy.getPrimary() && copy.getNodeId().equals(node))
+                .anyMatch(primary ->
+                        replicated.contains(primary.getShard()) || Uploads.isIdle(index, primary.getShard()));
     }
 
     /** The age of the oldest last heartbeat among these nodes, in nanoseconds; 0 if there is none. */

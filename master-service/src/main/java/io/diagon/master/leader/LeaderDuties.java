@@ -34,6 +34,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -306,7 +307,9 @@ public final class LeaderDuties implements AutoCloseable {
                 .filter(node -> !Membership.isMaster(node))
                 .map(Node::getId)
                 .toList();
-        for (String id : registry.unresponsive(others, timeouts)) {
+        Set<String> lost = new LinkedHashSet<>(registry.unresponsive(others, timeouts));
+        lost.addAll(registry.frozen(raft.stateMachine().current(), timeouts));
+        for (String id : lost) {
             execute(state -> Membership.left(state, id, clock.getAsLong()));
             registry.remove(id);
             lostNodes.increment();

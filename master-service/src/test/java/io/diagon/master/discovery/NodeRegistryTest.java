@@ -2,7 +2,10 @@ package io.diagon.master.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.cluster.ClusterState;
+import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.HeartbeatRequest;
+import io.diagon.protocol.cluster.NodeRole;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,6 +51,49 @@ class NodeRegistryTest {
         assertThat(registry.unresponsive(List.of("ended", "busy"), LIMIT)).containsExactly("ended");
         now.addAndGet(LIMIT.connected().toNanos());
         assertThat(registry.unresponsive(List.of("ended", "busy"), LIMIT)).containsExactly("ended", "busy");
+    }
+
+    @Test
+    void aFrozenPrimaryLeavesEarlyOnlyIfItHasASuccessor() {
+        beatFor(1, "primary", "replica");
+        beatFor(6, "replica");
+        assertThat(registry.frozen(withInSync("primary", "replica"), LIMIT)).isEmpty();
+
+        beatFor(2, "replica");
+        assertThat(registry.frozen(withInSync("primary", "replica"), LIMIT)).containsExactly("primary");
+        assertThat(registry.frozen(withInSync("primary"), LIMIT)).isEmpty();
+    }
+
+    @Test
+    void aPauseOfTheLeaderRemovesNoPrimary() {
+        beatFor(20, "primary", "replica");
+        beatFor(20);
+        assertThat(registry.frozen(withInSync("primary", "replica"), LIMIT)).isEmpty();
+
+        beatFor(1, "replica");
+        assertThat(registry.frozen(withInSync("primary", "replica"), LIMIT)).isEmpty();
+    }
+
+    private void beatFor(int seconds, String... nodes) {
+        for (int second = 0; second < seconds; second++) {
+            now.addAndGet(Duration.ofSeconds(1).toNanos());
+            List.of(nodes).forEach(node -> registry.heartbeat(beat(node), () -> true));
+        }
+    }
+
+    private static ClusterState withInSync(String... copies) {
+        ClusterStateMessage.Builder state = ClusterStateMessage.newBuilder();
+        state.addIndicesBuilder().addInSyncBuilder().addAllAllocationIds(List.of(copies));
+        state.addRoutingBuilder();
+        for (String node : List.of("primary", "replica")) {
+            state.addNodesBuilder().setId(node).addRoles(NodeRole.DATA);
+            state.getRoutingBuilder(0)
+                    .addShardsBuilder()
+                    .setNodeId(node)
+                    .setAllocationId(node)
+                    .setPrimary(node.equals("primary"));
+        }
+        return ClusterState.of(state.build());
     }
 
     private static HeartbeatRequest beat(String node) {

@@ -6,6 +6,7 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
 import io.diagon.testing.UsesCluster;
+import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
@@ -75,6 +76,33 @@ class ReplicaFaultTest {
         assertThat(rest.get("/fresh/_doc/1?preference=_replica").get("found").asBoolean())
                 .isTrue();
         cluster.startNodes(primary);
+    }
+
+    @Test
+    void aWriteOutlastsAFrozenPrimary() {
+        rest.put("/frozen", "{\"settings\": {\"number_of_shards\": 1, \"routing.rebalance.enable\": \"none\"}}");
+        rest.get("/_cluster/health/frozen?wait_for_status=green&wait_for_no_relocating_shards=true");
+        String primary = rest.get("/_cat/shards/frozen?format=json&s=prirep")
+                .at("/0/node")
+                .asString();
+
+        cluster.freezeNode(primary);
+        try {
+            long start = System.nanoTime();
+            assertThat(rest.put("/frozen/_doc/1?timeout=20s", "{}")
+                            .get("_primary_term")
+                            .asInt())
+                    .isGreaterThan(1);
+            Duration took = Duration.ofNanos(System.nanoTime() - start);
+            System.out.println("the write to a frozen primary took " + took);
+            if (Suite.isFull()) {
+                assertThat(took).isLessThan(Duration.ofSeconds(10));
+            }
+        } finally {
+            cluster.thawNode(primary);
+        }
+        cluster.awaitNodes(3);
+        ReplicaComparison.expect(rest, "frozen");
     }
 
     private static void green() {
