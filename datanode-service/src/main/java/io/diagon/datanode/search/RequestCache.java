@@ -6,12 +6,15 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.diagon.datanode.shard.IndexShard;
+import io.diagon.datanode.shard.ShardState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.ShardSearchResponse;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +28,8 @@ public final class RequestCache {
     private record Entry(IndexShard shard, long generation, ByteString request) {}
 
     private final Cache<Entry, ByteString> entries;
+    /** Those that may have entries. */
+    private final Set<IndexShard> shards = ConcurrentHashMap.newKeySet();
 
     public RequestCache(long maxBytes) {
         this.entries = Caffeine.newBuilder()
@@ -49,6 +54,7 @@ public final class RequestCache {
     void put(IndexShard shard, long generation, ByteString request, ByteString response) {
         if (!timedOut(response)) {
             entries.put(new Entry(shard, generation, request), response);
+            shards.add(shard);
         }
     }
 
@@ -75,6 +81,17 @@ public final class RequestCache {
         } else {
             entries.asMap().keySet().removeIf(entry -> entry.shard() == shard);
         }
+    }
+
+    /** An entry keeps its shard with the mapping on the heap, and the limit does not count them. */
+    public void removeClosedShards() {
+        if (shards.removeIf(RequestCache::isClosed)) {
+            entries.asMap().keySet().removeIf(entry -> isClosed(entry.shard()));
+        }
+    }
+
+    private static boolean isClosed(IndexShard shard) {
+        return shard.state() == ShardState.CLOSED || shard.state() == ShardState.FAILED;
     }
 
     /** Bytes of all responses. */
