@@ -485,6 +485,10 @@ int32_t diagon_shard_merge(diagon_shard shard, diagon_merge_listener listener, i
   return guarded_without_pin([&] { *merged = shards().get(shard)->merge(with_handle(listener)) ? 1 : 0; });
 }
 
+int32_t diagon_shard_merge_small(diagon_shard shard, diagon_merge_listener listener, int32_t* merged) noexcept {
+  return guarded_without_pin([&] { *merged = shards().get(shard)->merge(with_handle(listener), true) ? 1 : 0; });
+}
+
 int32_t diagon_shard_force_merge(diagon_shard shard, int32_t max_num_segments, int32_t only_expunge_deletes,
                                  diagon_merge_listener listener) noexcept {
   return guarded_without_pin([&] {

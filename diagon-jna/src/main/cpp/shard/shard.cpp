@@ -104,7 +104,7 @@ void Shard::check_open() const {
 void Shard::close() {
   is_closing_ = true;
   for (RunningMerge& merge : merges_) merge.rate.stop();  // fails a merge that is waiting to write
-  const std::lock_guard merging(merge_mutex_);
+  const std::scoped_lock merging(merge_mutex_, small_merge_mutex_);
   const std::lock_guard committing(commit_mutex_), installing(install_mutex_), refreshing(refresh_mutex_),
       writing(write_mutex_), state(state_mutex_);
   closed_ = true;

@@ -8,7 +8,6 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <shared_mutex>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -71,8 +70,9 @@ class Shard {
   // Makes the newest remote segment local. Returns whether there was one.
   bool download_file();
 
-  // Runs one merge that is due. A second call may run a much smaller one beside it. Returns whether there was one.
-  bool merge(const MergeListener& listener = nullptr);
+  // Runs one merge that is due, and returns whether there was one. Beside another merge, also a forced one, it runs
+  // only a much smaller one. With only_small it never begins a large one.
+  bool merge(const MergeListener& listener = nullptr, bool only_small = false);
   void force_merge(size_t max_segments, bool only_expunge_deletes, const MergeListener& listener = nullptr);
   // For a search. Like a get, it first expires the pages if their time is over; see Pages.
   std::shared_ptr<const ShardSnapshot> snapshot() const;
@@ -165,7 +165,7 @@ class Shard {
 
   // ---- shard_merge.cpp ----
   std::vector<SegmentSize> sizes_locked() const;
-  bool merge_next(bool throttled, const MergeListener& listener);
+  bool merge_next(RunningMerge& running, bool throttled, const MergeListener& listener);
   void begin_merge_locked(RunningMerge& running, const std::vector<Segment>& inputs, uint64_t bytes);
   void run_merge(RunningMerge& running, const std::vector<Segment>& inputs, const std::vector<Segment>& all,
                  bool reorder, const MergeListener& listener);
@@ -182,7 +182,8 @@ class Shard {
   const uint64_t max_docs_;
 
   // The locks, in the order in which they are taken.
-  std::shared_mutex merge_mutex_;      // shared by background merges; a forced one runs alone
+  std::mutex merge_mutex_;             // held by the thread of merges_[0], which may be forced
+  std::mutex small_merge_mutex_;       // held by the thread of merges_[1]
   mutable std::mutex commit_mutex_;    // one commit at a time
   std::mutex install_mutex_;           // keeps a commit from deleting a file that install() uses
   std::mutex refresh_mutex_;           // one refresh at a time
@@ -204,7 +205,8 @@ class Shard {
   int64_t checkpoint_ = -1;  // the last operation
   uint64_t next_segment_ = 0;
   std::array<RunningMerge, 2> merges_;
-  uint64_t merged_docs_ = 0, merged_bytes_ = 0;  // the inputs of all finished merges
+  std::weak_ptr<const std::vector<Segment>> forced_;  // the segments that a running force_merge has found
+  uint64_t merged_docs_ = 0, merged_bytes_ = 0;       // the inputs of all finished merges
   uint64_t generation_ = 0;
   bool closed_ = false;
 

@@ -20,31 +20,33 @@ std::vector<Segment> segments_in(const std::vector<Segment>& all, const MergeRan
 
 std::vector<SegmentSize> Shard::sizes_locked() const {
   std::vector<SegmentSize> sizes;
+  const auto forced = forced_.lock();
   for (const Segment& segment : segments_) {
     auto has_it = [&](const RunningMerge& merge) { return std::ranges::count(merge.inputs, segment.name()) > 0; };
+    const bool is_forced = forced != nullptr && std::ranges::count(*forced, segment.name(), &Segment::name) > 0;
     sizes.push_back({segment.core()->file().bytes().size(), segment.max_doc(), segment.live_doc_count(),
-                     std::ranges::any_of(merges_, has_it), segment.is_remote()});
+                     is_forced || std::ranges::any_of(merges_, has_it), segment.is_remote()});
   }
   return sizes;
 }
 
-bool Shard::merge(const MergeListener& listener) {
-  const std::shared_lock background(merge_mutex_, std::try_to_lock);
-  return background.owns_lock() && merge_next(throttle_merges_, listener);
+bool Shard::merge(const MergeListener& listener, bool only_small) {
+  std::unique_lock first(merge_mutex_, std::defer_lock), second(small_merge_mutex_, std::defer_lock);
+  if (!only_small && first.try_lock()) return merge_next(merges_[0], throttle_merges_, listener);
+  // Small merges are not throttled: they keep the number of segments low, and are soon over.
+  return second.try_lock() && merge_next(merges_[1], false, listener);
 }
 
-bool Shard::merge_next(bool throttled, const MergeListener& listener) {
+bool Shard::merge_next(RunningMerge& running, bool throttled, const MergeListener& listener) {
   std::unique_lock lock(state_mutex_);
   check_open_locked();
   const std::vector<MergeRange> due = due_merges(sizes_locked(), merge_limits_);
-  auto& [first, second] = merges_;
-  // Only the first merge is throttled: small merges keep the number of segments low, and are soon over.
-  RunningMerge& running = first.inputs.empty() ? first : second;
-  if (due.empty() || !running.inputs.empty() || (&running == &second && due[0].bytes > first.bytes / kSmallMergeRatio))
-    return false;
+  const RunningMerge& first = merges_[0];
+  const uint64_t small_bytes = first.inputs.empty() ? kMinThrottledBytes : first.bytes / kSmallMergeRatio;
+  if (due.empty() || (&running != &first && due[0].bytes > small_bytes)) return false;
   const std::vector<Segment> all = copy_segments_locked(), inputs = segments_in(all, due[0]);
   begin_merge_locked(running, inputs, due[0].bytes);
-  if (throttled && &running == &first && running.bytes >= kMinThrottledBytes)
+  if (throttled && running.bytes >= kMinThrottledBytes)
     running.rate.adapt(due.size() > 1);
   else
     running.rate.remove_limit();
@@ -55,10 +57,12 @@ bool Shard::merge_next(bool throttled, const MergeListener& listener) {
 
 void Shard::force_merge(size_t max_segments, bool only_expunge_deletes, const MergeListener& listener) {
   merges_[0].rate.remove_limit();  // the caller waits, maybe for a merge that is already running
-  const std::lock_guard alone(merge_mutex_);
+  const std::lock_guard first(merge_mutex_);
+  std::unique_lock second(small_merge_mutex_);  // the plan needs all segments
   refresh();
   if (max_segments == 0 && !only_expunge_deletes) {
-    while (merge_next(false, listener)) {
+    second.unlock();
+    while (merge_next(merges_[0], false, listener)) {
     }
     return;
   }
@@ -66,13 +70,15 @@ void Shard::force_merge(size_t max_segments, bool only_expunge_deletes, const Me
   const MergeLimits limits{std::max(merge_limits_.bytes, MergeLimits().bytes), merge_limits_.docs};
   const std::vector<MergeRange> merges =
       forced_merges(sizes_locked(), only_expunge_deletes ? SIZE_MAX : max_segments, limits);
-  const std::vector<Segment> all = copy_segments_locked();
+  const auto all = std::make_shared<const std::vector<Segment>>(copy_segments_locked());
+  forced_ = all;
+  second.unlock();
   merges_[0].rate.remove_limit();
   for (const MergeRange& merge : merges) {
-    const std::vector<Segment> inputs = segments_in(all, merge);
+    const std::vector<Segment> inputs = segments_in(*all, merge);
     begin_merge_locked(merges_[0], inputs, merge.bytes);
     lock.unlock();
-    run_merge(merges_[0], inputs, all, merge_options_.reorder, listener);
+    run_merge(merges_[0], inputs, *all, merge_options_.reorder, listener);
     lock.lock();
   }
   lock.unlock();

@@ -117,6 +117,7 @@ TEST(AbiThreadsTest, AllFunctionsAreThreadSafeEvenAfterTheShardIsClosed) {
   };
   repeat([&, result = int32_t{0}]() mutable { return diagon_shard_refresh(shard, &result); });
   repeat([&, result = int32_t{0}]() mutable { return diagon_shard_merge(shard, nullptr, &result); });
+  repeat([&, result = int32_t{0}]() mutable { return diagon_shard_merge_small(shard, nullptr, &result); });
   repeat([&] { return diagon_shard_force_merge(shard, 1, 0, nullptr); });
   repeat([&, result = int64_t{0}]() mutable {
     diagon_view view = 0;

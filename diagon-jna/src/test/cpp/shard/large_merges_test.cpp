@@ -69,6 +69,18 @@ TEST_F(LargeMergesTest, OnlyASmallMergeRunsBesideAnother) {
   EXPECT_EQ(shard_.stats().docs(), written_);
 }
 
+TEST_F(LargeMergesTest, NewSegmentsMergeBesideAForcedMerge) {
+  add_segments(3, 2000);
+  shard_.force_merge(1, false, [&](auto) {
+    std::thread([&] {
+      add_segments(10, 1);
+      EXPECT_TRUE(shard_.merge());
+    }).join();
+  });
+  EXPECT_EQ(segments(), 2u);
+  EXPECT_EQ(live_documents(*shard_.snapshot()).size(), written_);
+}
+
 TEST_F(LargeMergesTest, WorkBeyondALimitOfTheFormatFailsAndLosesNothing) {
   using namespace format_limits;  // NOLINT
   for (FormatLimit* limit :

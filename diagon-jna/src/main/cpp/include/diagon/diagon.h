@@ -103,6 +103,8 @@ typedef void (*diagon_merge_listener)(diagon_transfer merged);
  * Writes and searches continue during the merge. */
 DIAGON_API int32_t diagon_shard_merge(diagon_shard shard, diagon_merge_listener listener,
                                       int32_t* merged) DIAGON_NOEXCEPT;
+DIAGON_API int32_t diagon_shard_merge_small(diagon_shard shard, diagon_merge_listener listener,
+                                            int32_t* merged) DIAGON_NOEXCEPT;
 DIAGON_API int32_t diagon_shard_force_merge(diagon_shard shard, int32_t max_num_segments, int32_t only_expunge_deletes,
                                             diagon_merge_listener listener) DIAGON_NOEXCEPT;
 /* AnalyzeRequest -> AnalyzeResponse */

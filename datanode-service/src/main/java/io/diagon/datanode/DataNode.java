@@ -212,7 +212,7 @@ public final class DataNode implements AutoCloseable {
                 settings.limits().openReaders(),
                 System::nanoTime);
         this.cache = new RequestCache(settings.limits().requestCacheBytes());
-        this.maintenance = new MaintenanceScheduler(shards, pools.maintenance()::execute, pools.merge()::execute);
+        this.maintenance = new MaintenanceScheduler(shards, pools);
 
         this.metrics = new NodeMetrics(meters);
         MasterGateway master = new GrpcMasterGateway(commands, state);
@@ -263,11 +263,11 @@ public final class DataNode implements AutoCloseable {
                 commands,
                 pools.recovery()::execute,
                 new ShardAssignmentReconciler.Opening(
-                        source, master, metrics, pools.restore()::execute, key -> groups.reconcile(Set.of(key))));
+                        source, master, metrics, pools.shardStart()::execute, pools.restore()::execute, key -> groups.reconcile(Set.of(key))));
         this.sweep = new ShardSweep(reconciler, groups);
         this.splits = new Splits(state, commands, shards, groups, writes, pools.write());
         this.replication = new ReplicationGrpcService(
-                closed -> new ReplicaSession(shards, pools.write(), diskSpace, closed),
+                closed -> new ReplicaSession(shards, pools.verify(), diskSpace, closed),
                 fileCache::files,
                 scrubber::readSegment,
                 virtualThreads);
@@ -359,8 +359,7 @@ public final class DataNode implements AutoCloseable {
                                 },
                                 statistics,
                                 nodeStatistics,
-                                pools.analyze(),
-                                pools.admin()::execute),
+                                pools),
                         breaker),
                 new RepositoryGrpcService(repositories, fileCache, state::current),
                 new DanglingIndicesGrpcService(dangling));
@@ -453,6 +452,7 @@ public final class DataNode implements AutoCloseable {
         repositories.retain(state.current().snapshots().getRepositoriesMap());
         readers.closeExpired();
         leases.closeExpired();
+        cache.removeClosedShards();
         queryPhase.cancelExpensive();
         gauges.checkStarted(joined() && state.current().known());
     }
@@ -558,6 +558,7 @@ public final class DataNode implements AutoCloseable {
         groups.close();
         readers.closeAll();
         pools.restore().close();
+        pools.shardStart().close();
         pools.recovery().close(); // no shard opens after this
         shards.all().parallelStream().forEach(shard -> shard.close(true));
         pools.close();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.datanode.settings.DataNodeSettings;
+import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.datanode.shard.NativeEngines;
 import io.diagon.datanode.shutdown.ShutdownReason;
 import io.diagon.error.ErrorCode;
@@ -55,6 +56,7 @@ abstract class ReplicatedShardFixture {
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final String run = UUID.randomUUID().toString();
     private int nodes;
+    EngineProvider engines = new NativeEngines();
     FakeMaster master = new FakeMaster(1, Map.of());
     private Server masterServer =
             InProcessServerBuilder.forName("master-" + run).build();
@@ -132,7 +134,7 @@ abstract class ReplicatedShardFixture {
                 new DataNodeSettings.Limits(2, 100, 2, 100, 10 << 20, 10, 1 << 20, 1 << 30));
         DataNode node = new DataNode(
                 settings,
-                new NativeEngines(),
+                engines,
                 (_, address) -> InProcessChannelBuilder.forName(address).build(),
                 new SimpleMeterRegistry(),
                 reason);

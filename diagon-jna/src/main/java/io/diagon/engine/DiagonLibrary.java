@@ -104,6 +104,8 @@ final class DiagonLibrary {
 
     static native int diagon_shard_merge(long shard, long listener, long outMerged);
 
+    static native int diagon_shard_merge_small(long shard, long listener, long outMerged);
+
     static native int diagon_shard_force_merge(long shard, int maxNumSegments, int onlyExpungeDeletes, long listener);
 
     static native int diagon_shard_analyze(long shard, long request, long requestLength, long outBuffer);

@@ -219,12 +219,16 @@ public final class NativeShardEngine implements ShardEngine {
     }
 
     @Override
-    public boolean merge(Consumer<ViewTransfer> listener) {
+    public boolean merge(boolean onlySmall, Consumer<ViewTransfer> listener) {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Result merged = call.result();
             call.check(NativeTransfer.withListener(
                     listener,
-                    () -> DiagonLibrary.diagon_shard_merge(shard, NativeTransfer.MERGE_LISTENER, merged.address())));
+                    () -> onlySmall
+                            ? DiagonLibrary.diagon_shard_merge_small(
+                                    shard, NativeTransfer.MERGE_LISTENER, merged.address())
+                            : DiagonLibrary.diagon_shard_merge(
+                                    shard, NativeTransfer.MERGE_LISTENER, merged.address())));
             return merged.getInt() != 0;
         }
     }

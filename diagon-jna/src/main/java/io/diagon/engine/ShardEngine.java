@@ -81,9 +81,10 @@ public interface ShardEngine extends AutoCloseable {
     /**
      * Runs one merge of the merge policy. Returns whether there was one.
      *
+     * @param onlySmall skips merges above 50 MB or, while another merge runs, above an eighth of that one
      * @param listener gets the merged segment before a view has it; the transfer is valid during that call
      */
-    boolean merge(Consumer<ViewTransfer> listener);
+    boolean merge(boolean onlySmall, Consumer<ViewTransfer> listener);
 
     /** Merges to at most this many segments, without deleted documents. Searches and writes run meanwhile. */
     void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes, Consumer<ViewTransfer> listener);

@@ -3,13 +3,29 @@ package io.diagon.datanode.admission;
 import io.diagon.datanode.settings.DataNodeSettings;
 import java.util.List;
 
-/** The thread pools of a node, one for each kind of work, so that no kind starves another. */
+/**
+ * The thread pools of a node. Work whose time grows with the size of a shard shares no pool with short work.
+ *
+ * @param maintenance scheduled refreshes, statistics and syncs of logs
+ * @param smallMerge keeps the number of segments low while large merges fill their pool
+ * @param shardStart promotes replicas, and opens copies that have no data yet
+ * @param recovery opens copies with data, and closes and deletes copies
+ * @param verify checks the large segments that replicas receive
+ * @param admin requested refreshes, and other short requests
+ * @param warmer reads vectors into the page cache
+ */
 public record ThreadPools(
         WorkerPool search,
         WorkerPool write,
         WorkerPool get,
         WorkerPool maintenance,
+        WorkerPool flush,
         WorkerPool merge,
+        WorkerPool smallMerge,
+        WorkerPool forceMerge,
+        WorkerPool warmer,
+        WorkerPool verify,
+        WorkerPool shardStart,
         WorkerPool recovery,
         WorkerPool snapshot,
         WorkerPool restore,
@@ -29,6 +45,7 @@ public record ThreadPools(
 
     public static ThreadPools of(DataNodeSettings.Limits limits) {
         int processors = Runtime.getRuntime().availableProcessors();
+        int half = Math.max(2, processors / 2);
         WorkerPool remoteSearch =
                 new WorkerPool("remote_search", REMOTE_THREADS + 2 * processors, limits.searchQueue());
         WorkerPool remoteWrite = new WorkerPool("remote_write", REMOTE_THREADS + processors, limits.writeQueue());
@@ -37,13 +54,19 @@ public record ThreadPools(
                         .withRemote(remoteSearch),
                 new WorkerPool("write", limits.writeThreads(), limits.writeQueue()).withRemote(remoteWrite),
                 new WorkerPool("get", processors, 1000).withRemote(remoteSearch),
-                new WorkerPool("maintenance", Math.max(2, processors / 2), SHARD_TASKS),
-                new WorkerPool("merge", Math.max(2, processors / 2), SHARD_TASKS),
+                new WorkerPool("maintenance", half, SHARD_TASKS),
+                new WorkerPool("flush", Math.max(4, half), SHARD_TASKS),
+                new WorkerPool("merge", half, SHARD_TASKS),
+                new WorkerPool("small_merge", half, SHARD_TASKS),
+                new WorkerPool("force_merge", 4, SHARD_TASKS),
+                new WorkerPool("warmer", 2, SHARD_TASKS),
+                new WorkerPool("verify", half, SHARD_TASKS).withRemote(remoteWrite),
+                new WorkerPool("shard_start", 4, SHARD_TASKS),
                 new WorkerPool("recovery", 4, SHARD_TASKS),
                 new WorkerPool("snapshot", 4, SHARD_TASKS),
                 new WorkerPool("restore", 4, SHARD_TASKS),
                 new WorkerPool("analyze", processors, 1000),
-                new WorkerPool("admin", 4, 1000),
+                new WorkerPool("admin", 4, SHARD_TASKS),
                 WorkerPool.sandboxed("search_script", processors, SCRIPT_SEARCHES),
                 WorkerPool.sandboxed("update_script", Math.max(1, processors / 2), 1000),
                 remoteSearch,
@@ -57,7 +80,13 @@ public record ThreadPools(
                 write,
                 get,
                 maintenance,
+                flush,
                 merge,
+                smallMerge,
+                forceMerge,
+                warmer,
+                verify,
+                shardStart,
                 recovery,
                 snapshot,
                 restore,

@@ -38,6 +38,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
     /**
      * What a shard needs to open.
      *
+     * @param starting promotes replicas and opens empty copies, for which writes wait
      * @param filling opens the shards that get their files from a snapshot or from other shards, which takes long
      * @param promoted called when a replica has become the primary
      */
@@ -45,6 +46,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
             ShardSource source,
             MasterGateway master,
             ShardObserver observer,
+            Executor starting,
             Executor filling,
             Consumer<ShardKey> promoted) {}
 
@@ -193,33 +195,37 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         IndexShard shard = new IndexShard(open.shard(), store, open.index(), open.assignment(), recovery, this);
         registry.put(shard);
         shard.onStarted(() -> reconcile(Set.of(key)));
-        inBackground(
-                key,
-                open.index().getRecoverySource().getShardsCount() > 0
-                                && open.assignment().primary()
-                        ? opening.filling()
-                        : executor,
-                () -> {
-                    if (open.salvage()) {
-                        Salvage.allow(store, key);
-                    }
-                    shard.open(
-                            open.index(),
-                            open.createEmpty(),
-                            opening.master()::addFields,
-                            opening.source(),
-                            opening.observer());
-                    if (shard.state() == ShardState.STARTED) {
-                        LOG.info(
-                                "shard started [{}][{}]",
-                                open.shard().getIndexName(),
-                                open.shard().getNumber());
-                    }
-                });
+        inBackground(key, executorOf(open), () -> {
+            if (open.salvage()) {
+                Salvage.allow(store, key);
+            }
+            shard.open(
+                    open.index(),
+                    open.createEmpty(),
+                    opening.master()::addFields,
+                    opening.source(),
+                    opening.observer());
+            if (shard.state() == ShardState.STARTED) {
+                LOG.info(
+                        "shard started [{}][{}]",
+                        open.shard().getIndexName(),
+                        open.shard().getNumber());
+            }
+        });
+    }
+
+    private Executor executorOf(ShardAction.Open open) {
+        if (open.index().getRecoverySource().getShardsCount() > 0
+                && open.assignment().primary()) {
+            return opening.filling();
+        }
+        boolean hasData = store.record(open.key()) != null
+                || open.index().containsUploads(open.key().number());
+        return hasData ? executor : opening.starting();
     }
 
     private void promote(IndexShard shard, ShardAssignment assignment) {
-        inBackground(shard.key(), executor, () -> {
+        inBackground(shard.key(), opening.starting(), () -> {
             shard.promote(assignment, new DynamicMappingWriter(opening.master()::addFields), opening.source());
             opening.promoted().accept(shard.key());
         });
@@ -230,6 +236,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         IndexShard shard = registry.find(key);
         if (shard != null && !busy.contains(key) && !staysOpen(shard, close.served())) {
             registry.remove(shard);
+            unwanted.remove(shard);
             inBackground(key, executor, () -> {
                 shard.close(state.current().indexByUuid(key.indexUuid()).isPresent());
                 LOG.info("shard closed [{}][{}]", shard.id().getIndexName(), key.number());

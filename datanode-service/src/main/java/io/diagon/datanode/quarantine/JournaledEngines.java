@@ -152,8 +152,8 @@ public final class JournaledEngines implements EngineProvider {
         }
 
         @Override
-        public boolean merge(Consumer<ViewTransfer> listener) {
-            return calls.make(Phase.MERGE, () -> engine.merge(listener));
+        public boolean merge(boolean onlySmall, Consumer<ViewTransfer> listener) {
+            return calls.make(Phase.MERGE, () -> engine.merge(onlySmall, listener));
         }
 
         @Override

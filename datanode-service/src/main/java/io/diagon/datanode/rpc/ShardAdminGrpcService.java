@@ -1,6 +1,7 @@
 package io.diagon.datanode.rpc;
 
 import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.admission.ThreadPools;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.metrics.NodeStatistics;
 import io.diagon.datanode.metrics.ShardStatistics;
@@ -35,10 +36,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Administrative requests, such as refresh, flush, force merge and statistics. */
+/**
+ * Administrative requests, such as refresh, flush, force merge and statistics. Each shard waits for other nodes on a
+ * virtual thread. It takes a thread of a pool only to call the engine, which would pin a carrier.
+ */
 public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdminServiceImplBase {
     private static final long COPIES_TIMEOUT_MILLIS = 60_000;
     private static final Duration MAPPING_TIMEOUT = Duration.ofSeconds(25);
@@ -52,13 +55,8 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     private final ShardStatistics shardStatistics;
     private final NodeStatistics nodeStatistics;
-    private final WorkerPool analyses;
-    private final Executor executor;
+    private final ThreadPools pools;
 
-    /**
-     * @param analyses runs text analysis and checks of index definitions in the engine; on virtual threads they would pin the carriers
-     * @param executor a bounded executor of platform threads
-     */
     public ShardAdminGrpcService(
             ShardRegistry shards,
             PrimaryGroups groups,
@@ -67,8 +65,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
             Consumer<IndexShard> fileCache,
             ShardStatistics shardStatistics,
             NodeStatistics nodeStatistics,
-            WorkerPool analyses,
-            Executor executor) {
+            ThreadPools pools) {
         this.shards = shards;
         this.groups = groups;
         this.engines = engines;
@@ -76,8 +73,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
         this.fileCache = fileCache;
         this.shardStatistics = shardStatistics;
         this.nodeStatistics = nodeStatistics;
-        this.analyses = analyses;
-        this.executor = executor;
+        this.pools = pools;
     }
 
     @Override
@@ -87,7 +83,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     private void refresh(IndexShard shard) {
         shard.replicaView().catchUp();
-        shard.maintenance().refresh();
+        pools.admin().run(shard.maintenance()::refresh);
         awaitCopies(shard);
     }
 
@@ -105,7 +101,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
                 observer,
                 () -> each(request.getShardsList(), shard -> {
                     shard.replicaView().catchUp();
-                    shard.maintenance().flush();
+                    pools.flush().run(shard.maintenance()::flush);
                 }));
     }
 
@@ -115,35 +111,39 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
                 observer,
                 () -> each(request.getShardsList(), shard -> {
                     if (shard.assignment().primary()) {
-                        groups.of(shard, COPIES_TIMEOUT_MILLIS).idle().wake();
-                        shard.maintenance().forceMerge(request.getMaxNumSegments(), request.getOnlyExpungeDeletes());
+                        pools.forceMerge().run(() -> forceMerge(shard, request));
                         awaitCopies(shard);
                     }
                 }));
     }
 
+    private void forceMerge(IndexShard shard, ForceMergeRequest request) {
+        groups.of(shard, COPIES_TIMEOUT_MILLIS).idle().wake();
+        shard.maintenance().forceMerge(request.getMaxNumSegments(), request.getOnlyExpungeDeletes());
+    }
+
     @Override
     public void clearCache(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
-        Calls.answer(observer, () -> each(request.getShardsList(), cache::clear));
+        Calls.answer(observer, () -> each(request, pools.admin(), cache::clear));
     }
 
     @Override
     public void clearFileCache(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
-        Calls.answer(observer, () -> each(request.getShardsList(), fileCache));
+        Calls.answer(observer, () -> each(request, pools.remoteWrite(), fileCache));
     }
 
     @Override
     public void warmUpVectors(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
         Calls.answer(
                 observer,
-                () -> each(request.getShardsList(), shard -> shard.engine().cacheVectors(true)));
+                () -> each(request, pools.warmer(), shard -> shard.engine().cacheVectors(true)));
     }
 
     @Override
     public void evictVectors(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
         Calls.answer(
                 observer,
-                () -> each(request.getShardsList(), shard -> shard.engine().cacheVectors(false)));
+                () -> each(request, pools.warmer(), shard -> shard.engine().cacheVectors(false)));
     }
 
     @Override
@@ -152,7 +152,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
         Calls.answer(observer, () -> {
             ShardsResponse.Builder response = eachId(request.getShardsList(), id -> {
                         IndexShard shard = shards.get(id); // a recovering copy has read the files too
-                        byIndex.computeIfAbsent(shard.id().getIndexName(), index -> NativeTexts.LIBRARY.reload(index));
+                        byIndex.computeIfAbsent(shard.id().getIndexName(), index -> pools.analyze().call(() -> NativeTexts.LIBRARY.reload(index)));
                         cache.clear(shard);
                     })
                     .toBuilder();
@@ -177,16 +177,17 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     public void analyze(NodeAnalyzeRequest request, StreamObserver<AnalyzeResponse> observer) {
         Calls.answer(
                 observer,
-                () -> analyses.call(() -> request.hasShard()
-                        ? shards.get(request.getShard()).engine().analyze(request.getRequest())
-                        : engines.analyze(request.getRequest())));
+                () -> pools.analyze()
+                        .call(() -> request.hasShard()
+                                ? shards.get(request.getShard()).engine().analyze(request.getRequest())
+                                : engines.analyze(request.getRequest())));
     }
 
     @Override
     public void checkDefinition(CheckDefinitionRequest request, StreamObserver<CheckDefinitionResponse> observer) {
         Calls.answer(
                 observer,
-                () -> analyses.call(() -> {
+                () -> pools.analyze().call(() -> {
                     ShardSettings.check(request, engines);
                     return CheckDefinitionResponse.getDefaultInstance();
                 }));
@@ -232,13 +233,17 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
                 .toList();
     }
 
+    private ShardsResponse each(ShardsRequest request, WorkerPool pool, Consumer<IndexShard> work) {
+        return each(request.getShardsList(), shard -> pool.run(() -> work.accept(shard)));
+    }
+
     private ShardsResponse each(List<ShardId> ids, Consumer<IndexShard> work) {
         return eachId(ids, id -> work.accept(shards.awaitStarted(id, 1_000)));
     }
 
     private ShardsResponse eachId(List<ShardId> ids, Consumer<ShardId> work) {
         return ShardsResponse.newBuilder()
-                .addAllShards(Calls.each(ids, executor, id -> {
+                .addAllShards(Calls.each(ids, Thread::startVirtualThread, id -> {
                     ShardsResponse.ShardResult.Builder result =
                             ShardsResponse.ShardResult.newBuilder().setShard(id);
                     try {

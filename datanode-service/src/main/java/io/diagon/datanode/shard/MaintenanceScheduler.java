@@ -1,12 +1,13 @@
 package io.diagon.datanode.shard;
 
+import io.diagon.datanode.admission.ThreadPools;
+import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.error.SearchException;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ public final class MaintenanceScheduler {
         SYNC,
         STATS,
         MERGE,
-        /** Merges new segments while a large merge runs. */
+        /** Merges new segments while the other merge runs, or waits for those of other shards. */
         SMALL_MERGE,
         PRUNE_TOMBSTONES,
         RELEASE
@@ -63,14 +64,12 @@ public final class MaintenanceScheduler {
     }
 
     private final ShardRegistry registry;
-    private final Executor maintenance;
-    private final Executor merging;
+    private final ThreadPools pools;
     private final Map<IndexShard, Tasks> tasks = new HashMap<>();
 
-    public MaintenanceScheduler(ShardRegistry registry, Executor maintenance, Executor merging) {
+    public MaintenanceScheduler(ShardRegistry registry, ThreadPools pools) {
         this.registry = registry;
-        this.maintenance = maintenance;
-        this.merging = merging;
+        this.pools = pools;
     }
 
     /** Starts the tasks that are due. Called several times a second, by one thread. */
@@ -117,9 +116,9 @@ public final class MaintenanceScheduler {
             run(shard, Kind.STATS, now, STATS_INTERVAL, shard::readStats);
         }
         if (own.of(Kind.MERGE).isRunning && isStale.test(Kind.SMALL_MERGE)) {
-            run(shard, Kind.SMALL_MERGE, now, MERGE_INTERVAL, work::merge);
+            run(shard, Kind.SMALL_MERGE, now, MERGE_INTERVAL, () -> work.merge(true));
         } else if (isStale.test(Kind.MERGE)) {
-            run(shard, Kind.MERGE, now, MERGE_INTERVAL, work::merge);
+            run(shard, Kind.MERGE, now, MERGE_INTERVAL, () -> work.merge(false));
         }
         if (isStale.test(Kind.RELEASE) && work.nanosSinceLastWrite() > RELEASE_AFTER.toNanos()) {
             run(shard, Kind.RELEASE, now, RELEASE_AFTER, work::releaseLog);
@@ -136,6 +135,15 @@ public final class MaintenanceScheduler {
         }
     }
 
+    private WorkerPool poolOf(Kind kind) {
+        return switch (kind) {
+            case REFRESH, SYNC, STATS, RELEASE -> pools.maintenance();
+            case FLUSH, PRUNE_TOMBSTONES -> pools.flush();
+            case MERGE -> pools.merge();
+            case SMALL_MERGE -> pools.smallMerge();
+        };
+    }
+
     private void run(IndexShard shard, Kind kind, long now, Duration interval, Runnable work) {
         Task task = Objects.requireNonNull(tasks.get(shard)).of(kind);
         Long ended = task.ended;
@@ -145,7 +153,7 @@ public final class MaintenanceScheduler {
         long changes = shard.maintenance().changes();
         task.isRunning = true;
         try {
-            (kind == Kind.MERGE || kind == Kind.SMALL_MERGE ? merging : maintenance).execute(() -> {
+            poolOf(kind).execute(() -> {
                 try {
                     work.run();
                     task.changes = changes;

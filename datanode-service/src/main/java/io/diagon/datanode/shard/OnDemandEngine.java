@@ -266,8 +266,8 @@ public final class OnDemandEngine implements ShardEngine {
     }
 
     @Override
-    public boolean merge(Consumer<ViewTransfer> listener) {
-        return ifOpen(engine -> engine.merge(listener), () -> false);
+    public boolean merge(boolean onlySmall, Consumer<ViewTransfer> listener) {
+        return ifOpen(engine -> engine.merge(onlySmall, listener), () -> false);
     }
 
     @Override

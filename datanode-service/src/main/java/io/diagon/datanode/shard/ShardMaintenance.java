@@ -350,12 +350,12 @@ public final class ShardMaintenance {
     }
 
     /** Merges until the merge policy finds nothing to merge. */
-    public void merge() {
+    public void merge(boolean onlySmall) {
         while (shard.state() == ShardState.STARTED
                 && shard.assignment().primary()
                 && !shard.remote().isIdle()) {
             long start = System.nanoTime();
-            if (!guarded(() -> engine.merge(merged -> viewListener.onMerged(merged)))) {
+            if (!guarded(() -> engine.merge(onlySmall, merged -> viewListener.onMerged(merged)))) {
                 return;
             }
             long took = System.nanoTime() - start;

@@ -226,7 +226,7 @@ public final class RememberingEngine implements ShardEngine {
     }
 
     @Override
-    public boolean merge(Consumer<ViewTransfer> listener) {
+    public boolean merge(boolean onlySmall, Consumer<ViewTransfer> listener) {
         return false;
     }
 

@@ -111,7 +111,7 @@ public final class FakeEngine implements ShardEngine {
     }
 
     @Override
-    public boolean merge(Consumer<ViewTransfer> listener) {
+    public boolean merge(boolean onlySmall, Consumer<ViewTransfer> listener) {
         return false;
     }
 

@@ -129,7 +129,7 @@ public final class InMemoryShardEngine implements ShardEngine {
     }
 
     @Override
-    public boolean merge(Consumer<ViewTransfer> listener) {
+    public boolean merge(boolean onlySmall, Consumer<ViewTransfer> listener) {
         return false;
     }
 

@@ -3,9 +3,11 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.testing.Poll;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -27,6 +29,37 @@ class LifecycleTest extends SharedClusterTest {
                 "/_index_template/" + name,
                 "{\"index_patterns\": \"" + name
                         + "\", \"data_stream\": {}, \"template\": {\"settings\": {\"number_of_replicas\": 0}}}");
+    }
+
+    @Test
+    @Tag("full")
+    void aDeletionDoesNotWaitForTheSnapshotsOfManyIndices() throws Exception {
+        rest.put("/_snapshot/slow", """
+                {"type": "fs", "settings": {"location": "slow", "max_snapshot_bytes_per_sec": "1kb"}}""");
+        fill("large", 0, 10_000);
+        rest.put("/_snapshot/slow/first", "{\"indices\": \"large\"}");
+        String policy = """
+                {"policy": {"default_state": "s", "states": [{"name": "s", "actions": [%s]}],
+                            "ism_template": {"index_patterns": ["%s*"]}}}""";
+        String snapshot = "{\"snapshot\": {\"repository\": \"slow\", \"snapshot\": \"s\"}}";
+        rest.put(ISM + "policies/saved", policy.formatted(snapshot, "saved"));
+        rest.put(ISM + "policies/expired", policy.formatted("{\"delete\": {}}", "expired"));
+        for (int number = 0; number < 32; number++) {
+            rest.put("/saved" + number, "");
+        }
+        Poll.until(
+                "all snapshots wait",
+                () -> rest.get("/_snapshot/slow/_current").get("snapshots").size() == 33);
+
+        rest.put("/expired", "");
+
+        Poll.until(
+                "the index is deleted", () -> rest.send("HEAD", "/expired", "").status() == 404);
+        rest.post(ISM + "remove/saved*", "");
+        for (String path :
+                List.of("/_snapshot/slow/*", "/saved*,large", ISM + "policies/saved", ISM + "policies/expired")) {
+            rest.ok("DELETE", path, "");
+        }
     }
 
     @Test

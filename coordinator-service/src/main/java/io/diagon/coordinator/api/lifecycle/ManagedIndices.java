@@ -14,6 +14,8 @@ import io.diagon.settings.IndexSettings;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /** Moves indices through their policies. Each step is stored in the cluster state before the next begins. Thread-safe. */
@@ -23,6 +25,13 @@ public final class ManagedIndices {
 
     static final String NEEDS_STATE =
             "The new policy deletes indices and lacks the state of this one, so change_policy needs a [state]";
+
+    private static final int STEPS_AT_A_TIME = 32;
+    /** They may take hours. They have permits of their own, so that rollovers and deletions do not wait for them. */
+    private static final Set<String> LONG_ACTIONS = Set.of("force_merge", "snapshot");
+
+    private final Semaphore longSteps = new Semaphore(STEPS_AT_A_TIME);
+    private final Semaphore shortSteps = new Semaphore(STEPS_AT_A_TIME);
 
     private final IndexAction.Clients cluster;
 
@@ -103,27 +112,43 @@ public final class ManagedIndices {
     /** Takes steps until the index has to wait. */
     void run(String uuid) {
         for (int step = 0; step < MAX_STEPS; step++) {
-            IndexMetadata index = cluster.commands()
-                    .state()
-                    .indexByUuid(uuid)
-                    .filter(ManagedIndices::isRunning)
-                    .orElse(null);
-            if (index == null
-                    || !ClusterSettings.ISM_ENABLED.in(
-                            cluster.commands().state().settings())) {
-                return;
-            }
-            ManagedIndex.Builder next = step(index, index.getManaged());
-            if (next.build().equals(index.getManaged())
-                    || cluster.commands().state().indexByUuid(uuid).isEmpty()) {
-                return;
-            }
-            store(index, next);
-            if (next.getAction() == index.getManaged().getAction()
-                    && next.getStateMillis() == index.getManaged().getStateMillis()) {
-                return;
+            Semaphore permits =
+                    running(uuid).filter(ManagedIndices::isAtLongAction).isPresent() ? longSteps : shortSteps;
+            permits.acquireUninterruptibly();
+            try {
+                if (!running(uuid).map(this::advance).orElse(false)) {
+                    return;
+                }
+            } finally {
+                permits.release();
             }
         }
+    }
+
+    private Optional<IndexMetadata> running(String uuid) {
+        ClusterState state = cluster.commands().state();
+        return state.indexByUuid(uuid)
+                .filter(index -> isRunning(index) && ClusterSettings.ISM_ENABLED.in(state.settings()));
+    }
+
+    private static boolean isAtLongAction(IndexMetadata index) {
+        ManagedIndex managed = index.getManaged();
+        List<IndexPolicy.Step> actions =
+                IndexPolicy.of(managed.getPolicy()).state(managed.getState()).actions();
+        return managed.getAction() < actions.size()
+                && LONG_ACTIONS.contains(actions.get(managed.getAction()).name());
+    }
+
+    /** Takes one step. Returns whether the index has reached another action or state. */
+    private boolean advance(IndexMetadata index) {
+        ManagedIndex.Builder next = step(index, index.getManaged());
+        if (next.build().equals(index.getManaged())
+                || cluster.commands().state().indexByUuid(index.getUuid()).isEmpty()) {
+            return false;
+        }
+        store(index, next);
+        return next.getAction() != index.getManaged().getAction()
+                || next.getStateMillis() != index.getManaged().getStateMillis();
     }
 
     static boolean isRunning(IndexMetadata index) {

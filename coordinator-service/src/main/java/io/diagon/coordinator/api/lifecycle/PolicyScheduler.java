@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -24,15 +23,12 @@ import org.slf4j.event.Level;
 /** Starts the work of all policies when it is due. Only the oldest coordinator does so; the next one continues when it leaves. */
 public final class PolicyScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyScheduler.class);
-    /** Indices that take steps at the same time. A force merge or a snapshot holds its permit until it ends. */
-    private static final int INDICES_AT_A_TIME = 32;
 
     private final IndexAction.Clients cluster;
     private final ManagedIndices indices;
     private final SnapshotJobs snapshots;
     private final String nodeId;
     private final MultiGauge ages;
-    private final Semaphore permits = new Semaphore(INDICES_AT_A_TIME);
     private final Set<String> running = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofVirtual().name("policies").factory());
@@ -105,14 +101,7 @@ public final class PolicyScheduler implements AutoCloseable {
             lastIndexRun = now;
             state.indices().values().stream()
                     .filter(ManagedIndices::isRunning)
-                    .forEach(index -> inBackground("index " + index.getName(), () -> {
-                        permits.acquireUninterruptibly();
-                        try {
-                            indices.run(index.getUuid());
-                        } finally {
-                            permits.release();
-                        }
-                    }));
+                    .forEach(index -> inBackground("index " + index.getName(), () -> indices.run(index.getUuid())));
         }
     }
 
