@@ -235,7 +235,11 @@ class AutoDateHistogramAggregator final : public Aggregator {
       const size_t batch = std::min<uint64_t>(kBatch, size - from);
       all_docs.read(from, batch, docs.data());
       all_owners.read(from, batch, owners.data());
-      count_batch({docs.data(), batch}, owners.data());
+      // A collected batch may begin before the end of the last one, and the sub-aggregations need ascending documents.
+      for (uint32_t *run = docs.data(), *end = run + batch, *next; run != end; run = next) {
+        next = std::is_sorted_until(run, end);
+        count_batch({run, next}, owners.data() + (run - docs.data()));
+      }
     }
   }
 

@@ -263,7 +263,12 @@ public final class DataNode implements AutoCloseable {
                 commands,
                 pools.recovery()::execute,
                 new ShardAssignmentReconciler.Opening(
-                        source, master, metrics, pools.shardStart()::execute, pools.restore()::execute, key -> groups.reconcile(Set.of(key))));
+                        source,
+                        master,
+                        metrics,
+                        pools.shardStart()::execute,
+                        pools.restore()::execute,
+                        key -> groups.reconcile(Set.of(key))));
         this.sweep = new ShardSweep(reconciler, groups);
         this.splits = new Splits(state, commands, shards, groups, writes, pools.write());
         this.replication = new ReplicationGrpcService(

@@ -152,7 +152,9 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
         Calls.answer(observer, () -> {
             ShardsResponse.Builder response = eachId(request.getShardsList(), id -> {
                         IndexShard shard = shards.get(id); // a recovering copy has read the files too
-                        byIndex.computeIfAbsent(shard.id().getIndexName(), index -> pools.analyze().call(() -> NativeTexts.LIBRARY.reload(index)));
+                        byIndex.computeIfAbsent(
+                                shard.id().getIndexName(),
+                                index -> pools.analyze().call(() -> NativeTexts.LIBRARY.reload(index)));
                         cache.clear(shard);
                     })
                     .toBuilder();
