@@ -49,7 +49,7 @@ final class ScheduledEngine {
     private Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         time.preempt();
         if (method.getName().equals("merge") && engine.stats().getPendingMerges() > 0) {
-            return new Merge().run((Consumer<ViewTransfer>) arguments[0]);
+            return new Merge((boolean) arguments[0]).run((Consumer<ViewTransfer>) arguments[1]);
         }
         while (method.getName().equals("close") && !merges.isEmpty()) {
             time.sleep(10); // the engine would wait in native code
@@ -87,11 +87,15 @@ final class ScheduledEngine {
         private final CompletableFuture<@Nullable ViewTransfer> merged = new CompletableFuture<>();
         private final CompletableFuture<Void> copied = new CompletableFuture<>();
         private final CompletableFuture<Boolean> result = new CompletableFuture<>();
-        private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::mergeNatively);
+        private final Thread thread;
 
-        private void mergeNatively() {
+        Merge(boolean onlySmall) {
+            thread = Thread.ofPlatform().daemon().unstarted(() -> mergeNatively(onlySmall));
+        }
+
+        private void mergeNatively(boolean onlySmall) {
             try {
-                result.complete(engine.merge(segment -> {
+                result.complete(engine.merge(onlySmall, segment -> {
                     merged.complete(segment);
                     copied.join();
                 }));
