@@ -33,7 +33,7 @@ public record UploadName(String root, ShardKey shard, long term, long number) {
         return root + "/" + shard.indexUuid() + "/" + shard.number() + "/";
     }
 
-    static Optional<UploadName> of(String blob) {
+    public static Optional<UploadName> of(String blob) {
         Matcher parts = BLOB.matcher(blob);
         return parts.matches()
                 ? Optional.of(new UploadName(

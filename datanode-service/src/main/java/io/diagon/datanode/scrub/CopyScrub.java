@@ -45,6 +45,11 @@ final class CopyScrub {
         readFailure.set(message);
     }
 
+    /** Another shard has found the blob damaged. It counts as damaged here until the next check. */
+    void suspect(String blob) {
+        damaged.add(blob);
+    }
+
     /** The number of blobs that this copy has found damaged, and could not repair. */
     int damagedBlobs() {
         return damaged.size();

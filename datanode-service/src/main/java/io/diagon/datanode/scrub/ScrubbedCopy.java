@@ -98,6 +98,10 @@ public final class ScrubbedCopy {
                 .filter(marker -> marker.getCause() == CorruptionMarker.Cause.DAMAGED);
     }
 
+    void suspect(String blob) {
+        scrub.suspect(blob);
+    }
+
     boolean isDamaged() {
         return scrub.damagedBlobs() > 0 || marker().isPresent();
     }

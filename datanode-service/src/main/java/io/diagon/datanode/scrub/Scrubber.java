@@ -6,11 +6,13 @@ import io.diagon.datanode.cluster.MasterGateway;
 import io.diagon.datanode.disk.DiskSpace;
 import io.diagon.datanode.repository.FileCache;
 import io.diagon.datanode.repository.Repositories;
+import io.diagon.datanode.repository.UploadName;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardStore;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.replication.ReadSegmentRequest;
+import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.settings.ClusterSettings;
 import java.time.Duration;
 import java.util.Map;
@@ -19,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Runs the scrubs of all copies on this disk, open or not, and the proofs that come before a deletion. Thread-safe.
@@ -45,6 +48,8 @@ public final class Scrubber implements AutoCloseable {
     private final Context node;
     private final ScrubThreads threads;
     private final Map<ShardKey, ScrubbedCopy> copies = new ConcurrentHashMap<>();
+    /** The damaged blobs of the cluster at the last tick. */
+    private Set<String> told = Set.of();
 
     public Scrubber(Context node) {
         this.node = node;
@@ -57,6 +62,22 @@ public final class Scrubber implements AutoCloseable {
         Set<ShardKey> keys = node.store.records().keySet();
         copies.keySet().removeIf(key -> !keys.contains(key) && node.shards.find(key) == null);
         keys.forEach(key -> of(key).tick(interval));
+        tellUploaders();
+    }
+
+    /** A restored or resized shard names the blobs of its source, which may still have the files for a repair. */
+    private void tellUploaders() {
+        Set<String> damaged = node.state.get().allIndices().stream()
+                .flatMap(index -> index.getUploadsMap().values().stream())
+                .filter(ShardUpload::hasCheck)
+                .flatMap(upload -> upload.getCheck().getDamagedList().stream())
+                .collect(Collectors.toSet());
+        damaged.stream()
+                .filter(blob -> !told.contains(blob))
+                .forEach(blob -> UploadName.of(blob)
+                        .map(upload -> copies.get(upload.shard()))
+                        .ifPresent(copy -> copy.suspect(blob)));
+        told = damaged;
     }
 
     public ScrubbedCopy of(ShardKey key) {

@@ -2,12 +2,16 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.ClusterContents;
+import io.diagon.testing.Directories;
 import io.diagon.testing.Tools;
 import io.diagon.testing.UnreliableS3;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -57,6 +61,30 @@ class S3RepositoryTest extends SharedClusterTest {
             assertThat(disk.resolve(UnreliableS3.BUCKET)).isEmptyDirectory();
             assertThat(s3.seen()).contains("throttled", "lost response", "broken download", "multipart", "AES256");
         }
+    }
+
+    @Test
+    @Tag("full")
+    void aLostBlobIsWrittenAgain() throws Exception {
+        Tools.requirePrograms("minio");
+        try (UnreliableS3 s3 = new UnreliableS3(disk)) {
+            fill();
+            rest.put("/_snapshot/s3", """
+                    {"type": "s3", "settings": {"bucket": "%s", "endpoint": "%s", "path_style_access": true,
+                     "buffer_size": "5mb"}}""".formatted(UnreliableS3.BUCKET, s3.endpoint()));
+            rest.put("/large/_settings", "{\"remote_store.repository\": \"s3\"}");
+            rest.put("/_snapshot/s3/before?wait_for_completion=true", "");
+            Directories.remove(disk.resolve(UnreliableS3.BUCKET).resolve("diagon/indices"));
+            assertThat(rest.text("PUT", "/_snapshot/s3/after?wait_for_completion=true", ""))
+                    .contains("SUCCESS");
+            assertThat(rest.post("/_snapshot/s3/_verify_integrity", "").get("anomalies"))
+                    .isEmpty();
+        }
+    }
+
+    @AfterEach
+    void clear() {
+        ClusterContents.delete(rest);
     }
 
     /** Makes one segment of about 20 MB. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.diagon.testing.ClusterContents;
+import io.diagon.testing.Corpus;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import tools.jackson.databind.JsonNode;
 
 /** Fills the small disk of a data node and frees it again. Needs root, to mount the disk. */
 @EnabledOnOs(OS.LINUX)
@@ -74,6 +76,28 @@ class FullDiskTest {
         disk.free();
         rest.put("/only/_doc/2?refresh=true", "{\"a\": 2}");
         assertThat(rest.search("only", "{}").at("/hits/total/value").asInt()).isEqualTo(2);
+    }
+
+    @Test
+    void coldSearchesWorkWhileTheDiskIsFull() throws Exception {
+        rest.put("/_snapshot/bucket", "{\"type\": \"fs\", \"settings\": {\"location\": \"full-disk\"}}");
+        rest.put("/cold", """
+                {"settings": {"remote_store.repository": "bucket", "store.data_locality": "partial",
+                 "number_of_replicas": 0, "routing.allocation.require._name": "%s"}, "mappings": %s}""".formatted(SMALL, Corpus.MAPPING));
+        rest.bulk("/cold/_bulk", new Corpus(1).bulk(0, 3000));
+        rest.ok("DELETE", "/cold/_doc/0?refresh=true", "");
+        String search = "{\"size\": 100, \"sort\": [\"sold\", \"serial\"]}";
+        JsonNode expected = rest.search("cold", search).get("hits");
+        rest.put("/cold/_settings", "{\"remote_store.idle_after\": \"200ms\"}");
+        Poll.until("the shard is idle, and the cache is empty", () -> {
+            boolean isIdle =
+                    rest.text("GET", "/_cluster/state/routing_table/cold", "").contains("\"idle\"");
+            rest.post("/cold/_cache/clear?file=true", "");
+            return isIdle && cluster.data(SMALL).resolve("cache").toFile().list().length == 0;
+        });
+        disk.fill(0);
+        assertThat(rest.search("cold", search).get("hits")).isEqualTo(expected);
+        rest.ok("DELETE", "/cold", "");
     }
 
     @Test

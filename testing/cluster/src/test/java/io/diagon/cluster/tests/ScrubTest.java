@@ -121,10 +121,25 @@ class ScrubTest {
         }
         assertThat(snapshot("next")).isEqualTo("SUCCESS");
         assertThat(blobs()).isNotEmpty();
-        rest.post(
-                "/_snapshot/bucket/next/_restore?wait_for_completion=true",
-                "{\"rename_pattern\": \".+\", \"rename_replacement\": \"restored\"}");
+        restore("next");
         assertReadable("restored");
+    }
+
+    @Test
+    @Tag("full")
+    void theSourceOfARestoredIndexRepairsTheirBlob() {
+        create(BUCKET);
+        snapshot("uploads");
+        flipBit(blobs().getLast());
+        restore("uploads");
+        Poll.until("the search works", () -> documents("restored") == expected);
+        assertReadable("restored");
+    }
+
+    private void restore(String snapshot) {
+        rest.post(
+                "/_snapshot/bucket/" + snapshot + "/_restore?wait_for_completion=true",
+                "{\"rename_pattern\": \".+\", \"rename_replacement\": \"restored\"}");
     }
 
     @Test
