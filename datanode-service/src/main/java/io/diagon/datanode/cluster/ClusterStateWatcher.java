@@ -1,7 +1,6 @@
 package io.diagon.datanode.cluster;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.Incarnations;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
 import io.diagon.membership.Membership;
@@ -77,7 +76,7 @@ public final class ClusterStateWatcher implements AutoCloseable {
                     .setTerm(known.term())
                     .setVersion(known.version())
                     .setClusterUuid(known.clusterUuid())
-                    .setPosition(Incarnations.position(known))
+                    .setPosition(membership.position(known))
                     .setWaitMillis(POLL.toMillis())
                     .build();
             WatchStateResponse response =

@@ -78,7 +78,11 @@ public final class Ownership {
             owner.setClusterUuid(claims.getLast().position.getClusterUuid());
         }
         if (!(claims.isEmpty() ? mayClaim(current) : Incarnations.isOwn(current, claims.getLast().position))) {
-            owner.setRefusal(refusal("belongs to another cluster").toFailure());
+            owner.setRefusal(refusal(
+                            claims.isEmpty()
+                                    ? "has neither a claim nor an upload of this cluster"
+                                    : "belongs to another cluster")
+                    .toFailure());
         }
         return owner.build();
     }
@@ -86,7 +90,7 @@ public final class Ownership {
     SearchException refusal(String reason) {
         return new SearchException(
                 ErrorCode.INVALID_REPOSITORY,
-                "[%1$s] %2$s; stop that cluster and call [POST /_snapshot/%1$s/_take_over]"
+                "[%1$s] %2$s; if no other cluster needs it, call [POST /_snapshot/%1$s/_take_over]"
                         .formatted(repository.name(), reason));
     }
 
@@ -103,10 +107,13 @@ public final class Ownership {
                         blob -> UploadName.of(blob.name())
                                 .filter(name -> uploaders.add(name.clusterUuid()))
                                 .isPresent()));
-        return uploaders.isEmpty()
-                ? current.lineage().getAncestorsCount() == 0
-                        || repository.list().isEmpty()
-                : uploaders.contains(current.clusterUuid());
+        if (!uploaders.isEmpty()) {
+            return uploaders.contains(current.clusterUuid());
+        }
+        // A place without the recorded uploads is the wrong one, such as a volume that is not mounted.
+        return UploadedIndices.ownIndices(repository, current).stream().allMatch(index -> index.getUploadsCount() == 0)
+                && !current.snapshots().containsInheritedFrom(repository.name())
+                && (current.adoptedUuid().isEmpty() || repository.list().isEmpty());
     }
 
     /**

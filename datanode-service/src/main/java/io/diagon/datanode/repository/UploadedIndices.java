@@ -2,6 +2,8 @@ package io.diagon.datanode.repository;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Uploads;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.DanglingIndicesResponse;
 import io.diagon.protocol.cluster.InSyncCopies;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -11,6 +13,7 @@ import io.diagon.settings.IndexSettings;
 import io.diagon.storage.BlobStore;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class UploadedIndices {
     private static final Logger LOG = LoggerFactory.getLogger(UploadedIndices.class);
     private static final int PARALLEL_READS = 16;
+    private static final int MAX_NAMES = 100;
     /** A shard may have had terms after its last upload. A client's {@code if_primary_term} must not match again. */
     private static final long TERM_GAP = 1000;
 
@@ -88,36 +92,96 @@ public final class UploadedIndices {
     }
 
     /**
-     * The indices of a new incarnation that have newer uploads than its state, each with only these uploads. An upload
-     * has the idle mark unless a still newer one is damaged.
+     * The changes of the indices of a new incarnation: those with newer uploads than its state, each with only these
+     * uploads. An upload has no idle mark if a still newer one is damaged, or if it or its index was deleted.
      */
     public static Stream<IndexMetadata> scan(BlobRepository repository, ClusterState state, RepositoryScan scan) {
+        List<IndexMetadata> own = ownIndices(repository, state);
+        if (own.isEmpty()) {
+            return Stream.empty();
+        }
         UploadedIndices indices = new UploadedIndices(repository);
-        return indices.find(name -> indices.isNewer(name, state, scan)).entrySet().stream()
-                .map(found -> indices.advanced(state.indexByUuid(found.getKey()).orElseThrow(), found.getValue()));
+        Set<String> deleted = UploadSweep.tombstones(repository);
+        Set<UploadName> missing = own.stream()
+                .flatMap(index -> index.getUploadsMap().values().stream())
+                .flatMap(upload -> nameOf(upload).stream())
+                .collect(Collectors.toCollection(HashSet::new));
+        Map<String, Map<Integer, List<Listed>>> newer = indices.find(name -> !missing.remove(name)
+                && (name.clusterUuid().equals(state.adoptedUuid())
+                        ? !name.isFinished(state)
+                        // The uploads of another incarnation have other operations than the disks.
+                        : scan.getWithoutDisks() && indices.isAfterRecorded(name, state)));
+        return own.stream()
+                .map(index -> {
+                    if (deleted.contains(index.getUuid())) {
+                        return distrusted(index, _ -> true);
+                    }
+                    IndexMetadata gone = distrusted(
+                            index,
+                            upload -> nameOf(upload).filter(missing::contains).isPresent());
+                    IndexMetadata found = indices.advanced(index, newer.getOrDefault(index.getUuid(), Map.of()));
+                    return found.toBuilder()
+                            .putAllUploads(gone.getUploadsMap())
+                            .putAllUploads(found.getUploadsMap())
+                            .build();
+                })
+                .filter(index -> index.getUploadsCount() > 0);
     }
 
-    /** The uploads of another incarnation have other operations than the disks, under the same sequence numbers. */
-    private boolean isNewer(UploadName name, ClusterState state, RepositoryScan scan) {
+    /** The change of an index that clears the idle marks of some uploads. Their shards then need a copy on a disk. */
+    public static IndexMetadata distrusted(IndexMetadata index, Predicate<ShardUpload> isDoubtful) {
+        IndexMetadata.Builder change =
+                IndexMetadata.newBuilder().setUuid(index.getUuid()).addAllPrimaryTerms(index.getPrimaryTermsList());
+        index.getUploadsMap().forEach((shard, upload) -> {
+            if (isDoubtful.test(upload)) {
+                change.putUploads(shard, upload.toBuilder().clearMark().build());
+            }
+        });
+        return change.build();
+    }
+
+    /** @throws SearchException INVALID_REPOSITORY if another owner has uploaded changes that the state lacks */
+    public static void requireUpToDate(BlobRepository repository, ClusterState state) {
+        UploadedIndices indices = new UploadedIndices(repository);
+        Set<String> newer = indices.find(
+                        name -> !name.clusterUuid().equals(state.clusterUuid()) && indices.isAfterRecorded(name, state))
+                .keySet();
+        List<String> names = ownIndices(repository, state).stream()
+                .filter(index -> newer.contains(index.getUuid()))
+                .map(IndexMetadata::getName)
+                .limit(MAX_NAMES)
+                .toList();
+        if (!names.isEmpty()) {
+            throw new SearchException(
+                    ErrorCode.INVALID_REPOSITORY,
+                    "[" + repository.name()
+                            + "] has newer uploads of another cluster; delete these indices and import them"
+                            + " from the repository, or give up the uploads with [accept_data_loss=true] " + names);
+        }
+    }
+
+    static List<IndexMetadata> ownIndices(BlobRepository repository, ClusterState state) {
+        return state.allIndices().stream()
+                .filter(index ->
+                        Uploads.isEnabled(index) && Uploads.repository(index).equals(repository.name()))
+                .toList();
+    }
+
+    private static Optional<UploadName> nameOf(ShardUpload upload) {
+        return UploadName.of(Manifest.blobOf(upload.getManifest()));
+    }
+
+    private boolean isAfterRecorded(UploadName name, ClusterState state) {
         return state.indexByUuid(name.shard().indexUuid())
-                .filter(index -> Uploads.repository(index).equals(repository.name()))
-                .map(index ->
-                        Manifest.blobOf(Uploads.of(index, name.shard().number()).getManifest()))
-                .filter(recorded -> name.clusterUuid().equals(state.adoptedUuid())
-                        ? !name.isFinished(state)
-                        : scan.getWithoutDisks()
-                                && UploadName.of(recorded)
-                                        .filter(known -> order.compare(known, name) >= 0)
-                                        .isEmpty())
+                .map(index -> nameOf(Uploads.of(index, name.shard().number())))
+                .filter(recorded -> recorded.isEmpty() || order.compare(name, recorded.get()) > 0)
                 .isPresent();
     }
 
     private IndexMetadata advanced(IndexMetadata known, Map<Integer, List<Listed>> shards) {
         Map<Integer, Manifest> manifests = newestIntact(shards);
-        IndexMetadata.Builder index = definition(manifests, shards)
-                .orElseGet(() -> IndexMetadata.newBuilder()
-                        .setUuid(known.getUuid())
-                        .addAllPrimaryTerms(known.getPrimaryTermsList()));
+        IndexMetadata.Builder index =
+                definition(manifests, shards).orElseGet(() -> distrusted(known, _ -> false).toBuilder());
         shards.forEach((shard, listed) -> {
             Manifest manifest = manifests.get(shard);
             ShardUpload upload = manifest == null

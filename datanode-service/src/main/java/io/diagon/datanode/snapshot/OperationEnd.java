@@ -8,6 +8,7 @@ import io.diagon.datanode.repository.ShardFiles;
 import io.diagon.datanode.repository.UploadSweep;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.datanode.repository.UploadedIndices;
 import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.RepositoryOperation;
@@ -27,7 +28,10 @@ final class OperationEnd {
             return BlobUsage.delete(repository, operation.getDelete(), cluster);
         }
         if (operation.hasTakeOver()) {
-            cluster.claim();
+            ClusterState claimed = cluster.claim();
+            if (!operation.getTakeOver().getAcceptDataLoss()) {
+                UploadedIndices.requireUpToDate(repository, claimed);
+            }
             repository.ownership().takeOver();
             return OperationResult.getDefaultInstance();
         }

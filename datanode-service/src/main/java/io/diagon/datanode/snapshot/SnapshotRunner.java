@@ -24,6 +24,7 @@ import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.repository.ShardManifest;
@@ -320,13 +321,28 @@ public final class SnapshotRunner implements AutoCloseable {
     private OperationResult scan(ClusterState current, RepositoryOperation operation, Repository definition) {
         try {
             UploadedIndices.scan(repositories.get(definition), current, operation.getScan())
-                    .forEach(index -> execute(
-                            ClusterCommand.newBuilder().setAdvanceIndex(index).build()));
+                    .forEach(found -> advance(current, found));
             return OperationResult.getDefaultInstance();
         } catch (RuntimeException e) {
             LOG.warn("scan of repository failed, and is repeated [{}]: {}", definition.getName(), e.getMessage());
             LockSupport.parkNanos(SCAN_RETRY_DELAY.toNanos());
             throw new SearchException(ErrorCode.NODE_NOT_CONNECTED, "scan failed", e);
+        }
+    }
+
+    /** One definition that the masters refuse must not hold up the other indices. */
+    private void advance(ClusterState current, IndexMetadata found) {
+        try {
+            execute(ClusterCommand.newBuilder().setAdvanceIndex(found).build());
+        } catch (SearchException refused) {
+            if (refused.code().retryable()) {
+                throw refused;
+            }
+            IndexMetadata index = current.indexByUuid(found.getUuid()).orElseThrow();
+            LOG.error("newer uploads of index are not used [{}]: {}", index.getName(), refused.getMessage());
+            execute(ClusterCommand.newBuilder()
+                    .setAdvanceIndex(UploadedIndices.distrusted(index, _ -> true))
+                    .build());
         }
     }
 

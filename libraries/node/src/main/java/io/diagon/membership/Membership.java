@@ -8,6 +8,7 @@ import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.HeartbeatResponse;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.RegisterRequest;
+import io.diagon.protocol.cluster.StatePosition;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -76,6 +77,11 @@ public final class Membership implements AutoCloseable {
         return joined;
     }
 
+    /** Masters refuse a node that knows changes that they have lost. A search node has no data, so it tells none. */
+    public StatePosition position(ClusterState known) {
+        return node.get().getSearchOnly() ? StatePosition.getDefaultInstance() : Incarnations.position(known);
+    }
+
     /** Whether a master answered the last heartbeat. */
     public boolean connected() {
         return connected;
@@ -109,7 +115,7 @@ public final class Membership implements AutoCloseable {
             HeartbeatRequest request = report.get()
                     .setNodeId(self.getId())
                     .setEphemeralId(self.getEphemeralId())
-                    .setPosition(Incarnations.position(master.knownState()))
+                    .setPosition(position(master.knownState()))
                     .build();
             if (!joined || !self.equals(registered)) {
                 register(self, request);
@@ -150,7 +156,7 @@ public final class Membership implements AutoCloseable {
                 .setNode(self)
                 .addAllShards(report.getShardsList())
                 .setClusterUuid(known.clusterUuid())
-                .setPosition(Incarnations.position(known))
+                .setPosition(position(known))
                 .setTerm(known.term())
                 .setVersion(known.version());
         while (master.call(CALL_TIMEOUT, Duration.ZERO, stub -> stub.register(request.build()))

@@ -34,7 +34,8 @@ public final class Incarnations {
         return position.getClusterUuid().equals(state.clusterUuid())
                 && electionAt(state, position.getVersion())
                         .map(millis -> millis == position.getElectionMillis())
-                        .orElse(true);
+                        .orElse(position.getElectionMillis() == 0
+                                || state.lineage().getElectionsCount() == MAX_ELECTIONS);
     }
 
     /** Whether a node at the position knows changes of this cluster, or of an ancestor, that the state has lost. */

@@ -48,9 +48,10 @@ public final class Snapshots {
 
     /** Whether the repository of the index may have newer uploads than the state, so that its primaries must wait. */
     public static boolean awaitsScan(ClusterState state, IndexMetadata index) {
-        return state.snapshots().getOperationsList().stream()
-                .anyMatch(operation ->
-                        operation.hasScan() && operation.getRepository().equals(Uploads.repository(index)));
+        return index.getPrimaryTermsList().stream().anyMatch(term -> term > 0)
+                && state.snapshots().getOperationsList().stream()
+                        .anyMatch(operation ->
+                                operation.hasScan() && operation.getRepository().equals(Uploads.repository(index)));
     }
 
     /** Repositories with equal locations have the same blobs. */

@@ -1,7 +1,6 @@
 package io.diagon.master.allocation;
 
 import io.diagon.cluster.ShardCopies;
-import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.AllocationDecision;
@@ -176,9 +175,7 @@ final class RerouteCommands {
         if (primary.getState() != ShardRouting.State.UNASSIGNED) {
             throw rejected(step, "primary is already assigned");
         }
-        if (Snapshots.awaitsScan(round.state(), index.metadata())) {
-            throw rejected(step, "the repository has not been scanned for newer uploads yet");
-        }
+
         if (round.node(step.getNodeId()).orElseThrow().getSearchOnly()) {
             throw rejected(step, "a search node has only search replicas");
         }

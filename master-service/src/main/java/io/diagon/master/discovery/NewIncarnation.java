@@ -3,7 +3,6 @@ package io.diagon.master.discovery;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Incarnations;
-import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
 import io.diagon.master.allocation.RoutingChanges;
 import io.diagon.master.index.IndexCreation;
@@ -138,10 +137,15 @@ final class NewIncarnation {
         SnapshotState.Builder next = state.snapshots().toBuilder()
                 .putAllRepositories(earlier.snapshots().getRepositoriesMap())
                 .putAllRepositories(state.snapshots().getRepositoriesMap());
+        if (!Incarnations.isRecorded(state)) {
+            return next.build();
+        }
+        earlier.snapshots()
+                .getRepositoriesMap()
+                .keySet()
+                .forEach(name -> next.putInheritedFrom(name, earlier.clusterUuid()));
         earlier.allIndices().stream()
-                .filter(index -> Incarnations.isRecorded(state)
-                        && Uploads.isEnabled(index)
-                        && !Snapshots.awaitsScan(state, index))
+                .filter(Uploads::isEnabled)
                 .map(Uploads::repository)
                 .distinct()
                 .forEach(name -> next.addOperationsBuilder()

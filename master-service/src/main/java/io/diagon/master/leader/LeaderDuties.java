@@ -1,6 +1,7 @@
 package io.diagon.master.leader;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Incarnations;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.allocation.Allocator;
@@ -188,6 +189,12 @@ public final class LeaderDuties implements AutoCloseable {
                 run("remote_store", () -> executeIfNeeded(state -> RepositoryChanges.putDefault(state, repository)));
             }
             run("feature_level", () -> executeIfNeeded(upgrade.raiseToConfigured()));
+            run(
+                    "first_election",
+                    () -> executeIfNeeded(state ->
+                            Incarnations.isRecorded(state) && state.lineage().getElectionsCount() == 0
+                                    ? Membership.elected(state, self, clusterName, clock.getAsLong())
+                                    : Decision.NOTHING));
             run("list_masters", this::updateMasters);
             run("change_masters", this::changeMasters);
             run("remove_nodes", this::removeUnresponsiveNodes);

@@ -63,7 +63,7 @@ public final class RepositoryChanges {
             if (Wildcards.matches(pattern, name)) {
                 checkUnused(state, name);
                 checkNoUploads(state, name);
-                next.removeRepositories(name).removeSweptMillis(name);
+                next.removeRepositories(name).removeSweptMillis(name).removeInheritedFrom(name);
                 removeTombstones(next, name);
             }
         }

@@ -23,6 +23,7 @@ import org.springframework.stereotype.Component;
 @Component
 final class RepositoryEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> VERIFY = Parameter.flag("verify");
+    private static final Parameter<Boolean> ACCEPT_DATA_LOSS = Parameter.flag("accept_data_loss");
 
     private static final String PATH = "/_snapshot/{repository}";
 
@@ -59,7 +60,12 @@ final class RepositoryEndpoint implements RestEndpoint {
         routes.on(RestMethod.POST, PATH + "/_verify_integrity", Action.VERIFY_REPOSITORY, this::verifyIntegrity);
         routes.on(RestMethod.GET, PATH + "/_owner", Action.GET_REPOSITORY, this::owner);
         routes.on(
-                RestMethod.POST, PATH + "/_take_over", Action.PUT_REPOSITORY, this::takeOver, TimeoutParameters.MASTER);
+                RestMethod.POST,
+                PATH + "/_take_over",
+                Action.PUT_REPOSITORY,
+                this::takeOver,
+                TimeoutParameters.MASTER,
+                ACCEPT_DATA_LOSS);
         routes.on(
                 RestMethod.POST, PATH + "/_cleanup", Action.CLEAN_REPOSITORY, this::cleanUp, TimeoutParameters.CHANGE);
     }
@@ -125,7 +131,10 @@ final class RepositoryEndpoint implements RestEndpoint {
     }
 
     private RestResponse takeOver(RestRequest request) {
-        snapshots.takeOver(request.variable("repository"), TimeoutParameters.master(request));
+        snapshots.takeOver(
+                request.variable("repository"),
+                request.get(ACCEPT_DATA_LOSS, false),
+                TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }
 

@@ -13,6 +13,7 @@ import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.repository.OwnerResponse;
 import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.RepositoryOperation;
+import io.diagon.protocol.snapshot.RepositoryTakeover;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.protocol.snapshot.SnapshotClone;
 import io.diagon.protocol.snapshot.SnapshotCreation;
@@ -97,8 +98,12 @@ public final class SnapshotCommands {
     }
 
     /** Makes this cluster the owner of the repository, which fences the one before. */
-    public void takeOver(String repository, Duration timeout) {
-        await(start(RepositoryOperation.newBuilder().setRepository(repository).setTakeOver(true), timeout));
+    public void takeOver(String repository, boolean acceptsDataLoss, Duration timeout) {
+        await(start(
+                RepositoryOperation.newBuilder()
+                        .setRepository(repository)
+                        .setTakeOver(RepositoryTakeover.newBuilder().setAcceptDataLoss(acceptsDataLoss)),
+                timeout));
     }
 
     private String start(RepositoryOperation.Builder operation, Duration timeout) {

@@ -127,8 +127,14 @@ class BackupTest {
                     new UploadedIndex(first.rest(), "old").create("partial").write(0, 160);
             UploadedIndex kept =
                     new UploadedIndex(first.rest(), "kept").create("partial").write(0, 10);
-            List.of(old, kept).forEach(UploadedIndex::awaitIdle);
+            UploadedIndex late =
+                    new UploadedIndex(first.rest(), "late").create("partial").write(0, 10);
+            UploadedIndex gone =
+                    new UploadedIndex(first.rest(), "gone").create("partial").write(0, 10);
+            List.of(old, kept, late, gone).forEach(UploadedIndex::awaitIdle);
             Path archive = backUp(first);
+            first.rest().ok("DELETE", "/gone", "");
+            first.rest().post(BUCKET + "/_cleanup", "");
             UploadedIndex young =
                     new UploadedIndex(first.rest(), "young").create("partial").write(0, 30);
             List.of(old.write(160, 200), young).forEach(UploadedIndex::awaitIdle);
@@ -145,6 +151,14 @@ class BackupTest {
             rest.ok("DELETE", "/kept", "");
             Poll.until("the upload is refused", () -> second.log(NODE).contains("belongs to another cluster"));
             assertThat(listing(first)).isEqualTo(blobs);
+
+            late.write(10, 20).awaitIdle();
+            assertThat(rest.send("POST", BUCKET + "/_take_over", "").text()).contains("newer uploads", "[late]");
+            String uuid = rest.text("GET", "/_cat/indices/late?h=uuid", "").strip();
+            rest.ok("DELETE", "/late", "");
+            rest.post("/_dangling/" + uuid + "?repository=remote-store&accept_data_loss=true", "");
+            new UploadedIndex(rest, "late").expect(20);
+            assertThat(rest.text("GET", "/_cat/indices/gone?h=health", "")).contains("red");
 
             second.runDrill(drill("Take the repositories over"));
             assertFenced(first.rest());
