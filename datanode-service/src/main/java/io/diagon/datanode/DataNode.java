@@ -338,7 +338,8 @@ public final class DataNode implements AutoCloseable {
                 sources.pressure(),
                 breaker,
                 writes,
-                metrics);
+                metrics,
+                state::current);
         return new Services(
                 LargeRequests.charged(
                         new ShardSearchGrpcService(queryPhase, fetch, shards, readers, breaker, metrics::slowLog),

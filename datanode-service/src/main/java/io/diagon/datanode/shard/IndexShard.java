@@ -153,6 +153,13 @@ public final class IndexShard {
         }
     }
 
+    /** Waits for the batch that is being applied. Later ones see the write blocks that this node knows now. */
+    @SuppressWarnings("LockNotBeforeTry") // nothing runs under the lock
+    public void awaitRunningWrite() {
+        writeLock.lock();
+        writeLock.unlock();
+    }
+
     /** @throws SearchException PROCESS_CLUSTER_EVENT_TIMEOUT if the engine does not have this version of the mapping in time */
     public void awaitMapping(long version, Duration timeout) {
         lifecycle.awaitMapping(version, timeout);

@@ -267,6 +267,7 @@ public final class ShardMaintenance {
 
     /** Commits everything written before the call, and keeps the files of the commit for the user until the result is closed. */
     public CommitSnapshot holdCommit(String user) {
+        shard.awaitRunningWrite();
         shard.replicaView().catchUp();
         shard.remote().resume();
         flushLock.lock();

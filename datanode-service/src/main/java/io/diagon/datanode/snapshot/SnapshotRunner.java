@@ -196,6 +196,7 @@ public final class SnapshotRunner implements AutoCloseable {
         long start = System.currentTimeMillis();
         ShardSnapshot.Builder result;
         try {
+            shard.awaitRunningWrite();
             result = Uploads.repository(shard.index()).equals(definition.getName())
                     ? nameUpload(shard)
                     : copy(id, repositories.get(definition), shard, progress);

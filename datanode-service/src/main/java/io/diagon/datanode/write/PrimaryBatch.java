@@ -55,6 +55,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     private final List<WriteOperation> operations;
     private final @Nullable WriteResult[] results;
     private List<WriteOperation> applied = new ArrayList<>();
+    private final Runnable checkBlocks;
     private final RequestBreaker breaker;
     /** Pays for the sources in the results. */
     private final MemoryAccount response;
@@ -74,7 +75,9 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
             UpdateTranslator updates,
             List<WriteOperation> operations,
             RequestBreaker breaker,
-            MemoryAccount response) {
+            MemoryAccount response,
+            Runnable checkBlocks) {
+        this.checkBlocks = checkBlocks;
         this.breaker = breaker;
         this.response = response;
         this.part = breaker.open();
@@ -138,8 +141,9 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     @Override
     public void run() {
         assert shard.writeLock().isHeldByCurrentThread();
-        begun = true;
         applied = new ArrayList<>();
+        checkBlocks.run();
+        begun = true;
         part.close();
         part = breaker.open();
         while (!isDone() && part.bytes() < 2 * PART_BYTES) {

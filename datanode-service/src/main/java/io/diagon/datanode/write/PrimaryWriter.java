@@ -1,5 +1,7 @@
 package io.diagon.datanode.write;
 
+import io.diagon.cluster.ClusterBlocks;
+import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.admission.IndexingPressure;
 import io.diagon.datanode.admission.ScriptPool;
 import io.diagon.datanode.admission.WorkerPool;
@@ -19,6 +21,7 @@ import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.tracing.Trace;
+import java.util.function.Supplier;
 
 /**
  * Carries out bulk requests on primaries. A result is returned only when the operations are replicated, and refreshed if the request asks for it.
@@ -38,6 +41,7 @@ public final class PrimaryWriter {
     private final DynamicMappingWriter writes;
 
     private final ShardObserver observer;
+    private final Supplier<ClusterState> state;
 
     public PrimaryWriter(
             ShardRegistry shards,
@@ -47,7 +51,9 @@ public final class PrimaryWriter {
             IndexingPressure pressure,
             RequestBreaker breaker,
             DynamicMappingWriter writes,
-            ShardObserver observer) {
+            ShardObserver observer,
+            Supplier<ClusterState> state) {
+        this.state = state;
         this.shards = shards;
         this.groups = groups;
         this.pool = pool;
@@ -81,7 +87,8 @@ public final class PrimaryWriter {
                     new UpdateTranslator(scripts, bulk.getShard().getIndexName()),
                     bulk.getOperationsList(),
                     breaker,
-                    memory);
+                    memory,
+                    () -> requireUnblocked(shard));
             Trace parsing = trace.child("engine parse", System.nanoTime());
             batch.prepare();
             parsing.end();
@@ -156,6 +163,19 @@ public final class PrimaryWriter {
                 yield forced;
             }
         };
+    }
+
+    /**
+     * A write may arrive long after its coordinator has checked the blocks, when a clone or a snapshot has read the
+     * shard. The coordinator checks again and retries, because this node may not know yet that a block has ended.
+     */
+    private void requireUnblocked(IndexShard shard) {
+        if (state.get()
+                .indexByUuid(shard.id().getIndexUuid())
+                .filter(ClusterBlocks::forbidsWrites)
+                .isPresent()) {
+            throw new SearchException(ErrorCode.UNAVAILABLE_SHARDS, "index has a write block");
+        }
     }
 
     private static void requireIds(ShardBulk bulk) {

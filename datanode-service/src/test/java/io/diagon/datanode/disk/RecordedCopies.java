@@ -103,7 +103,8 @@ final class RecordedCopies implements AutoCloseable {
                 new IndexingPressure(Long.MAX_VALUE, diskSpace),
                 new RequestBreaker(() -> Long.MAX_VALUE),
                 writes,
-                ShardObserver.NONE);
+                ShardObserver.NONE,
+                () -> ClusterState.UNKNOWN);
         here.put(open(disk, PRIMARY, new RememberingEngine.Provider(faults)));
         openReplica();
         groups.reconcile(Set.of(primary().key()));

@@ -2,7 +2,9 @@ package io.diagon.cluster;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.IndexSettings;
 import java.util.Map;
 
 /** Checks changes of indices against the settings {@code cluster.blocks.*}. Cluster settings can always be changed, so that a block can be lifted. */
@@ -29,6 +31,12 @@ public final class ClusterBlocks {
         if (level == Level.CREATE && ClusterSettings.CREATE_INDEX_BLOCK.in(settings)) {
             throw blocked("10/cluster create-index blocked (api)");
         }
+    }
+
+    /** Whether a user has blocked the writes to the index, as a resize needs it. */
+    public static boolean forbidsWrites(IndexMetadata index) {
+        return IndexSettings.WRITE_BLOCK.in(index.getSettingsMap())
+                || IndexSettings.READ_ONLY_BLOCK.in(index.getSettingsMap());
     }
 
     private static SearchException blocked(String block) {

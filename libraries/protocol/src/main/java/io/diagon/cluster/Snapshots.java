@@ -12,6 +12,7 @@ import io.diagon.settings.IndexSettings;
 import io.diagon.settings.RepositorySettings;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -42,7 +43,7 @@ public final class Snapshots {
     public static List<RepositoryOperation> running(ClusterState state) {
         Set<List<String>> busy = new HashSet<>();
         return state.snapshots().getOperationsList().stream()
-                .filter(operation -> busy.add(location(repository(state, operation.getRepository()))))
+                .filter(operation -> busy.add(queueOf(repository(state, operation.getRepository()))))
                 .toList();
     }
 
@@ -52,6 +53,14 @@ public final class Snapshots {
                 && state.snapshots().getOperationsList().stream()
                         .anyMatch(operation ->
                                 operation.hasScan() && operation.getRepository().equals(Uploads.repository(index)));
+    }
+
+    /** Only data nodes can resolve a path, so all file repositories share one queue. */
+    private static List<String> queueOf(Repository repository) {
+        Map<String, String> settings = repository.getSettingsMap();
+        return List.of(
+                RepositorySettings.BUCKET.in(settings),
+                RepositorySettings.BASE_PATH.in(settings).replace("/", ""));
     }
 
     /** Repositories with equal locations have the same blobs. */

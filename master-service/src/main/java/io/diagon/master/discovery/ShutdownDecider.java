@@ -84,7 +84,8 @@ public final class ShutdownDecider {
     private static Decision finishDrain(ClusterState state, Node node, long nowMillis) {
         for (IndexMetadata index : state.allIndices()) {
             Optional<ShardRouting> left = state.shards(index.getUuid()).stream()
-                    .filter(copy -> copy.getNodeId().equals(node.getId()))
+                    .filter(copy -> copy.getNodeId().equals(node.getId())
+                            || (copy.getLastNodeId().equals(node.getId()) && needsFiles(state, index, copy)))
                     .findFirst();
             if (left.isPresent()) {
                 throw rejected("node still has a copy of a shard [" + node.getName() + "] [" + index.getName() + "]["
@@ -92,6 +93,15 @@ public final class ShutdownDecider {
             }
         }
         return Membership.stopped(state, node.getId(), nowMillis);
+    }
+
+    /** Whether the files of an unassigned copy may be the last ones of its shard. */
+    private static boolean needsFiles(ClusterState state, IndexMetadata index, ShardRouting copy) {
+        return !copy.getSearchOnly()
+                && index.getInSync(copy.getShard()).getAllocationIdsCount() > 0
+                && state.primary(index.getUuid(), copy.getShard())
+                        .filter(ShardCopies::isActive)
+                        .isEmpty();
     }
 
     private static boolean isLastCopy(ClusterState state, IndexMetadata index, ShardRouting copy) {

@@ -65,7 +65,7 @@ public final class AliasChanges {
                 }
                 case REMOVE_INDEX -> {
                     DataStreamChanges.checkNotWriteIndex(state, index);
-                    IndexCreation.checkNotInSnapshot(state, List.of(index), "delete");
+                    IndexDeletion.checkRemovable(state, List.of(index), "delete");
                     indices.remove(index.getUuid());
                     names.remove(index.getName());
                     records.add(ClusterRecord.newBuilder()

@@ -34,7 +34,7 @@ public final class InPlaceSplit {
 
     static Decision start(ClusterState state, IndexMetadata source, IndexMetadata.Builder target, long nowMillis) {
         checkNotRunning(source);
-        IndexCreation.checkNotInSnapshot(state, List.of(source), "split");
+        IndexDeletion.checkRemovable(state, List.of(source), "split");
         if (state.shards(source.getUuid()).stream()
                 .anyMatch(copy -> copy.getPrimary() && copy.getState() != ShardRouting.State.STARTED)) {
             throw Resize.illegalState("all primaries of index " + source.getName() + " must be started to split it");
@@ -101,14 +101,16 @@ public final class InPlaceSplit {
                         next -> advance(next, nowMillis)));
     }
 
-    /** Takes the next step of each split, and deletes the indices that splits have left. */
+    /** Takes the next step of each split, and deletes the indices that splits and restores have left. */
     public static Decision advance(ClusterState state, long nowMillis) {
         List<ClusterRecord> records = new ArrayList<>();
         for (IndexMetadata index : state.table().unlisted().values()) {
             Optional<IndexMetadata> partner = state.indexByUuid(index.getSplit().getPartnerUuid());
             boolean isRetired = index.getSplit().getPhase() == Split.Phase.RETIRED;
             if (partner.isEmpty()
-                    || (isRetired && nowMillis - index.getSplit().getPhaseMillis() > RETIREMENT.toMillis())) {
+                    || (isRetired
+                            && !IndexDeletion.isFilling(partner.get())
+                            && nowMillis - index.getSplit().getPhaseMillis() > RETIREMENT.toMillis())) {
                 records.add(Decision.remove(index));
             } else if (!isRetired) {
                 records.addAll(advance(state, partner.get(), index, nowMillis).records());
@@ -178,7 +180,9 @@ public final class InPlaceSplit {
 
     private static int[] activeCopies(ClusterState state, IndexMetadata index) {
         int[] copies = new int[index.getNumberOfShards()];
-        state.shards(index.getUuid()).stream().filter(ShardCopies::isActive).forEach(copy -> copies[copy.getShard()]++);
+        state.shards(index.getUuid()).stream()
+                .filter(copy -> ShardCopies.isActive(copy) && !copy.getSearchOnly())
+                .forEach(copy -> copies[copy.getShard()]++);
         return copies;
     }
 

@@ -9,7 +9,6 @@ import io.diagon.error.SearchException;
 import io.diagon.index.IndexSortSettings;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.CreateIndexCommand;
-import io.diagon.protocol.cluster.DeleteIndexCommand;
 import io.diagon.protocol.cluster.InSyncCopies;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexHistory;
@@ -26,7 +25,6 @@ import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -223,19 +221,6 @@ public final class IndexCreation {
                 .setUnassignedReason(reason)
                 .setUnassignedMillis(nowMillis)
                 .build();
-    }
-
-    public static Decision delete(ClusterState state, DeleteIndexCommand command) {
-        List<IndexMetadata> indices = new ArrayList<>();
-        command.getIndexUuidsList().forEach(uuid -> state.indexByUuid(uuid).ifPresent(indices::add));
-        indices.forEach(index -> DataStreamChanges.checkNotWriteIndex(state, index));
-        if (command.hasManagedRevision()) {
-            indices.forEach(index -> PolicyChanges.checkRevision(
-                    index.getName(), index.getManaged().getRevision(), command.getManagedRevision()));
-        }
-        command.getDataStreamsList().forEach(name -> indices.addAll(DataStreams.backingIndices(state, name)));
-        checkNotInSnapshot(state, indices, "delete");
-        return new Decision(indices.stream().map(Decision::remove).toList());
     }
 
     /** A snapshot takes the metadata of its indices when it ends. */

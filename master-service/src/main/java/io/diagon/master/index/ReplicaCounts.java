@@ -33,6 +33,9 @@ final class ReplicaCounts {
                 .forEach((shard, copies) -> {
                     List<ShardRouting> kept = adjust(index, copies, "REPLICA_ADDED", nowMillis);
                     after.addAll(kept);
+                    if (copies.stream().noneMatch(copy -> copy.getPrimary() && ShardCopies.isActive(copy))) {
+                        return; // a removed replica may be the last copy, and can still become the primary
+                    }
                     // Removed copies get no further writes, so they leave the in-sync set.
                     boolean hasBecomeIdle = Uploads.isIdle(index, shard)
                             && !Uploads.isIdle(IndexChanges.find(state, index.getUuid()), shard);

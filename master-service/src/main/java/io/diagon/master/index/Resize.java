@@ -1,5 +1,6 @@
 package io.diagon.master.index;
 
+import io.diagon.cluster.ClusterBlocks;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.ShardCopies;
@@ -42,8 +43,7 @@ public final class Resize {
                     "cannot resize the write index [" + source.getName() + "] for data stream ["
                             + source.getBacking().getDataStream() + "]");
         }
-        if (!IndexSettings.WRITE_BLOCK.in(source.getSettingsMap())
-                && !IndexSettings.READ_ONLY_BLOCK.in(source.getSettingsMap())) {
+        if (!ClusterBlocks.forbidsWrites(source)) {
             throw illegalState("index " + source.getName()
                     + " must block write operations to resize index. use \"index.blocks.write=true\"");
         }

@@ -18,6 +18,7 @@ import io.diagon.master.index.ClusterSettingsChange;
 import io.diagon.master.index.InPlaceSplit;
 import io.diagon.master.index.IndexChanges;
 import io.diagon.master.index.IndexCreation;
+import io.diagon.master.index.IndexDeletion;
 import io.diagon.master.index.PolicyChanges;
 import io.diagon.master.index.Resize;
 import io.diagon.master.index.Rollover;
@@ -270,7 +271,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             }
             case PUT_POLICY -> state -> PolicyChanges.put(state, command.getPutPolicy());
             case MANAGE_INDEX -> state -> PolicyChanges.manage(state, command.getManageIndex());
-            case DELETE_INDEX -> state -> IndexCreation.delete(state, command.getDeleteIndex());
+            case DELETE_INDEX -> state -> IndexDeletion.delete(state, command.getDeleteIndex());
             case PUT_MAPPING -> state -> IndexChanges.putMapping(state, command.getPutMapping());
             case UPDATE_INDEX_SETTINGS ->
                 state -> IndexChanges.updateSettings(state, command.getUpdateIndexSettings(), now);

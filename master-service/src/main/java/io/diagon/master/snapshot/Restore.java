@@ -7,6 +7,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.index.ClusterSettingsChange;
 import io.diagon.master.index.IndexCreation;
+import io.diagon.master.index.IndexDeletion;
 import io.diagon.master.index.MappingRules;
 import io.diagon.master.index.PolicyChanges;
 import io.diagon.master.index.StoredCodeChanges;
@@ -66,8 +67,7 @@ public final class Restore {
                     "cannot restore index [" + index.getName()
                             + "] because an open index with same name already exists in the cluster. Either close or delete the existing index or restore the index under a different name by providing a rename pattern and replacement name");
         }
-        IndexCreation.checkNotInSnapshot(state, List.of(existing), "replace");
-        return Decision.of(Decision.remove(existing));
+        return IndexDeletion.replace(state, existing, index.getUuid());
     }
 
     private static Decision add(ClusterState state, IndexMetadata index, long nowMillis) {

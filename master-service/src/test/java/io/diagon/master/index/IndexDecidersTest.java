@@ -87,8 +87,8 @@ class IndexDecidersTest {
                 ManageIndexCommand.newBuilder().setIndexUuid("uuid-films").build();
         ClusterState removed = apply(state, PolicyChanges.manage(state, removal));
 
-        assertThat(IndexCreation.delete(state, byPolicy).records()).hasSize(1);
-        assertThatThrownBy(() -> IndexCreation.delete(removed, byPolicy)).hasMessageContaining("version conflict");
+        assertThat(IndexDeletion.delete(state, byPolicy).records()).hasSize(1);
+        assertThatThrownBy(() -> IndexDeletion.delete(removed, byPolicy)).hasMessageContaining("version conflict");
     }
 
     @Test

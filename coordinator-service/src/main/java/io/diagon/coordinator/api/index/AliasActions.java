@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.AliasJson;
+import io.diagon.coordinator.core.index.IndexBlocks;
 import io.diagon.coordinator.core.index.IndexNames;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
@@ -113,6 +114,7 @@ public final class AliasActions {
             case "remove_index" ->
                 indices(access.to(Action.DELETE_INDEX), expression).forEach(index -> {
                     access.targets().accept(index.getName());
+                    IndexBlocks.check(state, index, IndexBlocks.Level.DELETE);
                     append(UpdateAliasesCommand.Action.newBuilder()
                             .setType(UpdateAliasesCommand.Action.Type.REMOVE_INDEX)
                             .setIndexUuid(index.getUuid())

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,8 +159,10 @@ public record SnapshotPolicy(
                 + Long.toString(millis, Character.MAX_RADIX);
     }
 
+    /** A clone has the metadata of its source, but not a name of {@link #snapshotName}. */
     static boolean hasMade(Policy policy, Snapshot snapshot) {
-        return !snapshot.getMetadata().isEmpty()
+        return snapshot.getName().matches(Pattern.quote(policy.getName()) + "-.+-[0-9a-z]{8,9}")
+                && !snapshot.getMetadata().isEmpty()
                 && Json.parse(snapshot.getMetadata(), MemoryAccount.ofDefinition())
                         .find(OWNER)
                         .filter(owner -> owner.text().equals(policy.getName()))

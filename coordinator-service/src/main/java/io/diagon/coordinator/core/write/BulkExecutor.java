@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.write;
 
+import io.diagon.cluster.ClusterBlocks;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
@@ -157,7 +158,7 @@ public final class BulkExecutor {
                 toRetry.forEach(item -> responses[item.position()] = unavailable(item, watcher.current(), options));
                 break;
             }
-            pending = toRetry;
+            pending = withoutBlocked(toRetry, responses);
             if (!pending.isEmpty()) {
                 if (!watcher.await(
                         next -> next.newerThan(state), Duration.ofNanos(Math.min(remaining, backoff.toNanos())))) {
@@ -166,6 +167,23 @@ public final class BulkExecutor {
                 backoff = backoff.compareTo(MAX_BACKOFF) < 0 ? backoff.multipliedBy(2) : MAX_BACKOFF;
             }
         }
+    }
+
+    /** Fails the items whose index has got a write block since they were routed. */
+    private List<RoutedItem> withoutBlocked(List<RoutedItem> items, BulkItemResponse[] responses) {
+        ClusterState state = watcher.current();
+        List<RoutedItem> open = new ArrayList<>();
+        for (RoutedItem item : items) {
+            try {
+                state.indexByUuid(item.after(state).index().getUuid())
+                        .filter(ClusterBlocks::forbidsWrites)
+                        .ifPresent(index -> IndexBlocks.check(state, index, IndexBlocks.Level.WRITE));
+                open.add(item);
+            } catch (SearchException blocked) {
+                responses[item.position()] = item.failed(blocked);
+            }
+        }
+        return open;
     }
 
     public BulkItemResponse execute(BulkItem item, BulkOptions options) {

@@ -1,0 +1,81 @@
+package io.diagon.master.index;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.DataStreams;
+import io.diagon.master.state.Decision;
+import io.diagon.protocol.cluster.DeleteIndexCommand;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.lifecycle.Split;
+import io.diagon.protocol.record.ClusterRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Decides the removal of indices: by a deletion, an alias action, or a restore that replaces them. */
+public final class IndexDeletion {
+    private IndexDeletion() {}
+
+    /** The deletion of an unfinished restore brings back the index that it was to replace. */
+    public static Decision delete(ClusterState state, DeleteIndexCommand command) {
+        List<IndexMetadata> indices = new ArrayList<>();
+        command.getIndexUuidsList().forEach(uuid -> state.indexByUuid(uuid).ifPresent(indices::add));
+        indices.forEach(index -> DataStreamChanges.checkNotWriteIndex(state, index));
+        if (command.hasManagedRevision()) {
+            indices.forEach(index -> PolicyChanges.checkRevision(
+                    index.getName(), index.getManaged().getRevision(), command.getManagedRevision()));
+        }
+        List<ClusterRecord> returning = indices.stream()
+                .flatMap(index -> replacedBy(state, index).stream())
+                .map(earlier -> Decision.put(earlier.toBuilder().clearSplit().build()))
+                .toList();
+        command.getDataStreamsList().forEach(name -> indices.addAll(DataStreams.backingIndices(state, name)));
+        checkRemovable(state, indices, "delete");
+        return new Decision(Stream.concat(indices.stream().map(Decision::remove), returning.stream())
+                .toList());
+    }
+
+    /**
+     * Frees the name of a closed index for a restore. The index stays, like the source of a split in place, until all
+     * restored primaries have started. That needs space for both, but a damaged snapshot destroys nothing.
+     */
+    public static Decision replace(ClusterState state, IndexMetadata index, String successorUuid) {
+        checkRemovable(state, List.of(index), "replace");
+        InPlaceSplit.checkNotRunning(index);
+        Optional<IndexMetadata> earlier = replacedBy(state, index);
+        ClusterRecord retired = Decision.put(earlier.orElse(index).toBuilder()
+                .setSplit(Split.newBuilder().setPhase(Split.Phase.RETIRED).setPartnerUuid(successorUuid))
+                .build());
+        return earlier.isPresent() ? Decision.of(Decision.remove(index), retired) : Decision.of(retired);
+    }
+
+    static boolean isFilling(IndexMetadata index) {
+        return index.getRecoverySource().getShardsCount() > 0;
+    }
+
+    private static Optional<IndexMetadata> replacedBy(ClusterState state, IndexMetadata index) {
+        return state.table().unlisted().values().stream()
+                .filter(other ->
+                        isFilling(index) && other.getSplit().getPartnerUuid().equals(index.getUuid()))
+                .findFirst();
+    }
+
+    /** @throws SearchException if a snapshot, or the target of a resize that stays, still has to read an index */
+    static void checkRemovable(ClusterState state, List<IndexMetadata> indices, String verb) {
+        IndexCreation.checkNotInSnapshot(state, indices, verb);
+        Set<String> uuids = indices.stream().map(IndexMetadata::getUuid).collect(Collectors.toSet());
+        List<String> targets = state.table().recovering().stream()
+                .filter(uuid -> !uuids.contains(uuid))
+                .flatMap(uuid -> state.indexByUuid(uuid).stream())
+                .filter(index -> !index.hasSplit()
+                        && uuids.contains(index.getRecoverySource().getIndexUuid()))
+                .map(IndexMetadata::getName)
+                .toList();
+        if (!targets.isEmpty()) {
+            throw Resize.illegalState("cannot " + verb
+                    + " the source of an unfinished resize; wait for its targets or delete them " + targets);
+        }
+    }
+}

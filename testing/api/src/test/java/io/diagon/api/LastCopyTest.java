@@ -1,0 +1,114 @@
+package io.diagon.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.testing.ClusterContents;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Nothing removes an index, a snapshot or a write whose successor does not have it. */
+class LastCopyTest extends SharedClusterTest {
+    private static final String NOWHERE = "{\"index.routing.allocation.require._name\": \"nobody\"}";
+    private static final String REMOVE = "{\"actions\": [{\"remove_index\": {\"index\": \"books\"}}]}";
+    private static final String REPOSITORY = "{\"type\": \"fs\", \"settings\": {\"location\": \"last-copy%s\"%s}}";
+
+    @BeforeEach
+    void create() throws Exception {
+        rest.put("/books", "{\"settings\": {\"number_of_shards\": 1, \"number_of_replicas\": 0}}");
+        fill("books", 0, 100);
+        rest.put("/_snapshot/backup", REPOSITORY.formatted("", ""));
+    }
+
+    @AfterEach
+    void empty() {
+        ClusterContents.delete(rest);
+    }
+
+    @Test
+    void theSourceOfAnUnfinishedCloneStays() {
+        rest.put("/books/_block/write", "");
+        rest.post("/books/_clone/clone?wait_for_active_shards=0", "{\"settings\": " + NOWHERE + "}");
+        assertBadRequest("DELETE", "/books", "", "unfinished resize");
+        assertBadRequest("POST", "/_aliases", REMOVE, "unfinished resize");
+        rest.ok("DELETE", "/books,clone", "");
+    }
+
+    @Test
+    void anAliasActionRemovesNoReadOnlyIndex() {
+        rest.put("/books/_block/read_only", "");
+        assertThat(rest.send("POST", "/_aliases", REMOVE).status()).isEqualTo(403);
+        rest.put("/books/_settings", "{\"blocks.read_only\": null}");
+    }
+
+    @Test
+    void aClosedIndexOutlivesRestoresThatDoNotFinish() throws Exception {
+        rest.put("/_snapshot/backup/s?wait_for_completion=true", "");
+        fill("books", 100, 200);
+        String newest = contents("books");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            rest.post("/books/_close", "");
+            rest.post("/_snapshot/backup/s/_restore", "{\"index_settings\": " + NOWHERE + "}");
+        }
+        rest.ok("DELETE", "/books", "");
+        rest.post("/books/_open", "");
+        assertThat(contents("books")).isEqualTo(newest);
+
+        rest.post("/books/_close", "");
+        rest.post("/_snapshot/backup/s/_restore?wait_for_completion=true", "");
+        rest.ok("DELETE", "/books", "");
+        assertThat(rest.send("GET", "/books", "").status()).isEqualTo(404);
+    }
+
+    @Test
+    void aWriteThatWaitsDuringTheStartOfABlockIsRefused() {
+        rest.put("/routed", "{\"settings\": {\"number_of_replicas\": 0}}");
+        rest.put("/books/_settings", "{\"number_of_replicas\": 1}");
+        CompletableFuture<RestClient.Response> write =
+                CompletableFuture.supplyAsync(() -> rest.send("POST", "/_bulk?wait_for_active_shards=all", """
+                {"index": {"_index": "books"}}
+                {}
+                {"index": {"_index": "routed"}}
+                {}
+                """));
+        Poll.until(
+                "the bulk is routed",
+                () -> rest.get("/routed/_count").get("count").asInt() == 1);
+        rest.put("/books/_block/write", "");
+        rest.put("/books/_settings", "{\"number_of_replicas\": 0}");
+        assertThat(write.join().json().at("/items/0/index/status").asInt()).isEqualTo(403);
+    }
+
+    @Test
+    void aPolicyKeepsTheClonesOfItsSnapshots() {
+        rest.put(
+                "/_snapshot/backup/often-1-00000000?wait_for_completion=true",
+                "{\"metadata\": {\"sm_policy\": \"often\"}}");
+        rest.put("/_snapshot/backup/often-1-00000000/_clone/kept", "{\"indices\": \"books\"}");
+        rest.post("/_plugins/_sm/policies/often", """
+                {"creation": {"schedule": {"interval": {"period": 1, "unit": "Seconds"}}},
+                 "deletion": {"condition": {"max_count": 1}}, "snapshot_config": {"repository": "backup"}}""");
+        await("/_snapshot/backup/often-2*", "/snapshots/0/state", "SUCCESS");
+        String first = rest.get("/_snapshot/backup/often-2*")
+                .at("/snapshots/0/snapshot")
+                .asString();
+        Poll.until(
+                "a younger snapshot has expired",
+                () -> !rest.text("GET", "/_cat/snapshots/backup", "").contains(first));
+        rest.post("/_plugins/_sm/policies/often/_stop", "");
+        await("/_plugins/_sm/policies/often/_explain", "/policies/0/creation/latest_execution/status", "SUCCESS");
+        rest.get("/_snapshot/backup/kept");
+    }
+
+    @Test
+    void aCleanupWaitsForASnapshotUnderAnotherSpellingOfItsLocation() {
+        rest.put("/_snapshot/slow", REPOSITORY.formatted("/", ", \"max_snapshot_bytes_per_sec\": \"4kb\""));
+        rest.put("/_snapshot/slow/s", "");
+        rest.post("/_snapshot/backup/_cleanup", "");
+        assertThat(rest.get("/_snapshot/slow/s").at("/snapshots/0/state").asString())
+                .isEqualTo("SUCCESS");
+    }
+}
