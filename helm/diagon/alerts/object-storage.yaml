@@ -32,3 +32,13 @@ groups:
           summary: Damaged data are not repaired
           description: Data node {{ $labels.node }} of cluster {{ $labels.cluster }} has {{ $value }} copies with a damaged file or blob.
           runbook_url: https://diagon.io/docs/guides/runbooks/DiagonDataDamaged.md
+      # A sweep runs each hour. `for` is longer than the window, so one failure does not fire.
+      - alert: DiagonSweepFails
+        expr: sum by (cluster, namespace) (increase(diagon_repository_sweep_failures_total[90m])) > 0
+        for: 3h
+        labels:
+          severity: warning
+        annotations:
+          summary: A repository is not swept
+          description: The sweeps of cluster {{ $labels.cluster }} keep failing, so its garbage stays in the repository.
+          runbook_url: https://diagon.io/docs/guides/runbooks/DiagonSweepFails.md

@@ -5,6 +5,8 @@ tests:
   - name: healthy
     interval: 1m
     input_series:
+      - series: 'diagon_repository_sweep_failures_total{cluster="good", namespace="search", node="data-0"}'
+        values: '0x480'
       - series: 'diagon_scrub_damaged_copies{cluster="good", namespace="search", node="data-0"}'
         values: '0x480'
       - series: 'diagon_upload_lag_seconds{cluster="good", namespace="search", node="data-0"}'
@@ -280,4 +282,7 @@ tests:
         exp_alerts: []
       - eval_time: 8h
         alertname: DiagonDataDamaged
+        exp_alerts: []
+      - eval_time: 8h
+        alertname: DiagonSweepFails
         exp_alerts: []

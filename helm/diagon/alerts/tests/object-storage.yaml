@@ -71,3 +71,25 @@ tests:
               summary: Damaged data are not repaired
               description: Data node data-0 of cluster bad has 2 copies with a damaged file or blob.
               runbook_url: https://diagon.io/docs/guides/runbooks/DiagonDataDamaged.md
+  - name: DiagonSweepFails
+    interval: 1m
+    input_series:
+      - series: 'diagon_repository_sweep_failures_total{cluster="bad", namespace="search", node="data-0"}'
+        values: '0 1x59 2x59 3x59 4x59'
+      - series: 'diagon_repository_sweep_failures_total{cluster="good", namespace="search", node="data-0"}'
+        values: '0 1x240'
+    alert_rule_test:
+      - eval_time: 170m
+        alertname: DiagonSweepFails
+        exp_alerts: []
+      - eval_time: 190m
+        alertname: DiagonSweepFails
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              cluster: bad
+              namespace: search
+            exp_annotations:
+              summary: A repository is not swept
+              description: The sweeps of cluster bad keep failing, so its garbage stays in the repository.
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonSweepFails.md

@@ -56,6 +56,11 @@ public final class RepositoryMetrics {
                 "reads and writes of blobs that failed after all retries",
                 counters.failures,
                 LongAdder::sum);
+        meters.counter(
+                "diagon.repository.sweep.failures",
+                "sweeps, cleanups and deletions of snapshots that failed",
+                counters.failedSweeps,
+                LongAdder::sum);
         meters.gauge(
                 "diagon.upload.lag.seconds",
                 "age of the oldest change of a primary that is not uploaded",

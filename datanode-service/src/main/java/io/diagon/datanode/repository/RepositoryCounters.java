@@ -12,6 +12,9 @@ public final class RepositoryCounters {
     /** Reads and writes that have failed after all retries. */
     public final LongAdder failures = new LongAdder();
 
+    /** Also cleanups and deletions of snapshots. */
+    public final LongAdder failedSweeps = new LongAdder();
+
     private final Map<BlobStore.Request, LongAdder> requests = new ConcurrentHashMap<>();
 
     public LongAdder requests(BlobStore.Request kind) {

@@ -359,6 +359,9 @@ public final class SnapshotRunner implements AutoCloseable {
                         || (e instanceof SearchException known && known.code().retryable())) {
                     throw e;
                 }
+                if (operation.hasDelete()) {
+                    repositories.counters().failedSweeps.increment();
+                }
                 LOG.warn("operation on repository failed [{}]: {}", definition.getName(), e.getMessage());
                 result = OperationResult.newBuilder()
                         .setFailure(GrpcFailures.toFailure(e))
