@@ -105,7 +105,11 @@ public final class Uploader {
                             .setIndex(definition)
                             .build();
                     UploadName name = new UploadName(
-                            UploadName.root(state.get(), repository().name()), shard.key(), term, ++number);
+                            UploadName.root(state.get(), repository().name()),
+                            shard.key(),
+                            term,
+                            ++number,
+                            repository().ownership().require());
                     unconfirmed = repository().files().upload(view.files(), draft, name, this::index);
                 }
             }

@@ -8,8 +8,9 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.StatePosition;
 import io.diagon.protocol.repository.OwnerResponse;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -62,7 +63,7 @@ public final class Ownership {
     }
 
     /** The one that counts is the last. */
-    List<Stamp> claims() {
+    private List<Stamp> claims() {
         return Stamp.list(repository, OWNERS);
     }
 
@@ -99,14 +100,7 @@ public final class Ownership {
         if (!Incarnations.isRecorded(current)) {
             return true;
         }
-        Set<String> uploaders = new HashSet<>();
-        repository.call(
-                UploadName.INDICES,
-                store -> store.list(
-                        UploadName.INDICES,
-                        blob -> UploadName.of(blob.name())
-                                .filter(name -> uploaders.add(name.clusterUuid()))
-                                .isPresent()));
+        Set<String> uploaders = uploaders().keySet();
         if (!uploaders.isEmpty()) {
             return uploaders.contains(current.clusterUuid());
         }
@@ -124,7 +118,7 @@ public final class Ownership {
     public long require() {
         List<Stamp> claims = claims();
         if (claims.isEmpty() && Incarnations.isRecorded(state.get()) && mayClaim(state.get())) {
-            claims = claim(1);
+            claims = claim(claims);
         }
         return require(claims);
     }
@@ -140,14 +134,29 @@ public final class Ownership {
 
     /** @throws SearchException INVALID_REPOSITORY if another cluster has done so at the same time, and has won */
     public void takeOver() {
-        require(claim(epoch(claims()) + 1));
+        require(claim(claims()));
     }
 
     private static long epoch(List<Stamp> claims) {
         return claims.isEmpty() ? 0 : claims.getLast().epoch;
     }
 
-    private List<Stamp> claim(long epoch) {
+    /** The highest epoch in the uploads of each cluster. */
+    private Map<String, Long> uploaders() {
+        Map<String, Long> epochs = new HashMap<>();
+        repository.call(
+                UploadName.INDICES,
+                store -> store.list(UploadName.INDICES, blob -> {
+                    UploadName.of(blob.name())
+                            .ifPresent(name -> epochs.merge(name.clusterUuid(), name.epoch(), Math::max));
+                    return false;
+                }));
+        return epochs;
+    }
+
+    /** Epochs order the uploads, so they go on ascending after the loss of a claim. */
+    private List<Stamp> claim(List<Stamp> earlier) {
+        long epoch = uploaders().values().stream().reduce(epoch(earlier), Math::max) + 1;
         repository.write(new Stamp(epoch, Incarnations.position(state.get())).in(OWNERS), Empty.getDefaultInstance());
         return claims();
     }

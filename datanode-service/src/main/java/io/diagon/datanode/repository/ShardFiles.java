@@ -77,6 +77,7 @@ public final class ShardFiles {
     /** Like {@link #upload}, at the rate of snapshots. After a failure it deletes what it has written. */
     public Manifest uploadSnapshot(
             ViewTransfer transfer, ShardManifest draft, ShardKey shard, Runnable checkCancelled) {
+        repository.ownership().require();
         List<BlobStore.Blob> written = new ArrayList<>();
         UnaryOperator<String> names = kind -> {
             written.add(new BlobStore.Blob(
@@ -104,7 +105,7 @@ public final class ShardFiles {
             UnaryOperator<String> names,
             LongConsumer beforePart,
             Runnable checkCancelled) {
-        repository.ownership().require();
+
         String pack = names.apply(MANIFEST);
         PackedFiles small = new PackedFiles(transfer, new ArrayList<>(), ByteString.EMPTY, checkCancelled);
         ShardView view = ViewFiles.map(draft.getView(), file -> {

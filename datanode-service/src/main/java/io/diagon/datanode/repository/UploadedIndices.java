@@ -26,8 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads indices from the manifests in a repository, for a cluster whose state lacks them or is older. The uploads of a
- * later owner are newer than all uploads of an earlier one.
+ * Reads indices from the manifests in a repository, for a cluster whose state lacks them or is older.
  */
 public final class UploadedIndices {
     private static final Logger LOG = LoggerFactory.getLogger(UploadedIndices.class);
@@ -39,16 +38,9 @@ public final class UploadedIndices {
     private record Listed(UploadName name, BlobStore.Blob blob) {}
 
     private final BlobRepository repository;
-    private final Comparator<UploadName> order;
 
     private UploadedIndices(BlobRepository repository) {
         this.repository = repository;
-        List<String> owners = repository.ownership().claims().stream()
-                .map(claim -> claim.position().getClusterUuid())
-                .toList();
-        this.order = Comparator.comparingInt((UploadName name) -> owners.lastIndexOf(name.clusterUuid()))
-                .thenComparingLong(UploadName::term)
-                .thenComparingLong(UploadName::number);
     }
 
     /**
@@ -110,7 +102,7 @@ public final class UploadedIndices {
                 && (name.clusterUuid().equals(state.adoptedUuid())
                         ? !name.isFinished(state)
                         // The uploads of another incarnation have other operations than the disks.
-                        : scan.getWithoutDisks() && indices.isAfterRecorded(name, state)));
+                        : scan.getWithoutDisks() && isAfterRecorded(name, state)));
         return own.stream()
                 .map(index -> {
                     if (deleted.contains(index.getUuid())) {
@@ -143,20 +135,19 @@ public final class UploadedIndices {
     /** @throws SearchException INVALID_REPOSITORY if another owner has uploaded changes that the state lacks */
     public static void requireUpToDate(BlobRepository repository, ClusterState state) {
         UploadedIndices indices = new UploadedIndices(repository);
-        Set<String> newer = indices.find(
-                        name -> !name.clusterUuid().equals(state.clusterUuid()) && indices.isAfterRecorded(name, state))
-                .keySet();
+        Map<String, Map<Integer, List<Listed>>> newer =
+                indices.find(name -> !name.clusterUuid().equals(state.clusterUuid()) && isAfterRecorded(name, state));
         List<String> names = ownIndices(repository, state).stream()
-                .filter(index -> newer.contains(index.getUuid()))
+                .filter(index -> !indices.newestIntact(newer.getOrDefault(index.getUuid(), Map.of()))
+                        .isEmpty())
                 .map(IndexMetadata::getName)
                 .limit(MAX_NAMES)
                 .toList();
         if (!names.isEmpty()) {
             throw new SearchException(
                     ErrorCode.INVALID_REPOSITORY,
-                    "[" + repository.name()
-                            + "] has newer uploads of another cluster; delete these indices and import them"
-                            + " from the repository, or give up the uploads with [accept_data_loss=true] " + names);
+                    "[" + repository.name() + "] has newer uploads of another cluster for " + names
+                            + "; [accept_data_loss=true] keeps the indices as this cluster has them");
         }
     }
 
@@ -171,10 +162,10 @@ public final class UploadedIndices {
         return UploadName.of(Manifest.blobOf(upload.getManifest()));
     }
 
-    private boolean isAfterRecorded(UploadName name, ClusterState state) {
+    private static boolean isAfterRecorded(UploadName name, ClusterState state) {
         return state.indexByUuid(name.shard().indexUuid())
                 .map(index -> nameOf(Uploads.of(index, name.shard().number())))
-                .filter(recorded -> recorded.isEmpty() || order.compare(name, recorded.get()) > 0)
+                .filter(recorded -> recorded.isEmpty() || UploadName.ORDER.compare(name, recorded.get()) > 0)
                 .isPresent();
     }
 
@@ -230,7 +221,7 @@ public final class UploadedIndices {
     private Map<String, Map<Integer, List<Listed>>> group(Stream<BlobStore.Blob> manifests) {
         return manifests
                 .map(blob -> new Listed(UploadName.of(blob.name()).orElseThrow(), blob))
-                .sorted(Comparator.comparing(Listed::name, order.reversed()))
+                .sorted(Comparator.comparing(Listed::name, UploadName.ORDER.reversed()))
                 .collect(Collectors.groupingBy(
                         listed -> listed.name.shard().indexUuid(),
                         Collectors.groupingBy(listed -> listed.name.shard().number())));

@@ -3,6 +3,7 @@ package io.diagon.datanode.snapshot;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
+import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.recovery.CommitSnapshot;
@@ -252,7 +253,9 @@ public final class RecoverySources implements ShardSource {
         RecoverySource.Snapshot snapshot = index.getRecoverySource().getSnapshot();
         ShardFiles files = files(snapshot.getRepository());
         Manifest manifest = files.manifest(snapshot.getManifests(shard.id().getNumber()));
-        boolean sharesBlobs = snapshot.getRepository().equals(Uploads.repository(index))
+        // The index that this one replaces goes when the primaries have started, so these must have read every byte.
+        boolean sharesBlobs = Snapshots.replacedBy(state.get(), index).isEmpty()
+                && snapshot.getRepository().equals(Uploads.repository(index))
                 && manifest.name().startsWith(UploadName.root(state.get(), snapshot.getRepository()) + "/");
         ShardView view = manifest.view();
         return cache.withTemporaryDirectory(incoming -> {

@@ -13,6 +13,7 @@ import io.diagon.settings.RepositorySettings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -42,8 +43,13 @@ public final class Snapshots {
     /** The first operation of each location. Repositories with different names may have the same location. */
     public static List<RepositoryOperation> running(ClusterState state) {
         Set<List<String>> busy = new HashSet<>();
+        // A scan only reads, and may fail for long. So it holds up only its own repository.
+        Set<String> scanned = new HashSet<>();
         return state.snapshots().getOperationsList().stream()
-                .filter(operation -> busy.add(queueOf(repository(state, operation.getRepository()))))
+                .filter(operation -> operation.hasScan()
+                        ? scanned.add(operation.getRepository())
+                        : !scanned.contains(operation.getRepository())
+                                && busy.add(queueOf(repository(state, operation.getRepository()))))
                 .toList();
     }
 
@@ -85,6 +91,14 @@ public final class Snapshots {
 
     public static Stream<ShardSnapshot> shards(Snapshot snapshot) {
         return snapshot.getIndicesList().stream().flatMap(index -> index.getShardsList().stream());
+    }
+
+    /** The closed index that stays, unlisted, while the restore of this one is unfinished. */
+    public static Optional<IndexMetadata> replacedBy(ClusterState state, IndexMetadata index) {
+        return state.table().unlisted().values().stream()
+                .filter(other -> index.getRecoverySource().getShardsCount() > 0
+                        && other.getSplit().getPartnerUuid().equals(index.getUuid()))
+                .findFirst();
     }
 
     /** Whether the index searches a snapshot without restoring it. */

@@ -19,7 +19,7 @@ final class ResizeDecider extends AllocationDecider {
     @Override
     AllocationDecision canAllocate(AllocationRound round, MutableIndexRouting index, ShardRouting copy, Node node) {
         IndexMetadata target = index.metadata();
-        if (target.getSplit().getPhase() == Split.Phase.RETIRED) {
+        if (target.getSplit().getPhase() == Split.Phase.RETIRED && target.getState() == IndexMetadata.State.OPEN) {
             return no("a split has replaced the index");
         }
         RecoverySource from = target.getRecoverySource();

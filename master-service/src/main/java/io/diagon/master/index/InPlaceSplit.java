@@ -109,7 +109,7 @@ public final class InPlaceSplit {
             boolean isRetired = index.getSplit().getPhase() == Split.Phase.RETIRED;
             if (partner.isEmpty()
                     || (isRetired
-                            && !IndexDeletion.isFilling(partner.get())
+                            && Snapshots.replacedBy(state, partner.get()).isEmpty()
                             && nowMillis - index.getSplit().getPhaseMillis() > RETIREMENT.toMillis())) {
                 records.add(Decision.remove(index));
             } else if (!isRetired) {

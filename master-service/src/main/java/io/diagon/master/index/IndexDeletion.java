@@ -2,6 +2,8 @@ package io.diagon.master.index;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
+import io.diagon.cluster.Snapshots;
+import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.DeleteIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Decides the removal of indices: by a deletion, an alias action, or a restore that replaces them. */
 public final class IndexDeletion {
@@ -27,14 +28,13 @@ public final class IndexDeletion {
             indices.forEach(index -> PolicyChanges.checkRevision(
                     index.getName(), index.getManaged().getRevision(), command.getManagedRevision()));
         }
-        List<ClusterRecord> returning = indices.stream()
-                .flatMap(index -> replacedBy(state, index).stream())
-                .map(earlier -> Decision.put(earlier.toBuilder().clearSplit().build()))
-                .toList();
+        List<Decision.Decider> steps = new ArrayList<>();
+        indices.forEach(index ->
+                Snapshots.replacedBy(state, index).ifPresent(earlier -> steps.add(next -> bringBack(next, earlier))));
         command.getDataStreamsList().forEach(name -> indices.addAll(DataStreams.backingIndices(state, name)));
         checkRemovable(state, indices, "delete");
-        return new Decision(Stream.concat(indices.stream().map(Decision::remove), returning.stream())
-                .toList());
+        steps.addFirst(_ -> new Decision(indices.stream().map(Decision::remove).toList()));
+        return Decision.inSequence(state, steps);
     }
 
     /**
@@ -44,22 +44,24 @@ public final class IndexDeletion {
     public static Decision replace(ClusterState state, IndexMetadata index, String successorUuid) {
         checkRemovable(state, List.of(index), "replace");
         InPlaceSplit.checkNotRunning(index);
-        Optional<IndexMetadata> earlier = replacedBy(state, index);
+        Optional<IndexMetadata> earlier = Snapshots.replacedBy(state, index);
         ClusterRecord retired = Decision.put(earlier.orElse(index).toBuilder()
                 .setSplit(Split.newBuilder().setPhase(Split.Phase.RETIRED).setPartnerUuid(successorUuid))
                 .build());
         return earlier.isPresent() ? Decision.of(Decision.remove(index), retired) : Decision.of(retired);
     }
 
-    static boolean isFilling(IndexMetadata index) {
-        return index.getRecoverySource().getShardsCount() > 0;
-    }
-
-    private static Optional<IndexMetadata> replacedBy(ClusterState state, IndexMetadata index) {
-        return state.table().unlisted().values().stream()
-                .filter(other ->
-                        isFilling(index) && other.getSplit().getPartnerUuid().equals(index.getUuid()))
-                .findFirst();
+    /** Another index may have taken the name of an alias, or its writes. */
+    private static Decision bringBack(ClusterState state, IndexMetadata index) {
+        IndexMetadata.Builder listed = index.toBuilder().clearSplit();
+        index.getAliasesMap().forEach((alias, metadata) -> {
+            try {
+                AliasChanges.checkNew(state, alias, metadata, index.getName());
+            } catch (SearchException taken) {
+                listed.removeAliases(alias);
+            }
+        });
+        return Decision.of(Decision.put(listed.build()));
     }
 
     /** @throws SearchException if a snapshot, or the target of a resize that stays, still has to read an index */

@@ -115,7 +115,7 @@ public final class RepositoryChanges {
 
     /** The indices that are being restored, and those that search a snapshot. */
     static Stream<IndexMetadata> readers(ClusterState state) {
-        return state.indices().values().stream()
+        return state.allIndices().stream()
                 .filter(index -> index.getRecoverySource().hasSnapshot())
                 .filter(index -> Snapshots.isRemote(index)
                         || state.shards(index.getUuid()).stream()

@@ -67,6 +67,9 @@ public final class Restore {
                     "cannot restore index [" + index.getName()
                             + "] because an open index with same name already exists in the cluster. Either close or delete the existing index or restore the index under a different name by providing a rename pattern and replacement name");
         }
+        if (Snapshots.isRemote(index)) {
+            throw refused(index, "a remote snapshot cannot replace the closed index [" + index.getName() + "]");
+        }
         return IndexDeletion.replace(state, existing, index.getUuid());
     }
 

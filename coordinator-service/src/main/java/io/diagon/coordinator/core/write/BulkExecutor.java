@@ -180,7 +180,13 @@ public final class BulkExecutor {
                         .ifPresent(index -> IndexBlocks.check(state, index, IndexBlocks.Level.WRITE));
                 open.add(item);
             } catch (SearchException blocked) {
-                responses[item.position()] = item.failed(blocked);
+                responses[item.position()] = item.failed(
+                        item.maybeApplied()
+                                ? new SearchException(
+                                        ErrorCode.UNAVAILABLE_SHARDS,
+                                        "write may have been applied before the block",
+                                        blocked)
+                                : blocked);
             }
         }
         return open;
