@@ -13,9 +13,11 @@ import io.diagon.protocol.cluster.InSyncCopies;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexHistory;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.IndexMetadataOrBuilder;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.lifecycle.ManagedIndex;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -37,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class IndexCreation {
     private static final String FORBIDDEN_CHARACTERS = "\\/*?\"<>| ,";
     private static final int MAX_NAME_BYTES = 255;
+
+    /** Lost copies of a dangling index may have had later terms than those that its disks or uploads know. */
+    private static final long SKIPPED_TERMS = 1000;
     /** Field types that have no doc values, or none in the order that users expect. */
     private static final Set<FieldType> NOT_SORTABLE = Set.of(
             FieldType.TEXT,
@@ -149,7 +154,7 @@ public final class IndexCreation {
     public static Decision add(ClusterState state, IndexMetadata.Builder index, String reason, long nowMillis) {
         index.getAliasesMap()
                 .forEach((alias, metadata) -> AliasChanges.checkNew(state, alias, metadata, index.getName()));
-        long term = index.getPrimaryTermsList().stream().reduce(0L, Math::max);
+        long term = highestTerm(index);
         index.setNumberOfShards(IndexSettings.SHARDS.in(index.getSettingsMap()))
                 .setNumberOfReplicas(IndexSettings.REPLICAS.in(index.getSettingsMap()))
                 .clearPrimaryTerms()
@@ -169,6 +174,10 @@ public final class IndexCreation {
         return Decision.of(Decision.put(index.build()), Decision.put(routing.build()));
     }
 
+    public static long highestTerm(IndexMetadataOrBuilder index) {
+        return index.getPrimaryTermsList().stream().reduce(0L, Math::max);
+    }
+
     /** Adds a dangling index. It keeps its in-sync sets, by which its primaries are found on the disks of the data nodes. */
     public static Decision importDangling(ClusterState state, IndexMetadata index, long nowMillis) {
         if (state.indexByUuid(index.getUuid()).isPresent()) {
@@ -176,11 +185,16 @@ public final class IndexCreation {
         }
         checkFreeName(state, index.getName());
         MappingRules.checkRestored(index.getMapping()); // it may come from a repository
+        // A policy could delete an old index at once, as after a restore.
+        IndexMetadata.Builder imported = takenOver(index).toBuilder()
+                .setManaged(ManagedIndex.getDefaultInstance())
+                .clearPrimaryTerms();
+        index.getPrimaryTermsList().forEach(term -> imported.addPrimaryTerms(term + SKIPPED_TERMS));
         return Decision.inSequence(
                 state,
                 List.of(
                         before -> add(before, index.toBuilder(), "DANGLING_INDEX_IMPORTED", nowMillis),
-                        _ -> Decision.of(Decision.put(takenOver(index)))));
+                        _ -> Decision.of(Decision.put(imported.build()))));
     }
 
     /** An index from another cluster. The versions of two clusters' states are not comparable, so its own version says which metadata are newer. */

@@ -36,7 +36,7 @@ public final class Restore {
         for (int i = 0; i < uuids.size(); i++) {
             IndexMetadata index = command.getIndices(i).toBuilder()
                     .setUuid(uuids.get(i))
-                    .addAllPrimaryTerms(usedTerms(state, command.getIndices(i).getName()))
+                    .addPrimaryTerms(highestUsedTerm(state, command.getIndices(i)))
                     .build();
             steps.add(next -> removeClosed(next, index));
             steps.add(next -> add(next, index, nowMillis));
@@ -45,15 +45,13 @@ public final class Restore {
     }
 
     /**
-     * A restore uses sequence numbers again, so it needs a new term. A deleted index has left no terms, but each of
-     * them took a version of the state.
+     * A restore uses sequence numbers again, so it needs a new term. A deleted index has left no terms, but each one
+     * after the snapshot took a version of the state.
      */
-    private static List<Long> usedTerms(ClusterState state, String name) {
-        List<Long> terms = new ArrayList<>(state.indices()
-                .getOrDefault(name, IndexMetadata.getDefaultInstance())
-                .getPrimaryTermsList());
-        terms.add(state.version());
-        return terms;
+    private static long highestUsedTerm(ClusterState state, IndexMetadata saved) {
+        return Math.max(
+                IndexCreation.highestTerm(saved) + state.version(),
+                IndexCreation.highestTerm(state.indices().getOrDefault(saved.getName(), saved)));
     }
 
     private static Decision removeClosed(ClusterState state, IndexMetadata index) {

@@ -92,6 +92,22 @@ class IndexDecidersTest {
     }
 
     @Test
+    void anImportedIndexSkipsTermsAndHasNoPolicy() {
+        IndexMetadata.Builder dangling = state.indexByUuid("uuid-films").orElseThrow().toBuilder()
+                .setName("old")
+                .setUuid("old")
+                .setPrimaryTerms(0, 3);
+        dangling.getManagedBuilder().getPolicyBuilder().setName("delete");
+
+        IndexMetadata imported = apply(state, IndexCreation.importDangling(state, dangling.build(), 1))
+                .indexByUuid("old")
+                .orElseThrow();
+
+        assertThat(imported.getPrimaryTerms(0)).isGreaterThan(4);
+        assertThat(imported.getManaged().hasPolicy()).isFalse();
+    }
+
+    @Test
     void rejectsAChangeOfTheAnalyzer() {
         ClusterState mapped =
                 apply(state, IndexChanges.putMapping(state, mapping(false, field("title", FieldType.TEXT))));
