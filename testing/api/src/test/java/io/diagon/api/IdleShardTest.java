@@ -2,9 +2,10 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,21 +46,40 @@ class IdleShardTest extends SecureClusterTest {
         assertThat(rest.get("/idle-1/_source/1?preference=_replica")).isEqualTo(rest.get("/awake-1/_source/1"));
     }
 
-    /** The second range fails on each shard that is searched, so such a shard is never skipped. */
+    /** The bound x fails on each shard that is searched, so such a shard is never skipped. */
     @ParameterizedTest
     @ValueSource(strings = {"\"fls\": [\"~born\"]", "\"dls\": \"{\\\"term\\\": {\\\"n\\\": 1}}\""})
     void skippedShardsRevealNoHiddenDate(String rule) {
         Client user = user("curious", """
             {"index_permissions": [{"index_patterns": ["idle-*"], "allowed_actions": ["read"], %s}]}""".formatted(rule));
-        List<String> answers = new ArrayList<>();
-        for (String year : List.of("1982", "1983")) {
-            rest.post("/idle-*/_cache/clear?file=true", "");
-            answers.add(user.send("POST", "/idle-*/_search?filter_path=-took", """
-                {"query": {"bool": {"filter": [
-                   {"range": {"born": {"gte": "%s-01-01"}}}, {"range": {"n": {"gte": "x"}}}]}}}""".formatted(year))
-                    .body());
+        for (String bound : List.of("0", "x")) {
+            assertThat(searchSuspended(user, bound, 1982)).isEqualTo(searchSuspended(user, bound, 1983));
         }
-        assertThat(answers.getFirst()).isEqualTo(answers.getLast());
+    }
+
+    private static String searchSuspended(Client user, String bound, int year) {
+        rest.post("/idle-*/_cache/clear?file=true", "");
+        return user.send("POST", "/idle-*/_search?filter_path=-took", """
+            {"query": {"bool": {"filter": [
+               {"range": {"n": {"gte": "%s"}}}, {"range": {"born": {"gte": "%d-01-01"}}}]}}}""".formatted(bound, year))
+                .body();
+    }
+
+    @Test
+    void aSearchWaitsForAShardBetweenTwoNodes() {
+        rest.put("/idle-1/_settings", "{\"routing.allocation.enable\": \"none\"}");
+        String node = rest.text("GET", "/_cat/shards/idle-1?h=node", "").strip();
+        rest.post("/_cluster/reroute", """
+            {"commands": [{"cancel": {"index": "idle-1", "shard": 0, "node": "%s", "allow_primary": true}}]}""".formatted(node));
+
+        CompletableFuture<JsonNode> count = CompletableFuture.supplyAsync(() -> rest.get("/idle-*/_count"));
+        Poll.until(
+                "the count has begun",
+                () -> count.isDone() || rest.text("GET", "/_tasks", "").contains("indices:data/read/search"));
+        rest.put("/idle-1/_settings", "{\"routing.allocation.enable\": null}");
+        rest.get("/_cluster/health/idle-1?wait_for_status=green");
+
+        assertThat(count.join().get("count").asInt()).isEqualTo(2);
     }
 
     @Test

@@ -25,6 +25,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Each promise holds in each state of an index, or gets an error that the guides name. */
 class PromiseTableTest extends SecureClusterTest {
+    private static final List<IndexState> STATES = select(IndexState.values(), "diagon.states");
+    private static final List<Promise> PROMISES = select(Promise.values(), "diagon.promises");
     private static final Path DICTIONARIES = addresses.directory().resolve("dictionaries");
     private static final Map<String, ConfigurableApplicationContext> NODES = new HashMap<>();
     private static final Map<IndexState, Future<Map<Promise, Throwable>>> COLUMNS = new EnumMap<>(IndexState.class);
@@ -45,9 +47,10 @@ class PromiseTableTest extends SecureClusterTest {
         // States mostly wait for timers, so several run at a time.
         for (boolean restarts : List.of(false, true)) {
             try (ExecutorService threads = Executors.newFixedThreadPool(restarts ? 1 : 6)) {
-                states().filter(state -> state.restartsNodes() == restarts)
-                        .forEach(state -> COLUMNS.put(
-                                state, threads.submit(() -> table.check(state, EnumSet.allOf(Promise.class)))));
+                STATES.stream()
+                        .filter(state -> state.restartsNodes() == restarts)
+                        .forEach(state ->
+                                COLUMNS.put(state, threads.submit(() -> table.check(state, EnumSet.copyOf(PROMISES)))));
             }
         }
     }
@@ -69,13 +72,14 @@ class PromiseTableTest extends SecureClusterTest {
         NODES.values().parallelStream().forEach(ConfigurableApplicationContext::close);
     }
 
-    private static Stream<IndexState> states() {
-        return Stream.of(IndexState.values())
-                .filter(state -> state.name().matches(System.getProperty("diagon.states", ".*")));
+    private static <E extends Enum<E>> List<E> select(E[] all, String property) {
+        return Stream.of(all)
+                .filter(each -> each.name().matches(System.getProperty(property, ".*")))
+                .toList();
     }
 
     static Stream<Arguments> cells() {
-        return states().flatMap(state -> Stream.of(Promise.values()).map(promise -> Arguments.of(promise, state)));
+        return STATES.stream().flatMap(state -> PROMISES.stream().map(promise -> Arguments.of(promise, state)));
     }
 
     @ParameterizedTest(name = "{0} when {1}")
