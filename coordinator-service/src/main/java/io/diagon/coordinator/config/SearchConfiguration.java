@@ -81,7 +81,7 @@ class SearchConfiguration {
 
     @Bean
     SearchPlanner searchPlanner(ReplicaSelector selector, ClusterStateWatcher watcher, BucketLimit maxBuckets) {
-        return new SearchPlanner(selector, watcher::refresh, maxBuckets);
+        return new SearchPlanner(selector, watcher::current, watcher::refresh, maxBuckets);
     }
 
     @Bean

@@ -53,8 +53,11 @@ final class CanMatchPhase {
      */
     static boolean isProbe(ShardSearchRequest request) {
         return request.getTerminateAfter() == 1
-                && request.equals(
-                        probe(request.getQuery(), request.getNowMillis()).build());
+                && request.toBuilder()
+                        .clearAliasFilter()
+                        .build()
+                        .equals(probe(request.getQuery(), request.getNowMillis())
+                                .build());
     }
 
     private static ShardSearchRequest.Builder probe(Query query, long nowMillis) {

@@ -213,7 +213,7 @@ public final class DocumentReader {
             ShardFanOut<ShardDocuments> fanOut = new ShardFanOut<>(
                     group -> client.get(group.node(), request(group), timeout(group)),
                     this::decode,
-                    shard -> locate(watcher.refresh(), shard, true),
+                    shard -> locate(shard.awaitsFailover() ? watcher.current() : watcher.refresh(), shard, true),
                     null,
                     tracked,
                     memory);

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
  *
  * @param ordinal position among all shards of the request; breaks ties between equal hits
  * @param copies the nodes to try, in this order; empty: no copy is available
- * @param awaitsFailover whether the shard soon starts on another node if these copies are lost
+ * @param awaitsFailover whether the shard soon starts on another node if these copies are lost. A node may have
+ *     thousands of such shards, so their retries use the known cluster state and ask no master.
  * @param readerId the reader of a point in time; empty: the current reader
  * @param variant index into {@link SearchPlan#requests}
  */

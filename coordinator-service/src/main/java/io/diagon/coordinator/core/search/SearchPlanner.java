@@ -43,11 +43,17 @@ public final class SearchPlanner {
     private static final int MAX_INLINE_FETCH_WITHOUT_SOURCE = 300;
 
     private final ReplicaSelector selector;
+    private final Supplier<ClusterState> current;
     private final Supplier<ClusterState> refresh;
     private final IntSupplier maxBuckets;
 
     /** @param refresh fetches the newest cluster state from a master */
-    public SearchPlanner(ReplicaSelector selector, Supplier<ClusterState> refresh, IntSupplier maxBuckets) {
+    public SearchPlanner(
+            ReplicaSelector selector,
+            Supplier<ClusterState> current,
+            Supplier<ClusterState> refresh,
+            IntSupplier maxBuckets) {
+        this.current = current;
         this.selector = selector;
         this.refresh = refresh;
         this.maxBuckets = maxBuckets;
@@ -143,7 +149,8 @@ public final class SearchPlanner {
     /** Looks up the copies of the shard in the newest cluster state. */
     PlannedShard refreshCopies(PlannedShard shard, SearchRequest request) {
         Preference preference = Preference.parse(request.options().preference());
-        ReplicaSelector.Selection selection = selector.selectionForSearch(refresh.get(), preference);
+        ReplicaSelector.Selection selection =
+                selector.selectionForSearch(shard.awaitsFailover() ? current.get() : refresh.get(), preference);
         String uuid = shard.id().getIndexUuid();
         int number = shard.id().getNumber();
         return shard.withCopies(selection.copies(uuid, number), selection.awaitsFailover(uuid, number));

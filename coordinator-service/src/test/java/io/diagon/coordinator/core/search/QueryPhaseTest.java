@@ -66,8 +66,8 @@ class QueryPhaseTest {
     private ClusterState current = ClusterState.UNKNOWN;
     private ClusterState refreshed = ClusterState.UNKNOWN;
     private Supplier<ClusterState> refresh = () -> refreshed;
-    private final SearchPlanner planner =
-            new SearchPlanner(new ReplicaSelector(load, node -> false), () -> refresh.get(), () -> 1000);
+    private final SearchPlanner planner = new SearchPlanner(
+            new ReplicaSelector(load, node -> false), () -> refresh.get(), () -> refresh.get(), () -> 1000);
 
     private FakeSearchNode node(String id) {
         return nodes.computeIfAbsent(id, FakeSearchNode::new);
