@@ -305,8 +305,8 @@ public final class DataNode implements AutoCloseable {
                 metrics,
                 () -> state.current().settings());
         this.services = services(writes, sources, statistics);
-        this.shutdown =
-                new NodeShutdown(settings, identity, commands, state, shutdownReason, shards, groups, membership);
+        this.shutdown = new NodeShutdown(
+                settings, identity, commands, state, shutdownReason, shards, groups, membership, scrubber);
         Map<ShardKey, String> onDisk = new HashMap<>();
         store.records().forEach((key, record) -> onDisk.put(key, record.getAllocationId()));
         this.readiness =

@@ -35,13 +35,44 @@ public record BlobRanges(BlobRepository repository, Runnable onRequest, LongCons
     /** Of one request. A paced read of a whole segment would hold a connection for minutes. */
     private static final int PART_BYTES = Math.min(4 << 20, RangeReads.MAX_BYTES);
 
-    /** The files whose blobs are missing or too short. It takes one listing for each directory. */
+    /**
+     * A repair that leaves holes pads the blob to a multiple of this size. So a listing tells which blobs need a closer
+     * look, without a marker that could get lost. Other blobs of such a size only cost a few requests.
+     */
+    private static final int PADDED_BYTES = 4096;
+
+    /** The files whose blobs are missing, too short, or have a hole there. It takes one listing for each directory. */
     public Set<ViewFile> missing(List<ViewFile> files) {
         Map<String, Long> sizes = sizes(files);
         return files.stream()
-                .filter(file -> sizes.getOrDefault(file.getLocation().getBlob(), 0L)
-                        < file.getLocation().getOffset() + file.getBytes())
+                .filter(file -> {
+                    long size = sizes.getOrDefault(file.getLocation().getBlob(), 0L);
+                    return size < end(file) || (size % PADDED_BYTES == 0 && endsInHole(file));
+                })
                 .collect(Collectors.toSet());
+    }
+
+    /** An intact file ends with a magic number, and a manifest with its length. */
+    private boolean endsInHole(ViewFile file) {
+        ByteString last = read(file.getLocation().getBlob(), end(file) - Integer.BYTES, Integer.BYTES);
+        return last.asReadOnlyByteBuffer().getInt() == 0;
+    }
+
+    private static long end(ViewFile file) {
+        return file.getLocation().getOffset() + file.getBytes();
+    }
+
+    /** A manifest ends its blob and names all files in it, so its repair leaves no hole. */
+    private static long sizeAfterRepair(long oldSize, Collection<ViewFile> files, ViewFile last) {
+        if (last.getName().endsWith(Manifest.SUFFIX)) {
+            return end(last);
+        }
+        long size = Math.max(oldSize, end(last));
+        long added = files.stream()
+                .mapToLong(file -> Math.clamp(end(file) - oldSize, 0, file.getBytes()))
+                .sum();
+        boolean mayHaveHoles = oldSize + added < size || (oldSize > 0 && oldSize % PADDED_BYTES == 0);
+        return mayHaveHoles ? Math.ceilDiv(size, PADDED_BYTES) * PADDED_BYTES : size;
     }
 
     private Map<String, Long> sizes(Collection<ViewFile> files) {
@@ -123,13 +154,15 @@ public record BlobRanges(BlobRepository repository, Runnable onRequest, LongCons
     public void rewrite(Map<ViewFile, Path> files) {
         repository.ownership().require();
         NavigableMap<Long, ViewFile> byEnd = new TreeMap<>();
-        files.keySet().forEach(file -> byEnd.put(file.getLocation().getOffset() + file.getBytes(), file));
+        files.keySet().forEach(file -> byEnd.put(end(file), file));
         String blob = byEnd.firstEntry().getValue().getLocation().getBlob();
         long oldSize = sizes(files.keySet()).getOrDefault(blob, 0L);
+        long newSize =
+                sizeAfterRepair(oldSize, files.keySet(), byEnd.lastEntry().getValue());
         PartContent content = new PartContent() {
             @Override
             public long size() {
-                return Math.max(oldSize, byEnd.lastKey());
+                return newSize;
             }
 
             @Override

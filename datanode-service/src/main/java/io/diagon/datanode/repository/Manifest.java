@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 public record Manifest(String name, ShardManifest content) {
     public static final Manifest NONE = new Manifest("", ShardManifest.getDefaultInstance());
 
+    static final String SUFFIX = ".manifest";
+
     private static final Pattern NAME = Pattern.compile("(.+)#(\\d{1,18})\\+(\\d{1,9})");
 
     /** The place of a manifest and of its length in their blob. Fails with {@code REPOSITORY} for a malformed name. */
@@ -44,7 +46,7 @@ public record Manifest(String name, ShardManifest content) {
 
     /** The name of a local copy of {@link #file}. */
     public static String fileName(String name) {
-        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)) + ".manifest";
+        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)) + SUFFIX;
     }
 
     static String name(String blob, long offset, long length) {

@@ -115,6 +115,19 @@ final class CopyStorage implements BlobScrub.Storage {
                 .orElseGet(() -> download(file, path -> saveIfDeletions(file, path)));
     }
 
+    /** Whether the disk has the segment, or room for it. */
+    boolean canVerify(ViewFile file) {
+        if (file.getBytes() <= room() || local.find(file.getName()).findAny().isPresent()) {
+            return true;
+        }
+        LOG.warn("blob is not scrubbed, because the disk has no room for it [{}]", BlobScrub.blobOf(file));
+        return false;
+    }
+
+    private long room() {
+        return node.cache().stats().getBytes() + node.disk().spareBytes();
+    }
+
     private void saveIfDeletions(ViewFile file, Path path) {
         try {
             if (!BlobScrub.isSegment(file)) {
@@ -128,6 +141,10 @@ final class CopyStorage implements BlobScrub.Storage {
     /** Returns whether the file is intact in the repository. Only then does the user get a temporary copy. */
     boolean download(ViewFile file, Consumer<Path> user) {
         if (BlobScrub.isSegment(file)) {
+            long left = room() - file.getBytes();
+            if (left >= 0) {
+                node.cache().trim(left);
+            }
             node.disk().requireFree(file.getBytes());
         }
         return node.cache().withTemporaryDirectory(directory -> {

@@ -63,15 +63,18 @@ record LocalFiles(ShardStore store, ShardKey key, Budget budget) {
                 .toList();
     }
 
-    /** Tells the segments whose documents may be on this disk, also in the segments from before a merge. */
-    Predicate<ViewFile> mayHave() {
-        if (Stream.concat(names(engine()), names(store.spare(key))).noneMatch(name -> name.endsWith(".seg"))) {
+    static boolean hasSegments(Path directory) {
+        return names(directory).anyMatch(name -> name.endsWith(".seg"));
+    }
+
+    /** Tells the segments whose documents may be in the directory, also in the segments from before a merge. */
+    static Predicate<ViewFile> mayHave(Path directory) {
+        if (!hasSegments(directory)) {
             return _ -> false;
         }
         try {
-            Set<String> remote = NativeShardEngine.describeCommit(engine()).getSegmentsList().stream()
-                    .filter(file ->
-                            file.hasLocation() && find(file.getName()).findAny().isEmpty())
+            Set<String> remote = NativeShardEngine.describeCommit(directory).getSegmentsList().stream()
+                    .filter(file -> file.hasLocation() && !Files.exists(directory.resolve(file.getName())))
                     .map(ViewFile::getName)
                     .collect(Collectors.toSet());
             return file -> !remote.contains(file.getName());

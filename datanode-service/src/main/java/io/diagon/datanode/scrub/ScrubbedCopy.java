@@ -5,7 +5,6 @@ import io.diagon.cluster.Uploads;
 import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardState;
-import io.diagon.datanode.shard.ShardStore;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -49,8 +48,6 @@ public final class ScrubbedCopy {
     private final ScrubTask reviving = new ScrubTask();
     private volatile @Nullable Proof proof;
     private volatile long lastRoundMillis;
-    /** The allocation id of the last copy that had no spare files, so that a tick needs no system call. */
-    private volatile String withoutSpare = "";
 
     ScrubbedCopy(Scrubber.Context node, ScrubThreads threads, ShardKey key) {
         this.node = node;
@@ -124,11 +121,8 @@ public final class ScrubbedCopy {
     private void whileStarted(IndexShard shard, Duration interval) {
         proof = null;
         shard.remote().takeReadFailure().ifPresent(scrub::onReadFailure);
-        String id = shard.assignment().allocationId();
-        if (withoutSpare.equals(id) || !Files.exists(node.store().spare(key))) {
-            withoutSpare = id;
-        } else if (scrub.damagedBlobs() == 0) {
-            proving.start(key, id, threads.proofs, this::deleteSpare);
+        if (node.store().hasSpare(key) && scrub.damagedBlobs() == 0) {
+            proving.start(key, shard.assignment(), threads.proofs, this::deleteSpare);
         }
         long last = Math.max(lastRoundMillis, shard.index().getCreationMillis());
         if (!interval.isNegative() && System.currentTimeMillis() - last >= interval.toMillis()) {
@@ -167,12 +161,24 @@ public final class ScrubbedCopy {
         Predicate<ViewFile> isRemote =
                 file -> primary.orElseThrow().engine().stats().getRemoteBytes() > 0
                         && !Files.exists(node.store().engine(key).resolve(file.getName()));
-        Optional<BlobCheck> report = scrub.check(storage(isPaced), recorded, primary.isPresent(), isRemote);
-        if (report.isPresent() && node.state().get().featureLevel() >= Uploads.SCRUB_LEVEL) {
+        Optional<BlobCheck> report;
+        try {
+            report = scrub.check(storage(isPaced), recorded, primary.isPresent(), isRemote);
+        } catch (SearchException e) {
+            if (e.code() != ErrorCode.DISK_FULL || !isPaced || primary.isEmpty() || recorded.hasCheck()) {
+                throw e;
+            }
+            report = Optional.of(BlobCheck.newBuilder().setPending(true).build());
+        }
+        report.ifPresent(this::report);
+    }
+
+    private void report(BlobCheck check) {
+        if (node.state().get().featureLevel() >= Uploads.SCRUB_LEVEL) {
             index().ifPresent(index -> node.master()
                     .report(UploadReports.Report.newBuilder()
                             .setShard(ShardKey.id(index, key.number()))
-                            .setCheck(report.get())
+                            .setCheck(check)
                             .build()));
         }
     }
@@ -188,7 +194,8 @@ public final class ScrubbedCopy {
             throw e;
         }
         if (shard.assignment().primary()) {
-            scrub.prove(storage(true), recorded(), _ -> true);
+            CopyStorage storage = storage(true);
+            scrub.prove(storage, recorded(), storage::canVerify);
         }
         lastRoundMillis = System.currentTimeMillis();
         try {
@@ -199,13 +206,13 @@ public final class ScrubbedCopy {
     }
 
     private void deleteSpare() {
-        Path spare = node.store().spare(key);
-        Optional<IndexShard> shard = started();
-        if (shard.isPresent()
-                && scrub.prove(storage(false), recorded(), file -> Files.exists(spare.resolve(file.getName())))
-                && started().equals(shard)) {
-            ShardStore.deleteUnused(spare);
+        if (started().isPresent()) {
+            node.store().deleteSpare(key, spare -> scrub.prove(storage(false), recorded(), LocalFiles.mayHave(spare)));
         }
+    }
+
+    boolean hasSegments() {
+        return LocalFiles.hasSegments(node.store().engine(key)) || node.store().hasSpare(key);
     }
 
     /**
@@ -227,7 +234,9 @@ public final class ScrubbedCopy {
         }
         LocalFiles files = files(false);
         proving.start(key, copy, threads.proofs, () -> {
-            if (scrub.prove(new CopyStorage(node, files), recorded(), files.mayHave())) {
+            Predicate<ViewFile> mayHave = LocalFiles.mayHave(files.engine())
+                    .or(LocalFiles.mayHave(node.store().spare(key)));
+            if (scrub.prove(new CopyStorage(node, files), recorded(), mayHave)) {
                 proof = new Proof(copy, System.nanoTime());
             }
         });

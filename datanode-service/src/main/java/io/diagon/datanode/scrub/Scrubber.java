@@ -84,6 +84,21 @@ public final class Scrubber implements AutoCloseable {
         return copies.computeIfAbsent(key, _ -> new ScrubbedCopy(node, threads, key));
     }
 
+    /**
+     * Whether the whole disk may go; see {@link ScrubbedCopy#mayDelete}.
+     *
+     * @param proven the copies that have passed in earlier calls; this call adds to them
+     */
+    public boolean mayDeleteAll(Set<ShardKey> proven) {
+        Set<ShardKey> keys = node.store.records().keySet();
+        for (ShardKey key : keys) {
+            if (!proven.contains(key) && (!of(key).hasSegments() || of(key).mayDelete())) {
+                proven.add(key);
+            }
+        }
+        return proven.containsAll(keys);
+    }
+
     /** Answers another node that repairs its copy. */
     public FileChunk readSegment(ReadSegmentRequest request) {
         return new DiskScrub(node, new LocalFiles(node.store, ShardKey.of(request.getShard()), (_, _) -> {}))

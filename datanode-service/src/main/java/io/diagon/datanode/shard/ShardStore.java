@@ -12,12 +12,15 @@ import io.diagon.protocol.shard.ShardRecord;
 import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +42,9 @@ public final class ShardStore {
     private final Path indices;
     private final LogFile.Opener logFiles;
     private final Map<ShardKey, ShardRecord> records = new ConcurrentHashMap<>();
+    /** The shards with a {@link #spare} directory. The number grows with each addition to it. */
+    private final Map<ShardKey, Integer> spares = new ConcurrentHashMap<>();
+
     private final CorruptionMarkers markers = new CorruptionMarkers();
 
     public ShardStore(Path data) {
@@ -69,6 +75,9 @@ public final class ShardStore {
             ShardKey key =
                     new ShardKey(indexUuid, Integer.parseInt(shard.getFileName().toString()));
             markers.load(key, shard);
+            if (Files.exists(spare(key))) {
+                spares.put(key, 0);
+            }
             try {
                 records.put(key, ChecksummedFile.read(file, ShardRecord.parser()));
             } catch (SearchException damaged) {
@@ -219,6 +228,7 @@ public final class ShardStore {
             }
             records.remove(key);
             markers.remove(key);
+            spares.remove(key);
             if (Files.exists(directory)) {
                 Path doomed = directory.resolveSibling(key.number() + ".deleted");
                 DurableFiles.deleteTree(doomed);
@@ -238,21 +248,43 @@ public final class ShardStore {
         return directory(key).resolve("spare");
     }
 
-    /** Links the files of the engine into {@link #spare}. */
-    private void keepSpare(ShardKey key) throws IOException {
-        if (!Files.exists(engine(key))) {
-            return;
-        }
-        DurableFiles.createDirectories(spare(key));
-        try (Stream<Path> files = Files.list(engine(key))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path link = spare(key).resolve(file.getFileName());
-                if (!Files.exists(link)) {
-                    Files.createLink(link, file);
+    public boolean hasSpare(ShardKey key) {
+        return spares.containsKey(key);
+    }
+
+    /** Deletes {@link #spare} if it passes the proof, and has got no further files meanwhile. */
+    public void deleteSpare(ShardKey key, Predicate<Path> proof) {
+        Integer before = spares.get(key);
+        if (before != null && proof.test(spare(key))) {
+            synchronized (spares) {
+                if (spares.remove(key, before)) {
+                    deleteUnused(spare(key));
                 }
             }
         }
-        DurableFiles.sync(spare(key));
+    }
+
+    /** Links the files of the engine into {@link #spare}. */
+    public void keepSpare(ShardKey key) {
+        if (!Files.exists(engine(key))) {
+            return;
+        }
+        synchronized (spares) {
+            spares.merge(key, 1, Integer::sum);
+            try (Stream<Path> files = Files.list(engine(key))) {
+                DurableFiles.createDirectories(spare(key));
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    try {
+                        Files.createLink(spare(key).resolve(file.getFileName()), file);
+                    } catch (FileAlreadyExistsException | NoSuchFileException keptOrUnused) {
+                        // An earlier call has linked the file, or an open engine has deleted it.
+                    }
+                }
+                DurableFiles.sync(spare(key));
+            } catch (IOException e) {
+                throw DurableFiles.failure("spare files can not be kept [" + spare(key) + "]", e);
+            }
+        }
     }
 
     /** Makes room for a copy that starts from the repository. The record goes last, so a crash repeats this. */

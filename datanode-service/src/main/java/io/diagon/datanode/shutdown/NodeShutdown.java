@@ -1,9 +1,11 @@
 package io.diagon.datanode.shutdown;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.cluster.AppliedState;
 import io.diagon.datanode.cluster.NodeIdentity;
 import io.diagon.datanode.replication.PrimaryGroups;
+import io.diagon.datanode.scrub.Scrubber;
 import io.diagon.datanode.settings.DataNodeSettings;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardState;
@@ -13,6 +15,8 @@ import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
 import io.diagon.membership.Membership;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -50,6 +54,7 @@ public final class NodeShutdown {
     private final ShardRegistry shards;
     private final PrimaryGroups groups;
     private final Membership membership;
+    private final Scrubber scrubber;
     private volatile boolean begun;
     private @Nullable ShutdownResult result;
 
@@ -65,7 +70,8 @@ public final class NodeShutdown {
             Supplier<ShutdownReason> reason,
             ShardRegistry shards,
             PrimaryGroups groups,
-            Membership membership) {
+            Membership membership,
+            Scrubber scrubber) {
         this.master = new ShutdownRequests(master, state, identity);
         this.state = state;
         this.nodeId = identity.id();
@@ -75,6 +81,7 @@ public final class NodeShutdown {
         this.shards = shards;
         this.groups = groups;
         this.membership = membership;
+        this.scrubber = scrubber;
     }
 
     /** Whether the shutdown has begun. */
@@ -178,7 +185,7 @@ public final class NodeShutdown {
     }
 
     /**
-     * Waits until the master has moved all copies off the node.
+     * Waits until the master has moved all copies off the node, and the blobs that replace its files are proven.
      *
      * @param masterTimeout the node stops with its remaining copies when no master has answered for this long
      * @param progressTimeout or when no copy has moved for this long
@@ -187,10 +194,12 @@ public final class NodeShutdown {
         long lastAnswer = System.nanoTime();
         long lastProgress = lastAnswer;
         int fewest = Integer.MAX_VALUE;
+        Set<ShardKey> proven = new HashSet<>();
         do {
             Reply reply = master.requestDrain();
             int copies = countCopies(state.current());
-            if (reply == Reply.GRANTED && copies == 0 && reportRemoved()) {
+            int provenBefore = proven.size();
+            if (reply == Reply.GRANTED && copies == 0 && scrubber.mayDeleteAll(proven) && reportRemoved()) {
                 pause(grace);
                 return Outcome.DRAINED;
             }
@@ -198,7 +207,7 @@ public final class NodeShutdown {
             if (reply != Reply.NO_ANSWER) {
                 lastAnswer = now;
             }
-            if (copies < fewest) {
+            if (copies < fewest || proven.size() > provenBefore) {
                 fewest = copies;
                 lastProgress = now;
             }

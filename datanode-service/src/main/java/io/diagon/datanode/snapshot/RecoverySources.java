@@ -45,10 +45,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -167,7 +169,7 @@ public final class RecoverySources implements ShardSource {
             return engines.open(directory, config); // it writes nothing, so a cold search works on a full disk
         }
         return cache.withTemporaryDirectory(
-                incoming -> openView(shard, config, fetchDeletions(shard, view, incoming), incoming));
+                incoming -> openView(shard, config, prepareFor(shard, view, incoming), incoming));
     }
 
     /** Whether the commit has the same operations in the same segments, and its remote ones are in the same blobs. */
@@ -203,11 +205,19 @@ public final class RecoverySources implements ShardSource {
 
     @Override
     public ShardView fetchRecorded(IndexShard shard, Path incoming) {
-        return fetchDeletions(
+        return prepareFor(
                 shard, recordedManifest(shard.index(), shard.id().getNumber()).view(), incoming);
     }
 
-    private ShardView fetchDeletions(IndexShard shard, ShardView view, Path incoming) {
+    /** Fetches the deletions of the view. The local segments that it replaces stay until its blobs are proven. */
+    private ShardView prepareFor(IndexShard shard, ShardView view, Path incoming) {
+        Set<String> names =
+                view.getSegmentsList().stream().map(ViewFile::getName).collect(Collectors.toSet());
+        if (!shard.assignment().searchOnly()
+                && NativeShardEngine.describeCommit(shard.store().engine(shard.key())).getSegmentsList().stream()
+                        .anyMatch(own -> !own.hasLocation() && !names.contains(own.getName()))) {
+            shard.store().keepSpare(shard.key());
+        }
         if (view.hasDeletions()) {
             files(Uploads.repository(shard.index())).download(view.getDeletions(), createDirectory(incoming), _ -> {});
         }

@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -134,6 +135,25 @@ class ScrubTest {
         restore("uploads");
         Poll.until("the search works", () -> documents("restored") == expected);
         assertReadable("restored");
+    }
+
+    @Test
+    void aRepairDoesNotHideTheFilesThatStayLost() {
+        create(BUCKET);
+        snapshot("first");
+        Path pack = blobs().getLast();
+        rest.put("/logs/_doc/other?refresh=true", "{}");
+        snapshot("second");
+        StringBuilder deletions = new StringBuilder();
+        IntStream.range(201, 400).forEach(id -> deletions.append("{\"delete\": {\"_id\": \"" + id + "\"}}\n"));
+        rest.bulk("/logs/_bulk?refresh=true", deletions.toString()); // drops the first segment of the pack
+        snapshot("third");
+        Directories.remove(pack);
+        assertThat(snapshot("fourth")).isEqualTo("SUCCESS");
+        assertThat(pack).exists();
+        assertThat(rest.send("PUT", "/_snapshot/bucket/second/_clone/clone", "{\"indices\": \"logs\"}")
+                        .text())
+                .contains("is missing");
     }
 
     private void restore(String snapshot) {
