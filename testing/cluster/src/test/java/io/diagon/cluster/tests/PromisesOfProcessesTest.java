@@ -40,16 +40,16 @@ class PromisesOfProcessesTest {
     @Test
     void readsOfAnIdleShardOutlastTheCrashOfItsNode() {
         RestClient rest = CLUSTER.rest();
-        rest.put("/idle/_doc/1", "{}");
-        rest.put("/idle/_settings", "{\"remote_store.idle_after\": \"1ms\"}");
+        rest.put("/quiet/_doc/1", "{}");
+        rest.put("/quiet/_settings", "{\"remote_store.idle_after\": \"1ms\"}");
         Poll.until(
                 "the shard is idle",
-                () -> rest.get("/_cluster/state/routing_table/idle").findValue("idle") != null);
-        String node = nodesOf("idle");
+                () -> rest.get("/_cluster/state/routing_table/quiet").findValue("idle") != null);
+        String node = nodesOf("quiet");
 
         CLUSTER.killNode(node);
         try {
-            assertThat(rest.get("/idle/_count").get("count").asInt()).isOne();
+            assertThat(rest.get("/quiet/_count").get("count").asInt()).isOne();
         } finally {
             CLUSTER.startNodes(node);
         }
