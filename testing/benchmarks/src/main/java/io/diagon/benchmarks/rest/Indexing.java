@@ -56,9 +56,13 @@ final class Indexing {
     }
 
     Sides<Cost> index(int shards, SyntheticCorpus corpus) throws IOException {
-        return index(shards, """
+        String properties = """
                 {"title": {"type": "text"}, "body": {"type": "text"}, "few": {"type": "keyword"}, "some": {"type": "keyword"},
-                 "many": {"type": "keyword"}, "time": {"type": "date"}, "value": {"type": "long"}}""", indexing -> corpus.forEach(document -> indexing.add(document.id(), document.json())));
+                 "many": {"type": "keyword"}, "time": {"type": "date"}, "value": {"type": "long"}}""";
+        return index(
+                shards,
+                properties,
+                indexing -> corpus.forEach(document -> indexing.add(document.id(), document.json())));
     }
 
     private static String definition(int shards, String properties) {
