@@ -18,7 +18,7 @@ OPENSEARCH = scripts/maven -q -f testing/benchmarks/opensearch/pom.xml package
 test:
 	@$(if $(TEST),scripts/test '$(TEST)',scripts/suite)
 
-# All tests with a new seed, or only PART: units, api, cluster, stress or comparison
+# All tests with a new seed, or only PART: units, api, cluster, stress, endurance or comparison
 test-full:
 	@scripts/suite full $(PART)
 

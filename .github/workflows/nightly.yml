@@ -15,6 +15,7 @@ jobs:
           - test-full PART=api
           - test-full PART=cluster
           - test-full PART=stress
+          - test-full PART=endurance
           - test-full PART=comparison
           - sanitize
           - fuzz

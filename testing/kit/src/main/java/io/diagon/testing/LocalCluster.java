@@ -63,21 +63,28 @@ public final class LocalCluster implements AutoCloseable {
 
     /** @param environment of all nodes */
     public static LocalCluster start(Map<String, String> environment, int masters, int dataNodes, String... arguments) {
-        return start(Directories.create(), environment, masters, dataNodes, arguments);
+        return start(
+                Directories.create(),
+                environment,
+                List.of("--masters", "" + masters, "--data-nodes", "" + dataNodes),
+                arguments);
     }
 
     private static LocalCluster start(
-            Path directory, Map<String, String> environment, int masters, int dataNodes, String... arguments) {
+            Path directory, Map<String, String> environment, List<String> options, String... arguments) {
         Map<String, String> variables = new HashMap<>(SHORT_RUNS);
         variables.putAll(environment);
         variables.put("DIAGON_NODE_ARGS", String.join(" ", arguments));
-        return new LocalCluster(
-                directory, variables, List.of("--masters", "" + masters, "--data-nodes", "" + dataNodes));
+        return new LocalCluster(directory, variables, options);
     }
 
-    /** @param hosts the address of each node, by name. It runs in the network namespace with the name of that address. */
+    /**
+     * @param hosts the address of each node, by name. It runs in the network namespace with the name of that address.
+     * @param options of {@code bin/local-cluster start}
+     */
     public static LocalCluster startInNamespaces(
-            Map<String, String> hosts, int masters, int dataNodes, String... arguments) throws IOException {
+            Map<String, String> hosts, Map<String, String> environment, List<String> options, String... arguments)
+            throws IOException {
         Path directory = Directories.create();
         Path nodes = Files.createDirectories(directory.resolve("nodes"));
         for (Map.Entry<String, String> node : hosts.entrySet()) {
@@ -85,7 +92,7 @@ public final class LocalCluster implements AutoCloseable {
                     nodes.resolve(node.getKey()),
                     "http=9200\ngrpc=9301\nraft=9302\nhost=%1$s\nnetns=%1$s\n".formatted(node.getValue()));
         }
-        return start(directory, Map.of(), masters, dataNodes, arguments);
+        return start(directory, environment, options, arguments);
     }
 
     /** @param options of {@code bin/local-cluster start} */

@@ -41,13 +41,20 @@ public final class UnreliableS3 implements AutoCloseable {
 
     private final Process minio;
     private final HttpClient client;
-    private final HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final HttpServer proxy;
     private final AtomicInteger requests = new AtomicInteger();
     private final Set<String> seen = ConcurrentHashMap.newKeySet();
     private volatile Duration delay = Duration.ZERO;
     private volatile boolean isDown;
+    private volatile boolean isReliable;
 
     public UnreliableS3(Path directory) throws IOException {
+        this(directory, "127.0.0.1");
+    }
+
+    /** @param host the address of the proxy */
+    public UnreliableS3(Path directory, String host) throws IOException {
+        proxy = HttpServer.create(new InetSocketAddress(host, 0), 0);
         Files.createDirectories(directory.resolve(BUCKET));
         InetSocketAddress address;
         try (ServerSocket free = new ServerSocket(0)) {
@@ -91,7 +98,18 @@ public final class UnreliableS3 implements AutoCloseable {
     }
 
     public String endpoint() {
-        return "http://127.0.0.1:" + proxy.getAddress().getPort();
+        return "http://" + proxy.getAddress().getHostString() + ":"
+                + proxy.getAddress().getPort();
+    }
+
+    /** Those of a repository in the bucket. */
+    public Map<String, String> settings() {
+        return Map.of("bucket", BUCKET, "endpoint", endpoint(), "path_style_access", "true");
+    }
+
+    /** A reliable proxy neither throttles nor breaks connections. */
+    public void setReliable(boolean reliable) {
+        isReliable = reliable;
     }
 
     /** The kinds of requests and faults so far. */
@@ -114,7 +132,7 @@ public final class UnreliableS3 implements AutoCloseable {
         byte[] body = exchange.getRequestBody().readAllBytes();
         int number = requests.incrementAndGet();
         LockSupport.parkNanos(delay.toNanos());
-        if (isDown || number % 11 == 0) {
+        if (isDown || (!isReliable && number % 11 == 0)) {
             seen.add("throttled");
             exchange.sendResponseHeaders(503, SLOW_DOWN.length);
             exchange.getResponseBody().write(SLOW_DOWN);
@@ -127,7 +145,7 @@ public final class UnreliableS3 implements AutoCloseable {
         }
         response.headers().firstValue("x-amz-server-side-encryption").ifPresent(seen::add);
         byte[] content = response.body();
-        boolean breaks = number % 5 == 0 || (content.length > 4 << 20 && seen.add("broken download"));
+        boolean breaks = !isReliable && (number % 5 == 0 || (content.length > 4 << 20 && seen.add("broken download")));
         if (breaks && content.length == 0) {
             seen.add("lost response");
             throw new IOException("the server closes the connection");

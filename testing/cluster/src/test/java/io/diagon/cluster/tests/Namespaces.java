@@ -12,14 +12,16 @@ final class Namespaces implements AutoCloseable {
     private static final String FORWARDING = "FORWARD -i " + BRIDGE + " -j ACCEPT";
 
     private static final String SUBNET = "10.213.77.";
+    /** The address at which the nodes reach servers outside the namespaces. */
+    static final String OUTSIDE = SUBNET + 1;
 
     private final Map<String, String> hosts = new LinkedHashMap<>();
 
     Namespaces(List<String> nodes) {
         nodes.forEach(node -> hosts.put(node, SUBNET + (hosts.size() + 2)));
         close(); // a killed run may have left them
-        run("ip link add %1$s type bridge && ip addr add %2$s1/24 dev %1$s && ip link set %1$s up"
-                .formatted(BRIDGE, SUBNET));
+        run("ip link add %1$s type bridge && ip addr add %2$s/24 dev %1$s && ip link set %1$s up"
+                .formatted(BRIDGE, OUTSIDE));
         run("iptables -I " + FORWARDING);
         hosts.values().forEach(host -> run("""
             set -e

@@ -8,11 +8,11 @@ import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
@@ -28,20 +28,8 @@ class PartitionTest {
     private static final int ROUNDS = Integer.getInteger("partition.rounds", 100);
     private static final int DOCUMENTS = 8;
     private static final String INDEX = "registers";
-    private static final String COORDINATOR = "coordinator-0";
     private static final List<String> NODES =
-            List.of("master-0", "master-1", "master-2", "data-node-0", "data-node-1", "data-node-2", COORDINATOR);
-
-    private enum Fault {
-        /** Two groups of nodes lose all packets between them. */
-        PARTITION,
-        /** One group cannot call the other, but is called by it. */
-        ONE_WAY,
-        /** Two pairs of nodes lose their packets, and all others still reach both. */
-        LINKS,
-        PAUSE,
-        KILL
-    }
+            List.of("master-0", "master-1", "master-2", "data-node-0", "data-node-1", "data-node-2", "coordinator-0");
 
     private static Namespaces network;
     private static LocalCluster cluster;
@@ -51,7 +39,8 @@ class PartitionTest {
     static void start() throws IOException {
         assumeTrue(Namespaces.areAvailable(), "network namespaces need root, iproute2 and iptables");
         network = new Namespaces(NODES);
-        cluster = LocalCluster.startInNamespaces(network.hosts(), 3, 3, "--diagon.failure-detector.timeout=3s");
+        cluster = LocalCluster.startInNamespaces(
+                network.hosts(), Map.of(), List.of(), "--diagon.failure-detector.timeout=3s");
         rest = cluster.rest();
         rest.put("/" + INDEX, """
             {"settings": {"number_of_shards": 2, "number_of_replicas": 1, "max_result_window": 200000, "unassigned.node_left.delayed_timeout": "1s"},
@@ -73,13 +62,14 @@ class PartitionTest {
     @Order(1)
     void historiesAreLinearizableAndCopiesEqual() throws InterruptedException {
         Random random = new Random(Suite.seed());
+        NetworkNemesis nemesis = new NetworkNemesis(cluster, network, Set.of(), random);
         long acknowledged = 0;
         long unknown = 0;
         for (int round = 0; round < ROUNDS; round++) {
             DocumentClients clients = new DocumentClients(rest, INDEX, "r" + round + "-", DOCUMENTS, random.nextLong());
             try (clients) {
                 Thread.sleep(300);
-                inject(Fault.values()[round % Fault.values().length], random);
+                nemesis.injectFault(Duration.ofSeconds(7));
             }
             ReplicaComparison.expect(rest, INDEX);
             clients.readAll();
@@ -90,42 +80,6 @@ class PartitionTest {
         }
         System.out.printf(
                 "%d rounds: %d operations answered, %d with an unknown outcome%n", ROUNDS, acknowledged, unknown);
-    }
-
-    private static void inject(Fault fault, Random random) throws InterruptedException {
-        List<String> nodes = new ArrayList<>(NODES);
-        Collections.shuffle(nodes, random);
-        List<String> group = nodes.subList(0, 1 + random.nextInt(3));
-        List<String> others = nodes.subList(group.size(), nodes.size());
-        String[] victims =
-                group.stream().filter(node -> !node.equals(COORDINATOR)).toArray(String[]::new);
-        System.out.println(fault + " of " + group);
-        switch (fault) {
-            case PARTITION -> group.forEach(one -> others.forEach(other -> separate(one, other)));
-            case ONE_WAY -> {
-                boolean isOutgoing = random.nextBoolean();
-                group.forEach(one ->
-                        others.forEach(other -> network.dropCalls(isOutgoing ? one : other, isOutgoing ? other : one)));
-            }
-            case LINKS -> {
-                separate(nodes.get(0), nodes.get(1));
-                separate(nodes.get(2), nodes.get(3));
-            }
-            case PAUSE -> Stream.of(victims).forEach(cluster::freezeNode);
-            case KILL -> Stream.of(victims).forEach(cluster::killNode);
-        }
-        Thread.sleep(1000 + random.nextInt(6000));
-        network.heal();
-        if (fault == Fault.PAUSE) {
-            Stream.of(victims).forEach(cluster::thawNode);
-        } else if (fault == Fault.KILL && victims.length > 0) {
-            cluster.startNodes(victims);
-        }
-    }
-
-    private static void separate(String one, String other) {
-        network.drop(one, other);
-        network.drop(other, one);
     }
 
     /** Only an in-sync copy may become the primary. An operator can break this rule. */

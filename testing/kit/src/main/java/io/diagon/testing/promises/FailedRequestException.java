@@ -16,7 +16,7 @@ public final class FailedRequestException extends RuntimeException {
     }
 
     /** Sends a request, and returns its response unless that admits a failure. */
-    static JsonNode send(RestClient client, String method, String path, String body, int... otherStatuses) {
+    public static JsonNode send(RestClient client, String method, String path, String body, int... otherStatuses) {
         RestClient.Response response = client.send(method, path, body);
         JsonNode json = response.json();
         boolean hasFailed = response.status() >= 300

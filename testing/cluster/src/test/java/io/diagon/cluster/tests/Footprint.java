@@ -1,0 +1,56 @@
+package io.diagon.cluster.tests;
+
+import io.diagon.testing.Tools;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Measures the resources of a JVM that runs with {@link #JVM_OPTIONS}. */
+final class Footprint {
+    /** The whole heap is resident, so the rest of the anonymous memory is native. Soft caches count as free. */
+    static final String JVM_OPTIONS = "-XX:InitialRAMPercentage=100 -XX:+AlwaysPreTouch -XX:SoftRefLRUPolicyMSPerMB=0";
+
+    private Footprint() {}
+
+    /** @param report gets the live objects, the threads and the open files, which explain a leak */
+    static Map<String, Long> of(long pid, Path report) throws IOException {
+        String objects = jcmd(pid, "GC.class_histogram");
+        jcmd(pid, "System.trim_native_heap");
+        long maxHeap = number(jcmd(pid, "VM.flags"), ":MaxHeapSize=");
+        String status = Files.readString(Path.of("/proc/" + pid + "/status"));
+        String files = list("ls -l /proc/%d/fd; grep /indices/ /proc/%1$d/maps".formatted(pid));
+        // The JVM bounds the carriers of virtual threads, and retires them slowly. A virtual thread is on the heap.
+        String threads = list("sort /proc/%d/task/*/comm | grep -v ForkJoinPool".formatted(pid));
+        Files.writeString(report, threads + files + objects);
+        return Map.of(
+                "heap KiB",
+                number(objects, "\nTotal +\\d+") >> 10,
+                "native KiB",
+                number(status, "RssAnon:") - (maxHeap >> 10),
+                "open and mapped files",
+                files.lines().count(),
+                "threads",
+                threads.lines().count());
+    }
+
+    private static String jcmd(long pid, String command) {
+        return Tools.run(Map.of(), List.of(System.getProperty("java.home") + "/bin/jcmd", Long.toString(pid), command));
+    }
+
+    /** An entry may vanish meanwhile. */
+    private static String list(String command) {
+        return Tools.run(Map.of(), List.of("bash", "-c", command + "; true"));
+    }
+
+    private static long number(String text, String label) {
+        return Long.parseLong(Pattern.compile(label + "\\s*(\\d+)")
+                .matcher(text)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1));
+    }
+}
