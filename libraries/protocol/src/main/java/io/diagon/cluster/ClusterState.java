@@ -186,8 +186,13 @@ public record ClusterState(
 
     /** The uuids of the indices that were created, changed or deleted since the older state; empty if they are not known. */
     public Optional<Set<String>> indicesChangedSince(ClusterState older) {
-        return history.since(older.version)
-                .filter(_ -> clusterUuid.equals(older.clusterUuid))
+        return indicesChangedSince(older.clusterUuid, older.version);
+    }
+
+    /** The same for a caller that would otherwise keep an old state, with its deleted indices, on the heap. */
+    public Optional<Set<String>> indicesChangedSince(String olderCluster, long olderVersion) {
+        return history.since(olderVersion)
+                .filter(_ -> clusterUuid.equals(olderCluster))
                 .map(entries -> entries.stream()
                         .flatMap(entry -> entry.indices().stream())
                         .collect(Collectors.toSet()));

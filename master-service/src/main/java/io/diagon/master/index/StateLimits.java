@@ -43,7 +43,8 @@ public final class StateLimits {
     private final long heapBytes;
     private final Map<String, Size> sizes = new HashMap<>();
     private Size total = Size.NONE;
-    private ClusterState counted = ClusterState.UNKNOWN;
+    private String countedCluster = "";
+    private long countedVersion;
 
     /** @param bytes an estimate of the heap */
     private record Size(long bytes, long openCopies) {
@@ -108,11 +109,12 @@ public final class StateLimits {
     }
 
     private void count(ClusterState state) {
-        Set<String> changed = state.indicesChangedSince(counted).orElseGet(() -> {
-            Set<String> all = new HashSet<>(sizes.keySet());
-            all.addAll(state.table().byUuid().keySet());
-            return all;
-        });
+        Set<String> changed = state.indicesChangedSince(countedCluster, countedVersion)
+                .orElseGet(() -> {
+                    Set<String> all = new HashSet<>(sizes.keySet());
+                    all.addAll(state.table().byUuid().keySet());
+                    return all;
+                });
         for (String uuid : changed) {
             total = total.minus(Objects.requireNonNullElse(sizes.remove(uuid), Size.NONE));
             state.indexByUuid(uuid).map(Size::of).ifPresent(size -> {
@@ -120,7 +122,8 @@ public final class StateLimits {
                 total = total.plus(size);
             });
         }
-        counted = state;
+        countedCluster = state.clusterUuid();
+        countedVersion = state.version();
     }
 
     private Size added(ClusterState state, Decision decision) {

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 /** Runs the ingest pipelines of operations before they are routed. Operations without a pipeline are passed on as they are. */
 final class IngestPhase {
     /** Whether any index or template of a cluster state names a pipeline. */
-    private record Usage(ClusterState state, boolean isUsed) {}
+    private record Usage(String clusterUuid, long version, boolean isUsed) {}
 
     private final Supplier<ClusterState> state;
     private final IngestPipelines pipelines;
     private final RequestBreaker breaker;
     private final BiFunction<List<BulkItem>, BulkOptions, List<BulkItemResponse>> executor;
-    private volatile Usage usage = new Usage(ClusterState.UNKNOWN, false);
+    private volatile Usage usage = new Usage("", -1, false);
 
     /** @param executor executes the operations after their pipelines */
     IngestPhase(
@@ -57,16 +57,16 @@ final class IngestPhase {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // a state is an immutable object
     private boolean areUsed(ClusterState current) {
         Usage known = usage;
-        if (known.state != current) {
+        if (known.version != current.version() || !known.clusterUuid.equals(current.clusterUuid())) {
             // After a change only the changed indices are looked at. So a removed pipeline may still count, which costs
             // only a lookup.
             boolean wasUsed = known.isUsed;
             known = new Usage(
-                    current,
-                    current.indicesChangedSince(known.state)
+                    current.clusterUuid(),
+                    current.version(),
+                    current.indicesChangedSince(known.clusterUuid, known.version)
                             .map(uuids -> wasUsed
                                     || IndexPipelines.areUsed(
                                             current,
