@@ -267,6 +267,7 @@ public final class DataNode implements AutoCloseable {
                         master,
                         metrics,
                         pools.shardStart()::execute,
+                        pools.remoteStart()::execute,
                         pools.restore()::execute,
                         key -> groups.reconcile(Set.of(key))));
         this.sweep = new ShardSweep(reconciler, groups);
@@ -565,6 +566,7 @@ public final class DataNode implements AutoCloseable {
         readers.closeAll();
         pools.restore().close();
         pools.shardStart().close();
+        pools.remoteStart().close();
         pools.recovery().close(); // no shard opens after this
         shards.all().parallelStream().forEach(shard -> shard.close(true));
         pools.close();

@@ -9,6 +9,7 @@ import java.util.List;
  * @param maintenance scheduled refreshes, statistics and syncs of logs
  * @param smallMerge keeps the number of segments low while large merges fill their pool
  * @param shardStart promotes replicas, and opens copies that have no data yet
+ * @param remoteStart the same for shards with uploads, which may wait for a repository; also opens idle shards
  * @param recovery opens copies with data, and closes and deletes copies
  * @param verify checks the large segments that replicas receive
  * @param admin requested refreshes, and other short requests
@@ -26,6 +27,7 @@ public record ThreadPools(
         WorkerPool warmer,
         WorkerPool verify,
         WorkerPool shardStart,
+        WorkerPool remoteStart,
         WorkerPool recovery,
         WorkerPool snapshot,
         WorkerPool restore,
@@ -62,6 +64,7 @@ public record ThreadPools(
                 new WorkerPool("warmer", 2, SHARD_TASKS),
                 new WorkerPool("verify", half, SHARD_TASKS).withRemote(remoteWrite),
                 new WorkerPool("shard_start", 4, SHARD_TASKS),
+                new WorkerPool("remote_start", REMOTE_THREADS, SHARD_TASKS),
                 new WorkerPool("recovery", 4, SHARD_TASKS),
                 new WorkerPool("snapshot", 4, SHARD_TASKS),
                 new WorkerPool("restore", 4, SHARD_TASKS),
@@ -87,6 +90,7 @@ public record ThreadPools(
                 warmer,
                 verify,
                 shardStart,
+                remoteStart,
                 recovery,
                 snapshot,
                 restore,

@@ -15,6 +15,7 @@ import io.diagon.datanode.shard.ShardStore;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.ShardRecord;
 import io.diagon.settings.IndexSettings;
 import java.time.Duration;
@@ -39,6 +40,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
      * What a shard needs to open.
      *
      * @param starting promotes replicas and opens empty copies, for which writes wait
+     * @param startingRemote the same for shards with uploads; also opens idle shards
      * @param filling opens the shards that get their files from a snapshot or from other shards, which takes long
      * @param promoted called when a replica has become the primary
      */
@@ -47,6 +49,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
             MasterGateway master,
             ShardObserver observer,
             Executor starting,
+            Executor startingRemote,
             Executor filling,
             Consumer<ShardKey> promoted) {}
 
@@ -219,13 +222,17 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                 && open.assignment().primary()) {
             return opening.filling();
         }
-        boolean hasData = store.record(open.key()) != null
-                || open.index().containsUploads(open.key().number());
-        return hasData ? executor : opening.starting();
+        boolean mayReplay = store.record(open.key()) != null
+                && !Uploads.isIdle(open.index(), open.key().number());
+        return mayReplay ? executor : starting(open.index(), open.key());
+    }
+
+    private Executor starting(IndexMetadata index, ShardKey key) {
+        return index.containsUploads(key.number()) ? opening.startingRemote() : opening.starting();
     }
 
     private void promote(IndexShard shard, ShardAssignment assignment) {
-        inBackground(shard.key(), opening.starting(), () -> {
+        inBackground(shard.key(), starting(shard.index(), shard.key()), () -> {
             shard.promote(assignment, new DynamicMappingWriter(opening.master()::addFields), opening.source());
             opening.promoted().accept(shard.key());
         });

@@ -129,7 +129,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void clearFileCache(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
-        Calls.answer(observer, () -> each(request, pools.remoteWrite(), fileCache));
+        Calls.answer(observer, () -> each(request, pools.flush(), fileCache));
     }
 
     @Override

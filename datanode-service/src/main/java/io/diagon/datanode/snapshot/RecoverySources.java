@@ -73,7 +73,7 @@ public final class RecoverySources implements ShardSource {
         this.shards = node.shards();
         this.repositories = node.repositories();
         this.cache = node.cache();
-        this.pool = node.pools().recovery();
+        this.pool = node.pools().remoteStart();
         this.engines = engines;
         this.remote = remote;
         this.peers = peers;
