@@ -10,6 +10,7 @@ import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.LocalShard;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.RegisterRequest;
 import io.diagon.protocol.cluster.ShardRouting;
 import java.time.Duration;
@@ -151,7 +152,10 @@ public final class NodeRegistry {
         long timeout = timeouts.failover().toNanos();
         List<String> silent = new ArrayList<>();
         Set<String> steady = new HashSet<>();
-        for (Node node : state.dataNodes(false)) {
+        for (Node node : state.nodes().values()) {
+            if (!node.getRolesList().contains(NodeRole.DATA) || node.getSearchOnly()) {
+                continue;
+            }
             Heartbeat last = heartbeats.getOrDefault(node.getId(), noHeartbeat(now));
             if (now - last.receivedNanos() > timeout) {
                 silent.add(node.getId());
@@ -159,21 +163,28 @@ public final class NodeRegistry {
                 steady.add(node.getId());
             }
         }
-        silent.removeIf(node -> steady.isEmpty()
-                || state.allIndices().stream().noneMatch(index -> hasSuccessor(state, index, node, steady)));
+        silent.removeIf(node -> steady.isEmpty() || !hasSuccessor(state, node, steady));
         return silent;
     }
 
-    private static boolean hasSuccessor(ClusterState state, IndexMetadata index, String node, Set<String> steady) {
-        List<ShardRouting> copies = state.shards(index.getUuid());
-        Set<Integer> replicated = copies.stream()
-                .filter(copy -> steady.contains(copy.getNodeId()) && ShardCopies.isInSync(index, copy))
-                .map(ShardRouting::getShard)
-                .collect(Collectors.toSet());
-        return copies.stream()
-                .filter(copy -> copy.getPrimary() && copy.getNodeId().equals(node))
-                .anyMatch(primary ->
-                        replicated.contains(primary.getShard()) || Uploads.isIdle(index, primary.getShard()));
+    /** Any node can take an idle primary. That counts only if no other shard would turn red. */
+    private static boolean hasSuccessor(ClusterState state, String node, Set<String> steady) {
+        Set<Boolean> areIdle = new HashSet<>();
+        for (IndexMetadata index : state.allIndices()) {
+            List<ShardRouting> copies = state.shards(index.getUuid());
+            Set<Integer> primaries = copies.stream()
+                    .filter(copy -> copy.getPrimary() && copy.getNodeId().equals(node))
+                    .map(ShardRouting::getShard)
+                    .collect(Collectors.toSet());
+            if (copies.stream()
+                    .anyMatch(copy -> primaries.contains(copy.getShard())
+                            && steady.contains(copy.getNodeId())
+                            && ShardCopies.isInSync(index, copy))) {
+                return true;
+            }
+            primaries.forEach(shard -> areIdle.add(Uploads.isIdle(index, shard)));
+        }
+        return areIdle.equals(Set.of(true));
     }
 
     /** The age of the oldest last heartbeat among these nodes, in nanoseconds; 0 if there is none. */

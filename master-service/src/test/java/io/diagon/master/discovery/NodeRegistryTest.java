@@ -86,7 +86,7 @@ class NodeRegistryTest {
         state.addIndicesBuilder().addInSyncBuilder().addAllAllocationIds(List.of(copies));
         state.addRoutingBuilder();
         for (String node : List.of("primary", "replica")) {
-            state.addNodesBuilder().setId(node).addRoles(NodeRole.DATA);
+            state.addNodesBuilder().setId(node).addRoles(NodeRole.DATA).setDraining(true);
             state.getRoutingBuilder(0)
                     .addShardsBuilder()
                     .setNodeId(node)
