@@ -227,7 +227,7 @@ differences:
 
   excluded-names:
     case: An exclusion or `expand_wildcards` that meets an alias, a data stream, or a hidden or closed index, as in `of-*,-of-south`
-    opensearch: may select what is excluded. It reads an index without any filter if its only alias is excluded
+    opensearch: may select what is excluded. It reads an index without any filter if its only alias is excluded, and `*` in a list finds hidden indices by their aliases
     diagon: '[leaves it out](index-expressions.md)'
     why: wrong
     index: &tenants

@@ -24,6 +24,7 @@ class UnaskedDeletionTest extends SharedClusterTest {
         rest.put(ISM + "policies/" + name, """
                 {"policy": {"default_state": "gone", "ism_template": {"index_patterns": [%s], "priority": %d},
                  "states": [{"name": "gone", "actions": [{"delete": {}}]},
+                            {"name": "hot", "actions": [{"rollover": {}}]},
                             {"name": "kept", "actions": [{"read_only": {}}]}]}}""".formatted(patterns, name.length()));
     }
 
@@ -44,17 +45,17 @@ class UnaskedDeletionTest extends SharedClusterTest {
     @Test
     void aChangeOfThePolicyKeepsTheState() {
         rest.put(ISM + "policies/old", """
-                {"policy": {"default_state": "kept", "states": [{"name": "kept"}, {"name": "own"}]}}""");
+                {"policy": {"default_state": "kept", "states": [{"name": "kept"}, {"name": "own"}, {"name": "hot"}]}}""");
         putDeletingPolicy("new", "");
-        for (String state : List.of("kept", "own")) {
+        for (String state : List.of("kept", "own", "hot")) {
             rest.put("/" + state, "");
             rest.post(ISM + "add/" + state, "{\"policy_id\": \"old\", \"state\": \"" + state + "\"}");
         }
         JsonNode state = rest.get(ISM + "explain/kept").at("/kept/state");
 
-        JsonNode changed = rest.post(ISM + "change_policy/kept,own", "{\"policy_id\": \"new\"}");
+        JsonNode changed = rest.post(ISM + "change_policy/kept,own,hot", "{\"policy_id\": \"new\"}");
 
-        assertThat(changed.findValuesAsString("index_name")).containsExactly("own");
+        assertThat(changed.findValuesAsString("index_name")).containsExactly("own", "hot");
         await(ISM + "explain/kept", "/kept/policy_id", "new");
         assertThat(rest.get(ISM + "explain/kept").at("/kept/state")).isEqualTo(state);
         assertBadRequest("POST", ISM + "change_policy/kept", "{\"policy_id\": \"old\", \"include\": [{}]}", "state");
@@ -89,6 +90,16 @@ class UnaskedDeletionTest extends SharedClusterTest {
         awaitDeletionOfNew("young-2");
 
         assertUnmanaged("young-1");
+    }
+
+    @Test
+    void anExcludedAliasProtectsItsIndex() {
+        rest.put("/daily-1", "{\"aliases\": {\"needed\": {}}}");
+
+        rest.ok("DELETE", "/daily-*,-need*", "");
+        rest.ok("DELETE", "/daily-*,-needed?ignore_unavailable=true", "");
+
+        rest.get("/daily-1");
     }
 
     @ParameterizedTest

@@ -181,8 +181,9 @@ class IndexExpressionComparisonTest {
         boolean isClosed = response.contains("index_closed_exception")
                 || response.contains("forbid_closed_indices")
                 || response.contains("4/index closed");
-        // OpenSearch may fail for a closed index that is excluded, and Diagon because no index is left.
+        // OpenSearch may fail for an excluded closed or backing index, and Diagon because no index is left.
         boolean isLess = isClosed
+                || (excludes && expected.isRefused() && response.contains("data stream"))
                 || actual.isRefused()
                 || (actual.status == expected.status && expected.selected.containsAll(actual.selected));
         return Map.of(

@@ -8,6 +8,7 @@ import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.lifecycle.ManagedIndex;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.settings.TimeValues;
 import io.diagon.settings.ValueType;
@@ -36,7 +37,11 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
             "min_size",
             Measure.SIZE);
 
-    public record State(List<Step> actions, List<Transition> transitions) {}
+    public record State(List<Step> actions, List<Transition> transitions) {
+        boolean has(String action) {
+            return actions.stream().anyMatch(step -> step.name.equals(action));
+        }
+    }
 
     /**
      * An action with its limits.
@@ -136,12 +141,17 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
                         state.actions.forEach(step -> IndexActions.authorize(step.name, step.options, index, access)));
     }
 
-    /** Whether an index in this state of another policy would start anew, and could be deleted for that reason. */
-    boolean needsStateAfter(String state) {
-        return !states.containsKey(state)
-                && states.values().stream()
-                        .flatMap(each -> each.actions.stream())
-                        .anyMatch(step -> step.name.equals("delete"));
+    /** Whether an index of another policy could be deleted because it starts anew, or skips a snapshot or rollover. */
+    boolean needsStateAfter(ManagedIndex managed) {
+        State old = of(managed.getPolicy()).state(managed.getState());
+        State same = states.get(managed.getState());
+        return deletes()
+                && (same == null
+                        || Stream.of("snapshot", "rollover").anyMatch(action -> same.has(action) && !old.has(action)));
+    }
+
+    boolean deletes() {
+        return states.values().stream().anyMatch(state -> state.has("delete"));
     }
 
     public State state(String name) {

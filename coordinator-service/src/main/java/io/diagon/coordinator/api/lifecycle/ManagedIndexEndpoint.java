@@ -111,11 +111,17 @@ final class ManagedIndexEndpoint implements RestEndpoint {
                 .toList();
         return update(request, managed -> included.isEmpty() || included.contains(managed.getState()), managed -> {
             require(managed.hasPolicy(), NOT_MANAGED);
-            require(!state.isEmpty() || !parsed.needsStateAfter(managed.getState()), ManagedIndices.NEEDS_STATE);
+            require(!state.isEmpty() || !parsed.needsStateAfter(managed), ManagedIndices.NEEDS_STATE);
             boolean fits = state.isEmpty()
                     && parsed.states().containsKey(managed.getState())
                     && actions(parsed, managed).equals(actions(IndexPolicy.of(managed.getPolicy()), managed));
             if (!fits) {
+                // A coordinator of 1.0 would begin with the default state.
+                require(
+                        !state.isEmpty()
+                                || !parsed.deletes()
+                                || commands.state().featureLevel() >= 2,
+                        ManagedIndices.NEEDS_STATE);
                 return managed.toBuilder().setNextPolicy(policy).setNextState(state);
             }
             // A cron condition counts from the end of the actions. Its times before the change are not due.

@@ -24,7 +24,7 @@ public final class ManagedIndices {
     private static final int MAX_STEPS = 50;
 
     static final String NEEDS_STATE =
-            "The new policy deletes indices and lacks the state of this one, so change_policy needs a [state]";
+            "The new policy deletes indices and differs in the state of this one, so change_policy needs a [state]";
 
     private static final int STEPS_AT_A_TIME = 32;
     /** They may take hours. They have permits of their own, so that rollovers and deletions do not wait for them. */
@@ -193,7 +193,7 @@ public final class ManagedIndices {
         if (!managed.getNextState().isEmpty()) {
             return begin(policy, managed.getNextState(), now);
         }
-        if (parsed.needsStateAfter(managed.getState())) {
+        if (parsed.needsStateAfter(managed)) {
             return managed.toBuilder().clearNextPolicy().setFailed(true).setMessage(NEEDS_STATE);
         }
         IndexPolicy.State same = parsed.states().get(managed.getState());

@@ -84,6 +84,13 @@ public final class Policies {
 
     /** Otherwise it would be left to chance which policy a new index gets. */
     private void checkTemplates(String name, IndexPolicy policy) {
+        if (commands.state().featureLevel() < 2
+                && policy.templates().stream()
+                        .anyMatch(own -> own.included().count() < own.patterns().size())) {
+            throw new SearchException(
+                    ErrorCode.UNSUPPORTED_OPERATION,
+                    "finish the upgrade first: older nodes ignore the exclusions of [ism_template]");
+        }
         for (Policy other : commands.state().policies(Policy.Kind.INDEX)) {
             boolean overlaps = IndexPolicy.of(other).templates().stream()
                     .anyMatch(theirs -> policy.templates().stream()

@@ -101,8 +101,7 @@ public final class IndexResolver {
 
     private List<ResolvedIndex> select(String expression) {
         String[] parts = expression.split(",", -1);
-        boolean isAll = expression.equals("_all") || expression.equals("*");
-        if (isAll || (options.lenient() && expression.startsWith("_all,-"))) {
+        if (expression.equals("_all") || (options.lenient() && expression.startsWith("_all,-"))) {
             parts[0] = "*";
         }
         // As in OpenSearch, allow_no_indices alone decides about a single part that is not expanded.
@@ -115,7 +114,7 @@ public final class IndexResolver {
             } else if (part.startsWith("-") && mayExclude) {
                 exclude(part.substring(1));
             } else if (Wildcards.isPattern(part) && expands()) {
-                addMatching(part, isAll);
+                addMatching(part);
             } else if (!part.isEmpty()) {
                 named(part, mayBeMissing).forEach(index -> add(index, part));
             }
@@ -155,12 +154,12 @@ public final class IndexResolver {
                 : SearchException.noSuchIndex(name);
     }
 
-    /** @param isAll the pattern means every index, not every name: a visible alias does not reveal a hidden index */
-    private void addMatching(String pattern, boolean isAll) {
+    /** A star alone means every index, not every name: a visible alias does not reveal a hidden index */
+    private void addMatching(String pattern) {
         requireMatch(pattern);
         for (IndexMetadata index : state.indices().values()) {
             if (hasExpandedState(index)) {
-                for (String name : names(index, !isAll)) {
+                for (String name : names(index, !pattern.equals("*"))) {
                     if (expandsTo(pattern, index, name)) {
                         add(index, name);
                     }
@@ -180,9 +179,14 @@ public final class IndexResolver {
         selected.values().removeIf(each -> {
             IndexMetadata index = each.index();
             each.names().removeIf(name -> Wildcards.matches(part, name));
+            // It also protects by hidden names, and by the kinds of names that the request does not take.
             return each.names().isEmpty()
-                    || names(index, isPattern).stream()
-                            .anyMatch(name -> isPattern ? expandsTo(part, index, name) : name.equals(part));
+                    || Wildcards.matches(part, index.getName())
+                    || (index.hasBacking()
+                            && Wildcards.matches(part, index.getBacking().getDataStream()))
+                    || ((isPattern || !kinds.hasAliases)
+                            && index.getAliasesMap().keySet().stream()
+                                    .anyMatch(alias -> Wildcards.matches(part, alias)));
         });
     }
 

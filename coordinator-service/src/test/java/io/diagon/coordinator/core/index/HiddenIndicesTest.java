@@ -23,6 +23,8 @@ class HiddenIndicesTest {
         "h*, false, ''",
         "hidden, false, hidden",
         "see*, false, hidden",
+        "'see*,-hid*', false, ''",
+        "'*,-plain', false, ''",
         ".*, false, .dotted",
         "*, true, '.dotted,hidden,plain'",
     })

@@ -31,6 +31,7 @@ public final class RandomIndexExpressions extends RandomParts {
                     : one(one(List.of(PATTERNS, PATTERNS, PATTERNS, INDICES, UNLISTED_INDICES, GROUPS)));
             boolean excludes = random.nextInt(hasPattern ? 2 : 30) == 0;
             outlastsExclusion |= GROUPS.contains(part)
+                    || (excludes && PATTERNS.contains(part))
                     || (!excludes && (hasExclusion || UNLISTED_INDICES.contains(part) || part.startsWith(".")));
             hasExclusion |= excludes;
             hasPattern |= PATTERNS.contains(part);
@@ -48,6 +49,9 @@ public final class RandomIndexExpressions extends RandomParts {
         // OpenSearch expands the patterns to open indices when it looks for filters.
         boolean excludesOpen = options.containsValue("none") || options.containsValue("closed");
         boolean losesFilter = excludesOpen && hasPattern && parts.stream().anyMatch(GROUPS::contains);
-        return new Expression(String.join(",", parts), options, (hasExclusion && outlastsExclusion) || losesFilter);
+        return new Expression(
+                String.join(",", parts),
+                options,
+                (hasExclusion && outlastsExclusion) || losesFilter || (parts.size() > 1 && parts.contains("*")));
     }
 }
