@@ -1,5 +1,6 @@
 package io.diagon.cluster.simulation;
 
+import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.simulation.SimulatedNetwork.Link;
 import io.diagon.cluster.simulation.jvm.Scheduler;
 import io.diagon.cluster.simulation.jvm.SimulatedProcess;
@@ -9,7 +10,9 @@ import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.protocol.shard.ShardsRequest;
 import io.diagon.settings.IndexSettings;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +31,7 @@ final class Faults {
         ELECTION,
         FAILED_SYNC,
         FULL_DISK,
+        HIDDEN_COPY,
         BUCKET_OUTAGE,
         MOVE,
         CANCEL,
@@ -36,7 +40,23 @@ final class Faults {
         FLUSH,
         CLEAR_CACHE,
         SNAPSHOT,
-        NEW_NODE
+        NEW_NODE,
+        RESTORED_MASTERS,
+        SECOND_CLUSTER,
+        DAMAGED_BLOB,
+        MISSING_BLOB;
+
+        boolean needsBucket() {
+            return Set.of(
+                            BUCKET_OUTAGE,
+                            STORAGE_SETTINGS,
+                            CLEAR_CACHE,
+                            SNAPSHOT,
+                            SECOND_CLUSTER,
+                            DAMAGED_BLOB,
+                            MISSING_BLOB)
+                    .contains(this);
+        }
     }
 
     private final Scheduler time = Scheduler.current();
@@ -44,10 +64,12 @@ final class Faults {
     private final Simulation simulation = Simulation.current();
     private final SimulatedCluster cluster;
     private final List<Kind> kinds = Stream.generate(() -> time.pick(List.of(Kind.values())))
-            .limit(3 + time.draw(10))
+            .filter(kind -> simulation.usesBucket || !kind.needsBucket())
+            .limit(3 + time.draw(7))
             .toList();
     private final int followersInThousand = time.pick(List.of(0, 100, 300));
     private boolean isActive;
+    private boolean hasRestored;
 
     Faults(SimulatedCluster cluster) {
         this.cluster = cluster;
@@ -73,6 +95,9 @@ final class Faults {
     }
 
     void onRoutingChange() {
+        if (isActive && time.chance(300)) {
+            outside.spawn(time.draw(100), cluster.clients::writeAndRead);
+        }
         if (isActive && time.chance(followersInThousand)) {
             soon();
         }
@@ -108,8 +133,12 @@ final class Faults {
                 if (kind == Kind.POWER_LOSS) {
                     node.disk.losePower();
                 }
+                if (time.chance(300)) { // it starts by the cluster state on its disk
+                    impair(simulation.network.cut, node, cluster.masters.host, millis + 3000);
+                }
                 outside.after(millis, node::start);
             }
+            case HIDDEN_COPY -> node.restartWithout(ShardKey.of(cluster.shard(copy.getShard())), millis);
             case PAUSE -> node.pause(millis);
             case RESTART -> node.restart();
             case PARTITION -> impair(simulation.network.cut, node, someHost(), millis);
@@ -128,6 +157,19 @@ final class Faults {
                 simulation.bucket.isDown = true;
                 outside.after(millis, () -> simulation.bucket.isDown = false);
             }
+            case RESTORED_MASTERS -> {
+                if (!hasRestored && time.chance(500)) {
+                    hasRestored = true;
+                    cluster.masters.restore(cluster.masters.someBackup(), Duration.ofMinutes(2), millis / 3);
+                    outside.spawn(millis + 2000, () -> {
+                        if (isActive) {
+                            cluster.takeOver();
+                        }
+                    });
+                }
+            }
+            case SECOND_CLUSTER -> simulation.rehearseRestore();
+            case DAMAGED_BLOB, MISSING_BLOB -> simulation.damage.inflict(cluster, kind == Kind.MISSING_BLOB);
             case NEW_NODE -> cluster.addNode(false);
             default -> outside.spawn(0, () -> operate(kind, copy, node));
         }

@@ -83,8 +83,12 @@ final class History implements Invariant {
 
     /** A client, a commit or the view of a replica has the operations up to this one, and can not give them back. */
     void reliesOn(int shard, long seqNo) {
-        if (seqNo > reliedOn.getOrDefault(shard, -1L)) {
+        if (cluster.keepsPromises() && seqNo > reliedOn.getOrDefault(shard, -1L)) {
             reliedOn.put(shard, seqNo);
+            Invariant.require(
+                    cluster.index().getInSync(shard).getAllocationIdsCount() > 0,
+                    "the masters take a shard with writes for new",
+                    shard);
             requireUploadedIfIdle(shard);
             if (Scheduler.current().chance(AUDITS_IN_THOUSAND)) {
                 audit(shard);

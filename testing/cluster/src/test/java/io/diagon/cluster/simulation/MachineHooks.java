@@ -35,7 +35,7 @@ public final class MachineHooks {
 
     private MachineHooks() {}
 
-    private static SimulatedNode node() {
+    static SimulatedNode node() {
         return ((SimulatedNode.NodeProcess) SimulatedProcess.current()).node();
     }
 

@@ -23,6 +23,9 @@ final class ProductLog extends TurboFilter {
             Throwable failure = thrown != null ? thrown : MessageFormatter.getThrowableCandidate(values);
             Simulation.print(level + " " + format, Simulation.isTraced() ? Arrays.toString(values) : "", thrown);
             for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+                if (cause instanceof SearchException known && known.code() == ErrorCode.REPOSITORY) {
+                    break;
+                }
                 if (isUnexplained(cause)) {
                     Scheduler.current().fail(new AssertionError(format + ": " + cause, failure));
                 }

@@ -73,7 +73,11 @@ enum Rule {
     SWEEP_ONLY_FINISHED_UPLOADS(
             "datanode/repository/UploadName",
             "term < index.getPrimaryTerms(shard.number())",
-            "term <= index.getPrimaryTerms(shard.number())");
+            "term <= index.getPrimaryTerms(shard.number())"),
+    A_STOPPED_PRIMARY_FAILS_ITS_REFRESHES("datanode/replication/PrimaryViews", "throw stopped;", ""),
+    ONLY_THE_OWNER_CHANGES_THE_BUCKET("datanode/repository/Ownership", "if (owner.hasRefusal())", "if (false)"),
+    RESTORE_THE_NEWEST_STATE("master/discovery/Adoption", "newest.known() ? newest : state", "state"),
+    REPAIR_FROM_THE_DISK("datanode/scrub/BlobScrub", "storage.rewrite(broken);", "");
 
     private final String file;
     private final String code;

@@ -2,11 +2,13 @@ package io.diagon.cluster.simulation;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.simulation.jvm.Scheduler;
+import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.repository.Repositories;
 import io.diagon.datanode.settings.DataNodeSettings;
 import io.diagon.engine.ViewFiles;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.snapshot.Repository;
+import io.diagon.protocol.view.ViewFile;
 import io.diagon.storage.BlobStore;
 import io.diagon.storage.FileBlobStore;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -29,12 +32,13 @@ final class SimulatedBucket {
             .putSettings("location", "bucket")
             .build();
 
+    final Path root;
     boolean isDown;
 
     private final Scheduler time = Scheduler.current();
-    private final Path root;
+
     private final BlobStore store;
-    private final Map<String, List<String>> blobsOfManifests = new HashMap<>();
+    private final Map<String, List<ViewFile>> filesOfManifests = new HashMap<>();
     private int faultsInThousand;
     private boolean isInspected;
 
@@ -62,9 +66,17 @@ final class SimulatedBucket {
         travel();
         Simulation.note("bucket", method.getName(), arguments == null ? "" : arguments[0]);
         try {
+            Invariant.require(
+                    !method.getName().matches("write|delete")
+                            || MachineHooks.node().cluster.wasOwner(),
+                    "a second cluster changes the bucket");
+            if (method.getName().equals("read")) {
+                Simulation.current().damage.onRead((String) arguments[0], (long) arguments[1], (long) arguments[2]);
+            }
             Object result = method.invoke(store, arguments);
             if (method.getName().equals("delete")) {
-                Simulation.current().clusters.forEach(cluster -> requireRecordedBlobs(cluster.masters.state()));
+                requireRecordedBlobs(
+                        Simulation.current().clusters.getFirst().masters.state());
             }
             travel();
             // The order of a directory depends on its file system.
@@ -85,38 +97,44 @@ final class SimulatedBucket {
         }
     }
 
-    /** The bucket has every blob of every recorded manifest. */
-    void requireRecordedBlobs(ClusterState state) {
-        state.allIndices().stream()
-                .flatMap(index -> index.getUploadsMap().values().stream())
-                .flatMap(upload ->
-                        blobsOfManifests
-                                .computeIfAbsent(upload.getManifest(), name -> time.atomically(() -> blobsOf(name)))
-                                .stream())
-                .forEach(blob ->
-                        Invariant.require(Files.exists(root.resolve(blob)), "a recorded blob is missing", blob));
+    boolean has(String directory) {
+        return !Unchecked.call(() -> store.list(directory)).isEmpty();
     }
 
-    private List<String> blobsOf(String manifest) {
-        String own = manifest.substring(0, manifest.indexOf('#'));
+    /** The product deletes no blob of a recorded manifest. */
+    void requireRecordedBlobs(ClusterState state) {
+        recordedFiles(state)
+                .map(file -> file.getLocation().getBlob())
+                .distinct()
+                .forEach(blob -> Invariant.require(
+                        Files.exists(root.resolve(blob))
+                                || Simulation.current().damage.concerns(blob),
+                        "a recorded blob is missing",
+                        blob));
+    }
+
+    /** The recorded manifests themselves, and their files. */
+    Stream<ViewFile> recordedFiles(ClusterState state) {
+        return state.allIndices().stream()
+                .flatMap(index -> index.getUploadsMap().values().stream())
+                .flatMap(upload ->
+                        filesOfManifests
+                                .computeIfAbsent(upload.getManifest(), name -> time.atomically(() -> filesOf(name)))
+                                .stream());
+    }
+
+    private List<ViewFile> filesOf(String manifest) {
+        List<ViewFile> files = new ArrayList<>(List.of(Manifest.file(manifest)));
         isInspected = true;
         try (Repositories repositories = new Repositories(
                 new DataNodeSettings.SnapshotStorage(List.of(), List.of(), 0, false), () -> ClusterState.UNKNOWN)) {
-            return Stream.concat(
-                            Stream.of(own),
-                            ViewFiles.all(repositories
-                                            .get(REPOSITORY)
-                                            .files()
-                                            .manifest(manifest)
-                                            .view())
-                                    .stream()
-                                    .map(file -> file.getLocation().getBlob()))
-                    .distinct()
-                    .toList();
-        } catch (SearchException unreadable) {
-            return List.of(own);
+            files.addAll(ViewFiles.all(
+                    repositories.get(REPOSITORY).files().manifest(manifest).view()));
+        } catch (SearchException e) {
+            Invariant.require(false, "a recorded manifest can not be read", manifest);
         } finally {
             isInspected = false;
         }
+        return files;
     }
 }

@@ -57,6 +57,7 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
         private final SimulatedProcess to;
         private final Executor receiver;
         private final Queue<Runnable> underWay = new ArrayDeque<>();
+        private final int usualMillis = network.usualMillis(method);
         private long lastArrival;
         private boolean hasEnded;
 
@@ -72,7 +73,7 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
                 return;
             }
             underWay.add(() -> deliver(message, isLast));
-            lastArrival = Math.max(lastArrival, time.millis() + network.delayMillis(link));
+            lastArrival = Math.max(lastArrival, time.millis() + network.delayMillis(link, usualMillis));
             to.after(lastArrival - time.millis(), () -> underWay.remove().run());
         }
 

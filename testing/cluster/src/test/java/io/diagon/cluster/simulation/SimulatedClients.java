@@ -42,6 +42,7 @@ final class SimulatedClients {
     /** The ids whose deletion was sent. They are never written again. */
     private final Set<String> deleted = new HashSet<>();
 
+    private final int refreshesInThousand = time.pick(List.of(50, 250, 600));
     private int values;
 
     SimulatedClients(SimulatedCluster cluster) {
@@ -60,16 +61,18 @@ final class SimulatedClients {
 
     void writeAndRead() {
         int shard = time.draw(cluster.index().getNumberOfShards());
-        RefreshPolicy refresh = time.chance(750)
+        RefreshPolicy refresh = !time.chance(refreshesInThousand)
                 ? RefreshPolicy.NONE
                 : time.pick(List.of(RefreshPolicy.IMMEDIATE, RefreshPolicy.WAIT_FOR));
         write(time.chance(800) ? cluster.masters.state() : cluster.masters.recentState(), shard, refresh);
-        read(
-                time.pick(cluster.copies().stream()
-                        .filter(copy -> copy.getShard() == shard)
-                        .toList()),
-                refresh == RefreshPolicy.NONE,
-                5);
+        if (cluster.keepsPromises()) {
+            read(
+                    time.pick(cluster.copies().stream()
+                            .filter(copy -> copy.getShard() == shard)
+                            .toList()),
+                    refresh == RefreshPolicy.NONE,
+                    5);
+        }
     }
 
     /** Returns whether the primary has acknowledged the request. */

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 final class SimulatedCluster {
     static final String INDEX = "index";
     private static final int MAX_NODES = 5;
-    private static final long HEALING_MILLIS = 300_000;
+    static final long HEALING_MILLIS = 200_000;
 
     final SimulatedMasters masters;
     final List<SimulatedNode> nodes = new ArrayList<>();
@@ -37,8 +37,12 @@ final class SimulatedCluster {
     private final Scheduler time = Scheduler.current();
     private final SimulatedProcess outside = SimulatedProcess.current();
     private final String subnet;
-    private final List<Invariant> invariants =
-            List.of(new OnePrimaryPerTerm(), new PromotedOnlyFromInSync(), new NeverTwoCopiesOnANode(), history);
+    /** Of the present incarnation. */
+    private List<Invariant> invariants = List.of();
+
+    private boolean wasOwner;
+
+    private boolean isRehearsal;
 
     /** @param subnet the beginning of the addresses of its machines */
     SimulatedCluster(String subnet) {
@@ -49,6 +53,7 @@ final class SimulatedCluster {
     void start() {
         masters.elect(0);
         time.sleep(1000);
+        wasOwner = true;
         IntStream.range(0, 3).forEach(_ -> addNode(false));
         CreateIndexCommand.Builder index = CreateIndexCommand.newBuilder()
                 .setName(INDEX)
@@ -65,10 +70,46 @@ final class SimulatedCluster {
             }
             execute(command -> command.getUpdateClusterSettingsBuilder()
                     .putPersistent(ClusterSettings.SWEEP_INTERVAL.name(), "2s")
-                    .putPersistent(ClusterSettings.SWEEP_GRACE_PERIOD.name(), time.pick(List.of("0s", "0s", "3s"))));
+                    .putPersistent(ClusterSettings.SWEEP_GRACE_PERIOD.name(), time.pick(List.of("0s", "0s", "3s")))
+                    .putPersistent(ClusterSettings.SCRUB_INTERVAL.name(), time.pick(List.of("7d", "7d", "5s"))));
         }
         time.sleep(200);
         execute(command -> command.setCreateIndex(index));
+    }
+
+    /** Starts from the backup of another cluster, with an empty disk. It must do that cluster no harm. */
+    void rehearse(ClusterState backup) {
+        isRehearsal = true;
+        masters.restore(backup, Duration.ofSeconds(1), 0);
+        addNode(false);
+        time.sleep(3000 + time.draw(3000));
+        if (time.chance(500)) {
+            takeOver();
+        } else {
+            deleteIndex();
+        }
+    }
+
+    /** Whether the operator has ever given the bucket to this cluster. */
+    boolean wasOwner() {
+        return wasOwner;
+    }
+
+    void takeOver() {
+        wasOwner = true;
+        execute(command -> command.getStartOperationBuilder()
+                .setId("take-over-" + time.millis())
+                .setRepository(SimulatedBucket.REPOSITORY.getName())
+                .setTakeOver(true));
+    }
+
+    void deleteIndex() {
+        execute(command -> command.getDeleteIndexBuilder().addIndexUuids(index().getUuid()));
+    }
+
+    /** Whether the promises of its {@link History} hold. */
+    boolean keepsPromises() {
+        return !isRehearsal && !masters.state().indices().isEmpty();
     }
 
     void addNode(boolean isSearchOnly) {
@@ -103,10 +144,11 @@ final class SimulatedCluster {
         long end = time.millis() + HEALING_MILLIS;
         do {
             Invariant.require(time.millis() < end, "the cluster does not recover", describe());
-            nodes.forEach(SimulatedNode::start);
+
             execute(command -> command.getRerouteBuilder().setRetryFailed(true));
             time.sleep(2000);
-        } while (!shards().allMatch(shard -> clients.write(masters.state(), shard, RefreshPolicy.IMMEDIATE))
+        } while (masters.isRestoring()
+                || !shards().allMatch(shard -> clients.write(masters.state(), shard, RefreshPolicy.IMMEDIATE))
                 || !copies().stream()
                         .allMatch(copy -> copy.getState() == ShardRouting.State.STARTED
                                 && clients.read(copy, false, Integer.MAX_VALUE))
@@ -119,7 +161,17 @@ final class SimulatedCluster {
         if (Simulation.isTraced()) {
             Simulation.print("state", after.version(), describe());
         }
-        invariants.forEach(invariant -> invariant.committed(before, after));
+        if (!keepsPromises()) {
+            return;
+        }
+        if (invariants.isEmpty() || !before.clusterUuid().equals(after.clusterUuid())) {
+            // Restored masters forget the last changes, if no data node has heard of them.
+            invariants = List.of(
+                    new OnePrimaryPerTerm(), new PromotedOnlyFromInSync(), new NeverTwoCopiesOnANode(), history);
+            shards().forEach(history::audit);
+        } else {
+            invariants.forEach(invariant -> invariant.committed(before, after));
+        }
         Simulation.current().bucket.requireRecordedBlobs(after);
         List<ShardRouting> earlier = before.shards(index().getUuid());
         for (ShardRouting copy : copies()) {

@@ -43,6 +43,10 @@ final class SimulatedMasters {
     private final List<ClusterState> states = new ArrayList<>(List.of(ClusterState.UNKNOWN));
     private @Nullable Leader leader;
     private long term;
+    /** The state in the log of the masters, until they replace it; null: they have the last one. */
+    private @Nullable ClusterState backup;
+
+    private Duration adoptWait = Duration.ZERO;
 
     SimulatedMasters(SimulatedCluster cluster, String host) {
         this.cluster = cluster;
@@ -70,6 +74,24 @@ final class SimulatedMasters {
         leader.spawn(millis, leader::boot);
     }
 
+    /** An earlier state that has the index. */
+    ClusterState someBackup() {
+        return time.pick(
+                states.stream().filter(state -> !state.indices().isEmpty()).toList());
+    }
+
+    /** @param wait for the data nodes of the backup */
+    void restore(ClusterState from, Duration wait, long millis) {
+        backup = from;
+        adoptWait = wait;
+        term = from.term();
+        elect(millis);
+    }
+
+    boolean isRestoring() {
+        return backup != null;
+    }
+
     void kill() {
         if (leader != null) {
             leader.kill();
@@ -85,7 +107,9 @@ final class SimulatedMasters {
         }
 
         void boot() {
-            machine.publish(state());
+            String adopted = backup == null ? "" : backup.clusterUuid();
+            machine.setAdoptedUuid(adopted);
+            machine.publish(backup == null ? state() : backup);
             SimulatedNetwork network = Simulation.current().network;
             MeterRegistry meters = Simulation.noMeters();
             CommandQueue commands = new CommandQueue(this, meters);
@@ -118,7 +142,7 @@ final class SimulatedMasters {
                     this,
                     commands,
                     registry,
-                    new Adoption("", Duration.ofMinutes(2), commands::execute, JdkHooks::currentTimeMillis),
+                    new Adoption(adopted, adoptWait, commands::execute, JdkHooks::currentTimeMillis),
                     upgrade,
                     duties,
                     allocator,
@@ -139,7 +163,8 @@ final class SimulatedMasters {
         public void replicate(RecordBatch batch, Duration timeout) {
             time.sleep(time.draw(time.chance(30) ? 500 : 10));
             ClusterState before = state();
-            states.add(ClusterStateBuilder.apply(before, batch, term));
+            states.add(ClusterStateBuilder.apply(machine.current(), batch, term));
+            backup = null;
             cluster.committed(before, state());
             time.sleep(time.draw(3));
             machine.publish(state());

@@ -35,10 +35,13 @@ final class SimulatedNetwork {
     private final Map<String, Server> servers = new HashMap<>();
     private int lostInThousand;
     private int slowInThousand;
+    /** Many calls of this method are slow, so that the other kinds overtake them. */
+    private String slowMethod = "";
 
     void setFaulty(boolean isFaulty) {
         lostInThousand = isFaulty ? time.pick(List.of(0, 2, 10)) : 0;
         slowInThousand = isFaulty ? time.pick(List.of(0, 3, 20)) : 0;
+        slowMethod = isFaulty ? time.pick(List.of("", "Execute", "Execute", "WatchState", "Replicate")) : "";
         cut.clear();
         congested.clear();
     }
@@ -58,8 +61,15 @@ final class SimulatedNetwork {
         return cut.contains(link) || time.chance(lostInThousand);
     }
 
-    long delayMillis(Link link) {
-        return time.draw(congested.contains(link) || time.chance(slowInThousand) ? 3000 : 5);
+    /** The usual delay of the messages of a new call, in one direction. */
+    int usualMillis(MethodDescriptor<?, ?> method) {
+        return method.getBareMethodName().equals(slowMethod) && time.chance(200)
+                ? (method.getType().clientSendsOneMessage() ? 3000 : 700)
+                : 5;
+    }
+
+    long delayMillis(Link link, int usualMillis) {
+        return time.draw(congested.contains(link) || time.chance(slowInThousand) ? 3000 : usualMillis);
     }
 
     /** @param address {@code host:port} */

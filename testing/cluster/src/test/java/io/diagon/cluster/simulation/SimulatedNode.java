@@ -1,16 +1,20 @@
 package io.diagon.cluster.simulation;
 
+import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.simulation.jvm.SimulatedProcess;
 import io.diagon.datanode.DataNode;
 import io.diagon.datanode.settings.DataNodeSettings;
 import io.diagon.datanode.shard.NativeEngines;
+import io.diagon.datanode.shard.ShardStore;
 import io.diagon.datanode.shutdown.ShutdownReason;
+import io.diagon.storage.DurableFiles;
 import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -104,6 +108,30 @@ final class SimulatedNode {
 
     void pause(long millis) {
         process.pause(millis);
+    }
+
+    /** Runs for a time without the files of a copy. They come back unless another copy has taken their place. */
+    void restartWithout(ShardKey key, long millis) {
+        Path copy = new ShardStore(disk.root).directory(key);
+        Path hidden = disk.root.resolve("hidden");
+        if (Files.exists(copy) && !Files.exists(hidden)) {
+            kill();
+            disk.losePower();
+            Unchecked.call(() -> Files.move(copy, hidden));
+            start();
+            SimulatedProcess.current()
+                    .after(
+                            millis,
+                            () -> Unchecked.call(() -> {
+                                if (new ShardStore(disk.root).record(key) == null) {
+                                    kill();
+                                    DurableFiles.deleteTree(Files.createDirectories(copy));
+                                    Files.move(hidden, copy);
+                                    start();
+                                }
+                                return copy;
+                            }));
+        }
     }
 
     /** As after SIGTERM. */

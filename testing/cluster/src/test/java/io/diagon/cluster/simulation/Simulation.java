@@ -29,6 +29,7 @@ final class Simulation {
     final Path directory;
     final SimulatedNetwork network;
     final SimulatedBucket bucket;
+    final BlobDamage damage;
     final boolean usesBucket;
     final List<SimulatedCluster> clusters = new ArrayList<>();
     private final Scheduler time;
@@ -41,6 +42,7 @@ final class Simulation {
         this.directory = directory;
         this.network = new SimulatedNetwork();
         this.bucket = new SimulatedBucket(directory.resolve("bucket"));
+        this.damage = new BlobDamage(bucket);
         this.usesBucket = seed % 2 != 0;
     }
 
@@ -51,17 +53,7 @@ final class Simulation {
     /** Returns the first violation. */
     Optional<Throwable> run() throws IOException {
         Optional<Throwable> violation = time.run(this::scenario);
-        for (SimulatedCluster cluster : clusters) {
-            cluster.nodes.forEach(SimulatedNode::kill);
-            count(
-                    "acknowledged writes",
-                    cluster.shards()
-                            .map(shard -> cluster.history.acknowledged(shard).size())
-                            .sum());
-            count(
-                    "terms",
-                    cluster.shards().mapToLong(cluster.index()::getPrimaryTerms).sum());
-        }
+        clusters.forEach(cluster -> cluster.nodes.forEach(SimulatedNode::kill));
         count("seconds", time.millis() / 1000);
         DurableFiles.deleteTree(directory);
         return violation;
@@ -79,7 +71,41 @@ final class Simulation {
         cluster.faults.stop();
         network.setFaulty(false);
         bucket.setFaulty(false);
+        cluster.nodes.forEach(SimulatedNode::start);
+        damage.requireRepairOrReport(cluster);
         cluster.requireRecovery();
+        count(
+                "acknowledged writes",
+                cluster.shards()
+                        .map(shard -> cluster.history.acknowledged(shard).size())
+                        .sum());
+        count(
+                "terms",
+                cluster.shards().mapToLong(cluster.index()::getPrimaryTerms).sum());
+        if (usesBucket && clusters.size() == 1 && time.chance(200)) {
+            requireSweep(cluster);
+        }
+    }
+
+    /** The blobs of a deleted index go, unless a snapshot may name them. */
+    private void requireSweep(SimulatedCluster cluster) {
+        cluster.takeOver();
+        cluster.deleteIndex();
+        for (long end = time.millis() + SimulatedCluster.HEALING_MILLIS;
+                bucket.has("indices") && !bucket.has("snapshots");
+                time.sleep(1000)) {
+            Invariant.require(time.millis() < end, "the blobs of a deleted index stay");
+        }
+    }
+
+    /** Restores a backup of the masters into a second cluster that reaches the bucket, once. */
+    void rehearseRestore() {
+        if (clusters.size() == 1 && clusters.getFirst().index().getUploadsCount() > 0) {
+            count("second clusters", 1);
+            clusters.add(new SimulatedCluster("10.0.1."));
+            Thread.startVirtualThread(() ->
+                    clusters.getLast().rehearse(clusters.getFirst().masters.someBackup()));
+        }
     }
 
     /** A hash of the kinds and the times of all noted events. */
