@@ -190,6 +190,9 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                 && IndexSettings.DATA_LOCALITY.in(open.index().getSettingsMap()).equals("partial")) {
             return; // the sweep may have deleted the manifest that the state from the disk names
         }
+        if (!confirmed && wouldCreate(key, open.assignment())) {
+            return; // the masters may count this copy as in sync by now, and would promote an empty one
+        }
         IndexShard before = registry.find(key);
         RecoveryProgress recovery = before != null && before.recovery().continues(allocationId)
                 ? before.recovery()
@@ -229,6 +232,16 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
 
     private Executor starting(IndexMetadata index, ShardKey key) {
         return index.containsUploads(key.number()) ? opening.startingRemote() : opening.starting();
+    }
+
+    /** Whether the opening would give the allocation id to other files than those that have had it. */
+    private boolean wouldCreate(ShardKey key, ShardAssignment assignment) {
+        ShardRecord record = store.record(key);
+        return !assignment.inSync()
+                && !assignment.searchOnly()
+                && (record == null
+                        || !record.getAllocationId().equals(assignment.allocationId())
+                        || store.corruptionMarkers().find(key) != null);
     }
 
     private void promote(IndexShard shard, ShardAssignment assignment) {
