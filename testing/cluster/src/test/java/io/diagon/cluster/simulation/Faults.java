@@ -1,5 +1,6 @@
 package io.diagon.cluster.simulation;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.simulation.SimulatedNetwork.Link;
 import io.diagon.cluster.simulation.jvm.Scheduler;
@@ -7,6 +8,7 @@ import io.diagon.cluster.simulation.jvm.SimulatedProcess;
 import io.diagon.protocol.cluster.RerouteCommand;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.protocol.shard.ShardsRequest;
 import io.diagon.settings.IndexSettings;
@@ -27,6 +29,8 @@ final class Faults {
         RESTART,
         PARTITION,
         ISOLATION,
+        STALE_PRIMARY,
+        UNNOTICED_POWER_LOSS,
         CONGESTION,
         ELECTION,
         FAILED_SYNC,
@@ -111,9 +115,13 @@ final class Faults {
         }
         outside.after(delay, () -> {
             if (isActive) {
-                ShardRouting copy = time.pick(cluster.copies());
+                Kind kind = time.pick(kinds);
+                boolean needsPrimary = kind == Kind.STALE_PRIMARY || kind == Kind.UNNOTICED_POWER_LOSS;
+                ShardRouting copy = time.pick(cluster.copies().stream()
+                        .filter(each -> each.getPrimary() || !needsPrimary)
+                        .toList());
                 inject(
-                        time.pick(kinds),
+                        kind,
                         copy,
                         cluster.nodes.stream()
                                 .filter(node -> node.host.equals(cluster.host(copy)))
@@ -147,6 +155,19 @@ final class Faults {
                 impair(simulation.network.cut, node, cluster.masters.host, millis);
                 cluster.nodes.forEach(other -> impair(simulation.network.cut, node, other.host, time.draw(1 + millis)));
             }
+            case STALE_PRIMARY -> {
+                keepUninformed(copy, node, millis);
+                cluster.nodes.forEach(other -> impair(simulation.network.cut, node, other.host, time.draw(1500)));
+                outside.spawn(time.draw(500), () -> operate(Kind.CANCEL, copy, node));
+            }
+            case UNNOTICED_POWER_LOSS -> {
+                keepUninformed(copy, node, millis);
+                outside.after(time.draw(10), () -> {
+                    node.kill();
+                    node.disk.losePower();
+                    node.start();
+                });
+            }
             case ELECTION -> cluster.masters.elect(millis / 3);
             case FAILED_SYNC -> node.disk.failsNextSync = true;
             case FULL_DISK -> {
@@ -172,6 +193,17 @@ final class Faults {
             case DAMAGED_BLOB, MISSING_BLOB -> simulation.damage.inflict(cluster, kind == Kind.MISSING_BLOB);
             case NEW_NODE -> cluster.addNode(false);
             default -> outside.spawn(0, () -> operate(kind, copy, node));
+        }
+    }
+
+    /** The primary hears nothing from the masters, and gets writes from a coordinator that does not either. */
+    private void keepUninformed(ShardRouting primary, SimulatedNode node, int millis) {
+        Link link = new Link(cluster.masters.host, node.host);
+        simulation.network.cut.add(link);
+        outside.after(2000 + millis / 2, () -> simulation.network.cut.remove(link));
+        ClusterState known = cluster.masters.state();
+        for (int delay : List.of(0, time.draw(500), time.draw(2000))) {
+            outside.spawn(delay, () -> cluster.clients.write(known, primary.getShard(), RefreshPolicy.NONE));
         }
     }
 

@@ -31,6 +31,7 @@ final class OnePrimaryPerTerm implements Invariant {
 
     private void require(int shard, long term, String allocationId) {
         String known = primaries.putIfAbsent(new Term(shard, term), allocationId);
+        Simulation.count("terms", known == null ? 1 : 0);
         Invariant.require(
                 known == null || known.equals(allocationId),
                 "two primaries in a term",

@@ -77,6 +77,8 @@ enum Rule {
     A_STOPPED_PRIMARY_FAILS_ITS_REFRESHES("datanode/replication/PrimaryViews", "throw stopped;", ""),
     ONLY_THE_OWNER_CHANGES_THE_BUCKET("datanode/repository/Ownership", "if (owner.hasRefusal())", "if (false)"),
     RESTORE_THE_NEWEST_STATE("master/discovery/Adoption", "newest.known() ? newest : state", "state"),
+    CREATE_NO_COPY_BY_AN_OLD_STATE(
+            "datanode/cluster/ShardAssignmentReconciler", "!confirmed && wouldCreate(", "false && wouldCreate("),
     REPAIR_FROM_THE_DISK("datanode/scrub/BlobScrub", "storage.rewrite(broken);", "");
 
     private final String file;

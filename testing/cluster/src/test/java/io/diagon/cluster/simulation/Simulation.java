@@ -79,9 +79,7 @@ final class Simulation {
                 cluster.shards()
                         .map(shard -> cluster.history.acknowledged(shard).size())
                         .sum());
-        count(
-                "terms",
-                cluster.shards().mapToLong(cluster.index()::getPrimaryTerms).sum());
+
         if (usesBucket && clusters.size() == 1 && time.chance(200)) {
             requireSweep(cluster);
         }

@@ -5,6 +5,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -49,7 +50,8 @@ public final class ThreadHooks {
     }
 
     public static Executor delayedExecutor(long delay, TimeUnit unit, Executor executor) {
-        return work -> SimulatedProcess.current().spawn(unit.toMillis(delay), () -> executor.execute(work));
+        return work -> SimulatedProcess.current()
+                .spawn(unit.toMillis(delay), new FutureTask<>(() -> executor.execute(work), null));
     }
 
     public static <T> CompletableFuture<T> orTimeout(CompletableFuture<T> future, long timeout, TimeUnit unit) {
