@@ -17,9 +17,10 @@ import org.junit.jupiter.api.Test;
  * events. {@code -Ddiagon.simulation.runs} sets their number.
  */
 class ClusterSimulationTest {
-    private static final int RUNS = Integer.getInteger("diagon.simulation.runs", Suite.volume(24, 10_000));
+    private static final int RUNS =
+            Integer.getInteger("diagon.simulation.runs", Suite.volume(Faults.Kind.values().length, 10_000));
     /** One of so many runs is repeated, and must be the same again. */
-    private static final int REPEAT_EVERY = 25;
+    private static final int REPEAT_EVERY = 23;
 
     @Test
     void acknowledgedWritesSurviveAllFaultsAndTheClusterRecovers() throws IOException {

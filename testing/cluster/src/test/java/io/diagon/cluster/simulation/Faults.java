@@ -115,7 +115,7 @@ final class Faults {
         }
         outside.after(delay, () -> {
             if (isActive) {
-                Kind kind = time.pick(kinds);
+                Kind kind = time.chance(250) ? simulation.mainFault : time.pick(kinds);
                 boolean needsPrimary = kind == Kind.STALE_PRIMARY || kind == Kind.UNNOTICED_POWER_LOSS;
                 ShardRouting copy = time.pick(cluster.copies().stream()
                         .filter(each -> each.getPrimary() || !needsPrimary)

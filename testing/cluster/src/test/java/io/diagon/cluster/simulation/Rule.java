@@ -9,9 +9,7 @@ import java.util.stream.Collectors;
 /** The rules that keep acknowledged writes safe and visible, each with a change of the product that breaks it. */
 enum Rule {
     ACKNOWLEDGE_WHEN_ALL_IN_SYNC_HAVE_IT(
-            "datanode/replication/PrimaryGroup",
-            "return awaitAcknowledged(logged.maxSeqNo(),",
-            "return awaitAcknowledged(-1,"),
+            "datanode/replication/PrimaryGroup", "return await(logged.maxSeqNo(),", "return await(-1,"),
     SYNC_BEFORE_ANSWERING("datanode/replication/ReplicaSession", "open.translog().sync(end);", ""),
     WAIT_FOR_THE_COMMITTED_REMOVAL(
             "datanode/replication/ReplicaSender",
@@ -28,7 +26,7 @@ enum Rule {
             "datanode/shard/ShardMaintenance",
             "translog.trim(commit(),",
             "translog.trim(Math.max(commit(), shard.replicationState().maxSeqNo()),"),
-    REPLAY_BEFORE_A_PROMOTION("datanode/shard/IndexShard", "new LogReplay(this, open, writes).run();", ""),
+    REPLAY_BEFORE_A_PROMOTION("datanode/shard/IndexShard", "new LogReplay(this, open, writes)::run", "() -> {}"),
     REFRESH_WAITS_FOR_THE_COPIES(
             "datanode/replication/PrimaryViews", ">= wanted.generation", ">= wanted.generation - 1"),
     START_ONLY_WITH_THE_REQUIRED_VIEW("datanode/replication/ReplicaSender", "&& views.hasRequiredView()", ""),

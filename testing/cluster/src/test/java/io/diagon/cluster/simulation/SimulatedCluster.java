@@ -100,7 +100,8 @@ final class SimulatedCluster {
         execute(command -> command.getStartOperationBuilder()
                 .setId("take-over-" + time.millis())
                 .setRepository(SimulatedBucket.REPOSITORY.getName())
-                .setTakeOver(true));
+                .getTakeOverBuilder()
+                .setAcceptDataLoss(true));
     }
 
     void deleteIndex() {

@@ -31,6 +31,9 @@ final class Simulation {
     final SimulatedBucket bucket;
     final BlobDamage damage;
     final boolean usesBucket;
+    /** Consecutive seeds go through all kinds. */
+    final Faults.Kind mainFault;
+
     final List<SimulatedCluster> clusters = new ArrayList<>();
     private final Scheduler time;
     private long fingerprint;
@@ -43,7 +46,8 @@ final class Simulation {
         this.network = new SimulatedNetwork();
         this.bucket = new SimulatedBucket(directory.resolve("bucket"));
         this.damage = new BlobDamage(bucket);
-        this.usesBucket = seed % 2 != 0;
+        this.mainFault = Faults.Kind.values()[Math.floorMod(seed, Faults.Kind.values().length)];
+        this.usesBucket = time.chance(350) || mainFault.needsBucket();
     }
 
     static Simulation current() {
