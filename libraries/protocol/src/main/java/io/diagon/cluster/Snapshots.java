@@ -55,7 +55,8 @@ public final class Snapshots {
 
     /** Whether the repository of the index may have newer uploads than the state, so that its primaries must wait. */
     public static boolean awaitsScan(ClusterState state, IndexMetadata index) {
-        return index.getPrimaryTermsList().stream().anyMatch(term -> term > 0)
+        return (index.getUploadsCount() > 0
+                        || index.getInSyncList().stream().anyMatch(copies -> copies.getAllocationIdsCount() > 0))
                 && state.snapshots().getOperationsList().stream()
                         .anyMatch(operation ->
                                 operation.hasScan() && operation.getRepository().equals(Uploads.repository(index)));
