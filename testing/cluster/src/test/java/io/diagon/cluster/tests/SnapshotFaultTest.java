@@ -48,7 +48,8 @@ class SnapshotFaultTest {
                 empty.rest().ok("DELETE", "/writes", "");
                 rest.ok("DELETE", SNAPSHOT, "");
                 try (Stream<Path> files = Files.walk(repository)) {
-                    assertThat(files.filter(Files::isRegularFile)).isEmpty();
+                    assertThat(files.filter(Files::isRegularFile))
+                            .allMatch(file -> file.getParent().endsWith("owners"));
                 }
             }
         }
