@@ -128,6 +128,7 @@ check:
 	scripts/prerequisites $(CLANG_FORMAT)
 	scripts/maven spotless:check
 	$(CLANG_FORMAT) --dry-run --Werror $(CPP)
+	scripts/columns
 	scripts/lint
 
 clean:

@@ -20,20 +20,22 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /**
- * Sends searches, writes, gets and small bulk requests through an ingress at a constant rate until a file exists. Then reads every acknowledged
- * document.
+ * Sends searches, writes, gets and small bulk requests through an ingress at a constant rate until a file exists. Then
+ * reads every acknowledged document.
  *
- * <p>{@code java Load.java URL HOST INDEX PREFIX RATE STOP_FILE [tolerant]}, with the password of admin in the variable {@code PASSWORD}. Prints a
- * summary. Exits with 1 if a document is lost or, unless tolerant, if a request failed or missed a shard.
+ * <p>{@code java Load.java URL HOST INDEX PREFIX RATE STOP_FILE [tolerant]}, with the password of admin in the variable
+ * {@code PASSWORD}. Prints a summary. Exits with 1 if a document is lost or, unless tolerant, if a request failed or
+ * missed a shard.
  */
 public final class Load {
-    private static final Pattern WHOLE = Pattern.compile("\"timed_out\"\\s*:\\s*false.*\"failed\"\\s*:\\s*0", Pattern.DOTALL);
-    private static final String SEARCH =
-            """
+    private static final Pattern WHOLE =
+            Pattern.compile("\"timed_out\"\\s*:\\s*false." + "*\"failed\"\\s*:\\s*0", Pattern.DOTALL);
+    private static final String SEARCH = """
             {"query": {"match": {"text": "number"}}, "size": 5, "aggs": {"rest": {"terms": {"field": "rest"}}}}""";
     private static final int BATCH = 5;
-    private static final String LOGIN =
-            "Basic " + Base64.getEncoder().encodeToString(("admin:" + System.getenv("PASSWORD")).getBytes(StandardCharsets.UTF_8));
+    private static final String LOGIN = "Basic "
+            + Base64.getEncoder()
+                    .encodeToString(("admin:" + System.getenv("PASSWORD")).getBytes(StandardCharsets.UTF_8));
 
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -75,7 +77,12 @@ public final class Load {
         List<String> lost = lost();
         System.out.printf(
                 "%d requests in %d s, failed %d, slowest %s ms; %d documents acknowledged, lost %d%n",
-                count, (System.nanoTime() - start) / 1_000_000_000L, failures.size(), slowest, acknowledged.size(), lost.size());
+                count,
+                (System.nanoTime() - start) / 1_000_000_000L,
+                failures.size(),
+                slowest,
+                acknowledged.size(),
+                lost.size());
         failures.stream().limit(5).forEach(System.err::println);
         lost.stream().limit(5).forEach(id -> System.err.println("lost " + id));
         return lost.isEmpty() && (tolerant || failures.isEmpty()) ? 0 : 1;
@@ -86,7 +93,8 @@ public final class Load {
         long start = System.nanoTime();
         try {
             switch (kind) {
-                case "search" -> expect(WHOLE.matcher(send(200, "POST", "/_search", SEARCH)).find(), "partial response");
+                case "search" ->
+                    expect(WHOLE.matcher(send(200, "POST", "/_search", SEARCH)).find(), "partial response");
                 case "write" -> {
                     send(201, "PUT", "/_create/" + prefix + number, source(number));
                     acknowledge(prefix + number);
@@ -117,7 +125,12 @@ public final class Load {
     private void bulk(long number) throws IOException, InterruptedException {
         StringBuilder body = new StringBuilder();
         for (int i = 0; i < BATCH; i++) {
-            body.append("{\"index\": {\"_id\": \"").append(prefix).append(number).append('-').append(i).append("\"}}\n");
+            body.append("{\"index\": {\"_id\": \"")
+                    .append(prefix)
+                    .append(number)
+                    .append('-')
+                    .append(i)
+                    .append("\"}}\n");
             body.append(source(number + i)).append('\n');
         }
         String answer = send(200, "POST", "/_bulk", body.toString());
@@ -128,7 +141,8 @@ public final class Load {
     }
 
     private static String source(long number) {
-        return "{\"text\": \"document number " + number + "\", \"value\": " + number + ", \"rest\": \"r" + number % 7 + "\"}";
+        return "{\"text\": \"document number " + number + "\", \"value\": " + number + ", \"rest\": \"r" + number % 7
+                + "\"}";
     }
 
     private void acknowledge(String id) {
@@ -147,7 +161,8 @@ public final class Load {
         HttpRequest request = HttpRequest.newBuilder(URI.create(base + "/" + index + path))
                 .timeout(Duration.ofSeconds(60))
                 .header("Host", host)
-                // nginx closes idle connections when it reloads. A request that is sent on one at that moment fails before it reaches a node.
+                // nginx closes idle connections when it reloads. A request that is sent on one at that moment fails
+                // before it reaches a node.
                 .header("Connection", "close")
                 .header("Authorization", LOGIN)
                 .header("Content-Type", "application/json")

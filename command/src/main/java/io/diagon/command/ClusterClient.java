@@ -18,7 +18,10 @@ import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The REST API of the cluster at {@code --url}, or else of the node in {@code --dir}. Only that node gets the password from its directory. */
+/**
+ * The REST API of the cluster at {@code --url}, or else of the node in {@code --dir}. Only that node gets the password
+ * from its directory.
+ */
 final class ClusterClient {
     @Mixin
     NodeDirectory directory = new NodeDirectory();

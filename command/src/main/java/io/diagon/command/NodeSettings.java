@@ -12,7 +12,10 @@ import java.util.function.BiConsumer;
 final class NodeSettings {
     private NodeSettings() {}
 
-    /** Writes the defaults to a file, so that {@code diagon.yaml} can override them. Returns the settings that it must not override. */
+    /**
+     * Writes the defaults to a file, so that {@code diagon.yaml} can override them. Returns the settings that it must
+     * not override.
+     */
     static Map<String, Object> prepare(Installation installation, NodeDirectory directory, NodeDirectory.Launch launch)
             throws IOException {
         try (OutputStream file = Files.newOutputStream(directory.path().resolve("defaults.properties"))) {

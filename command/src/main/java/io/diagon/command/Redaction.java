@@ -14,15 +14,17 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * Removes documents and secrets from the files of a bug report. Messages have their fixed text first and their values last, so a message is cut at its
- * first value. That loses some causes of errors, but needs no list of the messages that quote a document.
+ * Removes documents and secrets from the files of a bug report. Messages have their fixed text first and their values
+ * last, so a message is cut at its first value. That loses some causes of errors, but needs no list of the messages
+ * that quote a document.
  *
  * @param names of indices and nodes; these values stay, with the number of a shard
  */
 record Redaction(Set<String> names) {
     private static final String REMOVED = "<removed>";
     private static final Pattern SECRET_KEY = Pattern.compile(
-            "(?i).*(password|secret|credential|[._-]key$|token$|synonyms$|words$|rules$|word_list$).*|_meta|meta|input_arguments|headers|labels|username|script|null_value|value");
+            "(?i).*(password|secret|credential|[._-]key$|token$|synonyms$|words$|rules$|word_list$).*|_meta|meta|"
+                    + "input_arguments|headers|labels|username|script|null_value|value");
     private static final Set<String> MESSAGE_KEYS = Set.of("reason", "details", "lost", "explanation");
     private static final Pattern LOGIN_IN_URL = Pattern.compile("(?<=://)[^/@\\s]*@");
     private static final Pattern WORDS_AND_VALUE =
@@ -34,7 +36,8 @@ record Redaction(Set<String> names) {
     private static final Pattern LOG_LINE = Pattern.compile("(\\d{4}-\\S+ +[A-Z]+ \\d+ --- .*? : )(.*)");
     /** The class of an exception, a frame of Java, and the signal and frames in the report of a crashed JVM. */
     private static final Pattern CODE = Pattern.compile(
-            "(Caused by: )?([a-z]\\w*\\.){2,}[\\w$]+(Exception|Error)\\b|\\t+at [\\w$./<>@]+\\([\\w .:]*\\)|#  SIG[A-Z]+|[CV]  \\[\\S+\\.so.*|j  \\S+\\+\\d+");
+            "(Caused by: )?([a-z]\\w*\\.){2,}[\\w$]+(Exception|Error)\\b|\\t+at [\\w$./<>@]+\\([\\w .:]*\\)|#  "
+                    + "SIG[A-Z]+|[CV]  \\[\\S+\\.so.*|j  \\S+\\+\\d+");
 
     JsonNode json(JsonNode value) {
         return json("", value);

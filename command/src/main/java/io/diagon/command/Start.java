@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Starts a node in the background, and waits until it is ready.",
-            "The directory remembers all options but -E. Lasting settings go into its file diagon.yaml, and options of the JVM into DIAGON_JAVA_OPTS."
+            "The directory remembers all options but -E. Lasting settings go into its file diagon.yaml, "
+                    + "and options of the JVM into DIAGON_JAVA_OPTS."
         })
 final class Start implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -39,8 +40,8 @@ final class Start implements Callable<Integer> {
 
     @Option(
             names = "--secure",
-            description =
-                    "Turns on TLS and logins. Creates certificates and a password for admin, unless DIRECTORY/security exists.")
+            description = "Turns on TLS and logins. Creates certificates and a password for admin, "
+                    + "unless DIRECTORY/security exists.")
     boolean wantsSecurity;
 
     @Option(
@@ -145,7 +146,8 @@ final class Start implements Callable<Integer> {
                 try (ServerSocket socket = new ServerSocket(number, 1, InetAddress.getByName(launch.host()))) {
                     if (socket.getInetAddress().isAnyLocalAddress()) {
                         throw new CommandFailure(
-                                "--host goes into the certificate, so it must be the name or the address that clients use");
+                                "--host goes into the certificate, so it must be the name or the address "
+                                        + "that clients use");
                     }
                 } catch (IOException | IllegalArgumentException unusable) {
                     throw new CommandFailure(

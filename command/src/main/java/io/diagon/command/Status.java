@@ -9,8 +9,8 @@ import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "status",
-        description =
-                "Shows the node and the health of its cluster. Exits with 1 if that is red, and with 3 if the node does not run.")
+        description = "Shows the node and the health of its cluster. Exits with 1 if that is red, "
+                + "and with 3 if the node does not run.")
 final class Status implements Callable<Integer> {
     @Mixin
     ClusterClient cluster = new ClusterClient();

@@ -18,8 +18,9 @@ import org.springframework.context.annotation.FullyQualifiedAnnotationBeanNameGe
         excludeFilters = @ComponentScan.Filter(ManagementContextConfiguration.class))
 public class CoordinatorApplication {
     /**
-     * The JVM does not preempt a virtual thread that computes. With one carrier thread per core, as by default, as many long requests would stop all
-     * other virtual threads. With more carriers the kernel shares the cores. Each costs a stack, once it is needed.
+     * The JVM does not preempt a virtual thread that computes. With one carrier thread per core, as by default, as many
+     * long requests would stop all other virtual threads. With more carriers the kernel shares the cores. Each costs a
+     * stack, once it is needed.
      */
     private static final int CARRIERS_PER_CORE = 16;
 

@@ -104,8 +104,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A data node without Spring, for an application, the standalone process or a test, which may run several. This class creates, starts and stops all
- * parts of the node, because their order matters. That is why the file has over 400 lines.
+ * A data node without Spring, for an application, the standalone process or a test, which may run several. This class
+ * creates, starts and stops all parts of the node, because their order matters. That is why the file has over 400
+ * lines.
  */
 public final class DataNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataNode.class);
@@ -173,7 +174,8 @@ public final class DataNode implements AutoCloseable {
      * Locks the data directory. Everything else begins with {@link #start}.
      *
      * @param channels opens channels to masters and other data nodes by role and {@code host:port}
-     * @param shutdownReason tells why the node shuts down; called when the shutdown begins, and again for some seconds while it throws
+     * @param shutdownReason tells why the node shuts down; called when the shutdown begins, and again for some seconds
+     *     while it throws
      */
     public DataNode(
             DataNodeSettings settings,

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Brings the shards and their primary groups in line with the cluster state: the changed ones at once, and all of them in turn, which repeats
- * what has failed. Thread-safe.
+ * Brings the shards and their primary groups in line with the cluster state: the changed ones at once, and all of them
+ * in turn, which repeats what has failed. Thread-safe.
  */
 final class ShardSweep {
     /** A node with more shards repeats failed work later than after a second, but spends no more CPU on idle shards. */

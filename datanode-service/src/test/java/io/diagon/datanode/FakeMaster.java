@@ -35,7 +35,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** A master with one index of one shard. The test assigns the copies; the master keeps the in-sync set like a real one. */
+/**
+ * A master with one index of one shard. The test assigns the copies; the master keeps the in-sync set like a real one.
+ */
 final class FakeMaster extends MasterServiceGrpc.MasterServiceImplBase {
     static final String INDEX = "books";
     static final String UUID = "books-uuid";

@@ -8,7 +8,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/** A pool of memory blocks outside the heap for the arguments and answers of native calls. Each block belongs to one call at a time. */
+/**
+ * A pool of memory blocks outside the heap for the arguments and answers of native calls. Each block belongs to one
+ * call at a time.
+ */
 final class CallMemory {
     static final int BLOCK_BYTES = 64 * 1024;
 

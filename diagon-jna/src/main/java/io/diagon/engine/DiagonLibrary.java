@@ -4,7 +4,8 @@ import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 
 /**
- * The functions of {@code diagon.h}. Pointers are addresses of memory outside the heap. The header describes sizes, ownership and errors.
+ * The functions of {@code diagon.h}. Pointers are addresses of memory outside the heap. The header describes sizes,
+ * ownership and errors.
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */

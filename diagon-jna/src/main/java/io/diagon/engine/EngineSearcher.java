@@ -2,10 +2,16 @@ package io.diagon.engine;
 
 import com.google.protobuf.ByteString;
 
-/** Searches a shard at a point in time, and keeps its files until it is closed. Thread-safe. Requests and answers are protobuf messages. */
+/**
+ * Searches a shard at a point in time, and keeps its files until it is closed. Thread-safe. Requests and answers are
+ * protobuf messages.
+ */
 public interface EngineSearcher extends AutoCloseable {
 
-    /** Grows with every refresh that changes something. Searchers of one engine with equal generations see the same documents. */
+    /**
+     * Grows with every refresh that changes something. Searchers of one engine with equal generations see the same
+     * documents.
+     */
     long generation();
 
     /**

@@ -1,7 +1,8 @@
 package io.diagon.engine;
 
 /**
- * A shard as a refresh or a merge has left it: exactly the operations up to the checkpoint. It keeps its segments readable until it is closed.
+ * A shard as a refresh or a merge has left it: exactly the operations up to the checkpoint. It keeps its segments
+ * readable until it is closed.
  *
  * @param handle of the native engine; 0: none
  * @param generation ascends from 1 while the engine is open

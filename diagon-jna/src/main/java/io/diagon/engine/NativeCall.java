@@ -18,8 +18,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call into the engine, with the memory outside the heap for its arguments and its answer. Owned by one thread. Most calls need no more
- * than a block from the pool.
+ * One call into the engine, with the memory outside the heap for its arguments and its answer. Owned by one thread.
+ * Most calls need no more than a block from the pool.
  */
 final class NativeCall implements AutoCloseable {
     /** sizeof(diagon_buffer): an address and a length. */

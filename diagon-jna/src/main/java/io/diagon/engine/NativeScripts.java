@@ -49,7 +49,10 @@ public final class NativeScripts {
         this.host = host;
     }
 
-    /** Runs a search or fetch whose scripts go to the host. Needs a platform thread. Rethrows the exception of a script that fails. */
+    /**
+     * Runs a search or fetch whose scripts go to the host. Needs a platform thread. Rethrows the exception of a script
+     * that fails.
+     */
     public static <T> T with(ScriptHost host, Supplier<T> request) {
         NativeScripts scripts = new NativeScripts(host);
         DiagonLibrary.diagon_script_set_host(UPCALL);

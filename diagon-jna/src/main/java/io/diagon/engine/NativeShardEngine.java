@@ -61,7 +61,10 @@ public final class NativeShardEngine implements ShardEngine {
         }
     }
 
-    /** The checkpoint of the commit in the directory, and the names and locations of its segments. Generation 0: there is none. */
+    /**
+     * The checkpoint of the commit in the directory, and the names and locations of its segments. Generation 0: there
+     * is none.
+     */
     public static ShardView describeCommit(Path directory) {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument path = call.argument(directory.toAbsolutePath().toString());
@@ -96,10 +99,12 @@ public final class NativeShardEngine implements ShardEngine {
 
     /**
      * Limits the native memory of all shards of this process together. Requests that need more fail with
-     * {@code circuit_breaking_exception}. Buffered documents are written to segments when they use a quarter of the limit.
+     * {@code circuit_breaking_exception}. Buffered documents are written to segments when they use a quarter of the
+     * limit.
      *
      * @param bytes 0: no limit
-     * @param processBytes large requests also fail while the process has more resident memory, without mapped files; 0: no limit
+     * @param processBytes large requests also fail while the process has more resident memory, without mapped files; 0:
+     *     no limit
      */
     public static void limitMemory(long bytes, long processBytes) {
         DiagonLibrary.diagon_memory_limit(bytes, processBytes);

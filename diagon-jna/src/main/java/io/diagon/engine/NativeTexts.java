@@ -13,7 +13,9 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
-/** Passes the engine's requests for tokens, dates and regular expressions to the {@link TextLibrary} of this process. */
+/**
+ * Passes the engine's requests for tokens, dates and regular expressions to the {@link TextLibrary} of this process.
+ */
 public final class NativeTexts {
     public static final TextLibrary LIBRARY = new TextLibrary();
 
@@ -24,8 +26,10 @@ public final class NativeTexts {
 
     private NativeTexts() {}
 
-    /** Calls the engine from a thread that must not wait. The calls fail with {@code WORKER_THREAD_REQUIRED} instead of running Lucene's analyzers
-     * or waiting for the disk. */
+    /**
+     * Calls the engine from a thread that must not wait. The calls fail with {@code WORKER_THREAD_REQUIRED} instead of
+     * running Lucene's analyzers or waiting for the disk.
+     */
     public static <T> T onEventLoop(Supplier<T> calls) {
         return ScopedValue.where(ON_EVENT_LOOP, true).call(calls::get);
     }

@@ -20,7 +20,10 @@ record NativeTransfer(long handle) implements ViewTransfer {
         return ScopedValue.where(LISTENER, listener).call(merge::getAsInt);
     }
 
-    /** Must not throw: an exception that leaves an upcall ends the process. After a failure, the next view carries the segment. */
+    /**
+     * Must not throw: an exception that leaves an upcall ends the process. After a failure, the next view carries the
+     * segment.
+     */
     static void onCall(long handle) {
         try (ViewTransfer merged = new NativeTransfer(handle)) {
             LISTENER.get().accept(merged);

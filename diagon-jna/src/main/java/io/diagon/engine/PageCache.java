@@ -18,7 +18,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The pages of remote segments on the local disk. Shards name the cache by {@code ShardConfig.cache}. Thread-safe. */
 public final class PageCache implements AutoCloseable {
-    /** Reads the bytes that the size and the location of a file name. It must not block, and its result must complete in a bounded time. */
+    /**
+     * Reads the bytes that the size and the location of a file name. It must not block, and its result must complete in
+     * a bounded time.
+     */
     @FunctionalInterface
     public interface Loader {
         CompletableFuture<ByteString> load(ViewFile range);

@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes and searches one shard. It has no network, translog or threads of its own. Thread-safe: write batches run one at a time, and
- * searches run beside them. Every method throws {@link io.diagon.error.SearchException} on failure. After {@code CORRUPT_INDEX} or
- * {@code IO} the engine is unusable.
+ * Indexes and searches one shard. It has no network, translog or threads of its own. Thread-safe: write batches run one
+ * at a time, and searches run beside them. Every method throws {@link io.diagon.error.SearchException} on failure.
+ * After {@code CORRUPT_INDEX} or {@code IO} the engine is unusable.
  */
 public interface ShardEngine extends AutoCloseable {
 
@@ -49,7 +49,10 @@ public interface ShardEngine extends AutoCloseable {
     /** Returns the view of the last refresh, merge or installation. The caller closes it. */
     EngineView acquireView();
 
-    /** Makes the view durable. Then the translog may delete the operations up to its checkpoint. No other commit may run since it was acquired. */
+    /**
+     * Makes the view durable. Then the translog may delete the operations up to its checkpoint. No other commit may run
+     * since it was acquired.
+     */
     void commit(EngineView view);
 
     /** Refreshes and commits a shard that has no other copies. */
@@ -75,7 +78,10 @@ public interface ShardEngine extends AutoCloseable {
         }
     }
 
-    /** Makes a view of the primary searchable. The directory has the files that the current view lacks, and the call moves segments out of it. */
+    /**
+     * Makes a view of the primary searchable. The directory has the files that the current view lacks, and the call
+     * moves segments out of it.
+     */
     void install(ShardView view, Path incoming);
 
     /**
@@ -89,7 +95,10 @@ public interface ShardEngine extends AutoCloseable {
     /** Merges to at most this many segments, without deleted documents. Searches and writes run meanwhile. */
     void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes, Consumer<ViewTransfer> listener);
 
-    /** Reads the local segments that have a location in the view from there from now on. Returns whether there were any. The next commit deletes their files. */
+    /**
+     * Reads the local segments that have a location in the view from there from now on. Returns whether there were any.
+     * The next commit deletes their files.
+     */
     default boolean releaseFiles(ShardView uploaded) {
         return false;
     }
@@ -109,7 +118,9 @@ public interface ShardEngine extends AutoCloseable {
     /** Fails with {@code CORRUPT_INDEX} if a file from another copy does not match its checksums. */
     default void verifyReceived(Path file) {}
 
-    /** Reads the codes and graphs of all vectors into the page cache, or asks the operating system to drop them from it. */
+    /**
+     * Reads the codes and graphs of all vectors into the page cache, or asks the operating system to drop them from it.
+     */
     void cacheVectors(boolean cached);
 
     /** Closes without a commit. Open searchers stay valid until they are closed. */

@@ -10,7 +10,10 @@ import java.lang.invoke.MethodHandles;
 final class Upcalls {
     private Upcalls() {}
 
-    /** Returns the address of a C function that calls the static method {@code onCall} of the class. It is valid until the process ends. */
+    /**
+     * Returns the address of a C function that calls the static method {@code onCall} of the class. It is valid until
+     * the process ends.
+     */
     static long addressOf(Class<?> receiver, FunctionDescriptor signature) {
         try {
             MethodHandle target = MethodHandles.lookup().findStatic(receiver, "onCall", signature.toMethodType());

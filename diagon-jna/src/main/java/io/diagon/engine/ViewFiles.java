@@ -35,7 +35,9 @@ public final class ViewFiles {
         return map(view, file -> file.toBuilder().clearLocation().build());
     }
 
-    /** Gives each segment the location of an uploaded one with the same content. The other segments stay as they are. */
+    /**
+     * Gives each segment the location of an uploaded one with the same content. The other segments stay as they are.
+     */
     public static ShardView withLocations(ShardView view, List<ViewFile> uploaded) {
         Map<String, BlobLocation> locations = new HashMap<>();
         uploaded.forEach(file -> locations.put(contentId(file), file.getLocation()));

@@ -7,7 +7,10 @@ import io.diagon.protocol.view.ShardView;
 public interface ViewTransfer extends AutoCloseable {
     ShardView description();
 
-    /** Returns at most {@code length} bytes of a file of the description. Fails with {@code CORRUPT_INDEX} if they do not match their checksums. */
+    /**
+     * Returns at most {@code length} bytes of a file of the description. Fails with {@code CORRUPT_INDEX} if they do
+     * not match their checksums.
+     */
     ByteString read(String file, long offset, int length);
 
     @Override

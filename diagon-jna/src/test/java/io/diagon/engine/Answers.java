@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Compares the answers of two engines. The numbers of documents may differ, so documents are identified by their ids. */
+/**
+ * Compares the answers of two engines. The numbers of documents may differ, so documents are identified by their ids.
+ */
 final class Answers {
     private static final double SCORE_TOLERANCE = 1e-5;
     private static final double METRIC_TOLERANCE = 1e-9;

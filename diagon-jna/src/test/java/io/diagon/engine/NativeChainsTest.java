@@ -21,7 +21,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each native chain has the tokens, offsets, positions and types of its twin in Lucene. A parameter that Lucene ignores makes the twin. */
+/**
+ * Each native chain has the tokens, offsets, positions and types of its twin in Lucene. A parameter that Lucene ignores
+ * makes the twin.
+ */
 class NativeChainsTest {
     private static final List<AnalysisComponent> CHAINS = List.of(
             component("standard", "standard").build(),

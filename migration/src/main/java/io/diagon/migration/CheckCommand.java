@@ -17,7 +17,8 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Says what works in Diagon, what works after a change, and what blocks. Exits with 1 if something blocks.",
-            "It changes neither cluster: a temporary Diagon on this machine judges the definitions. With --to, it also finds names that are taken."
+            "It changes neither cluster: a temporary Diagon on this machine judges the definitions. With --to, "
+                    + "it also finds names that are taken."
         })
 final class CheckCommand implements Callable<Integer> {
     @Mixin

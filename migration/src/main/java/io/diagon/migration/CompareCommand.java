@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "compare",
         sortOptions = false,
-        description =
-                "Sends reads to both clusters, and writes a page about answers, latencies and sizes. Exits with 1 if an answer differs.")
+        description = "Sends reads to both clusters, and writes a page about answers, latencies and sizes. "
+                + "Exits with 1 if an answer differs.")
 final class CompareCommand implements Callable<Integer> {
     private static final Duration PAGE_INTERVAL = Duration.ofSeconds(10);
 

@@ -14,7 +14,8 @@ import picocli.CommandLine.Mixin;
         name = "copy",
         sortOptions = false,
         description = {
-            "Copies definitions and documents, and compares counts and checksums. Exits with 1 if something blocks or differs.",
+            "Copies definitions and documents, and compares counts and checksums. "
+                    + "Exits with 1 if something blocks or differs.",
             "After an interruption, the same command goes on."
         })
 final class CopyCommand implements Callable<Integer> {

@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
         name = "follow",
         sortOptions = false,
         description = {
-            "Repeats the changes of the old cluster after a copy, until you stop it. Prints the lag, and \"equal\" when there are no more writes.",
+            "Repeats the changes of the old cluster after a copy, until you stop it. Prints the lag, "
+                    + "and \"equal\" when there are no more writes.",
             "It moves the same things as the last copy. Policies and final pipelines pause in Diagon until --finish."
         })
 final class FollowCommand implements Callable<Integer> {
@@ -38,8 +39,8 @@ final class FollowCommand implements Callable<Integer> {
 
     @Option(
             names = "--finish",
-            description =
-                    "Waits until the old cluster has no more writes, and ends the migration. Exits with 1 if they differ.")
+            description = "Waits until the old cluster has no more writes, and ends the migration. "
+                    + "Exits with 1 if they differ.")
     boolean finishes;
 
     @Option(names = "--force", description = "With --finish, ends the migration even if the clusters differ.")

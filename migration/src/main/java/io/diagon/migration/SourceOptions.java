@@ -24,8 +24,8 @@ final class SourceOptions {
     @Option(
             names = "--snapshot",
             paramLabel = "REPOSITORY:NAME",
-            description =
-                    "Reads the documents from this snapshot. REPOSITORY is a directory, s3://BUCKET/PATH, or its name in the old cluster.")
+            description = "Reads the documents from this snapshot. REPOSITORY is a directory, s3://BUCKET/PATH, "
+                    + "or its name in the old cluster.")
     @Nullable
     String snapshot;
 

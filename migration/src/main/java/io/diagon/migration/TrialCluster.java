@@ -13,7 +13,10 @@ import org.apache.lucene.util.IOUtils;
 
 /** An empty Diagon of this installation, in a temporary directory. It ends with this process. */
 final class TrialCluster {
-    /** The ports of the node stay below those of outgoing connections. Another process may have one, so a start is repeated. */
+    /**
+     * The ports of the node stay below those of outgoing connections. Another process may have one, so a start is
+     * repeated.
+     */
     private static final int FIRST_PORT = 20_000;
 
     private static final int PORTS = 10_000;

@@ -6,8 +6,9 @@ import java.lang.management.MemoryType;
 import javax.management.NotificationEmitter;
 
 /**
- * Keeps the heap near the size of its live objects. The serial collector of Java 25 expands the old generation up to {@code -Xmx} before it collects it.
- * So a bulk load of 140 MB left 150 MB of garbage there. This class starts a full collection after a smaller growth, which pauses the process for 0.1 s.
+ * Keeps the heap near the size of its live objects. The serial collector of Java 25 expands the old generation up to
+ * {@code -Xmx} before it collects it. So a bulk load of 140 MB left 150 MB of garbage there. This class starts a full
+ * collection after a smaller growth, which pauses the process for 0.1 s.
  */
 final class HeapTrimmer {
     private static final long MIN_GROWTH_BYTES = 16 << 20;

@@ -24,11 +24,12 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.grpc.client.DefaultGrpcChannelFactory;
 
 /**
- * Runs a whole cluster in one process: a master, a data node and a coordinator. They start in this order and stop in reverse order.
+ * Runs a whole cluster in one process: a master, a data node and a coordinator. They start in this order and stop in
+ * reverse order.
  *
- * <p>{@code --key=value} sets a property of all three services. {@code --master.key=value}, {@code --data-node.key=value} and {@code
- * --coordinator.key=value} set it for one service only. All files are in {@code --diagon.path.data}; the default is in the user's home directory
- * and does not depend on the working directory.
+ * <p>{@code --key=value} sets a property of all three services. {@code --master.key=value},
+ * {@code --data-node.key=value} and {@code --coordinator.key=value} set it for one service only. All files are in
+ * {@code --diagon.path.data}; the default is in the user's home directory and does not depend on the working directory.
  */
 public final class StandaloneApplication implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StandaloneApplication.class);
@@ -99,7 +100,8 @@ public final class StandaloneApplication implements AutoCloseable {
                             "spring.config.name=" + configuration,
                             "management.metrics.use-global-registry=false",
                             // The port of the coordinator's metrics has to use Netty, but Tomcat is here too.
-                            "spring.autoconfigure.exclude=org.springframework.boot.tomcat.autoconfigure.actuate.web.server.TomcatReactiveManagementContextAutoConfiguration",
+                            "spring.autoconfigure.exclude=org.springframework.boot.tomcat.autoconfigure.actuate.web."
+                                    + "server.TomcatReactiveManagementContextAutoConfiguration",
                             "logging.level.org.opensearch=off", // as in a data node, whose levels the next role resets
                             "diagon.shutdown.grace=0s",
                             "diagon.path.data="
@@ -131,8 +133,9 @@ public final class StandaloneApplication implements AutoCloseable {
     }
 
     /**
-     * Lets the services call each other by in-process gRPC channels instead of sockets. Each service has an in-process server with the port of
-     * its network server as its name. The network server stays available, so nodes in other processes can join.
+     * Lets the services call each other by in-process gRPC channels instead of sockets. Each service has an in-process
+     * server with the port of its network server as its name. The network server stays available, so nodes in other
+     * processes can join.
      */
     private static final class InProcessChannels implements ApplicationContextInitializer<GenericApplicationContext> {
         private static final String PORT = "spring.grpc.server.port";

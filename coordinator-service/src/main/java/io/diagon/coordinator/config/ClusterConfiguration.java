@@ -123,7 +123,10 @@ class ClusterConfiguration {
         return new Registration(master, HEARTBEAT_INTERVAL);
     }
 
-    /** Registers when the HTTP server listens, because the port is unknown before. Ignores the management server, which has a port of its own. */
+    /**
+     * Registers when the HTTP server listens, because the port is unknown before. Ignores the management server, which
+     * has a port of its own.
+     */
     @Bean
     ApplicationListener<WebServerInitializedEvent> registrationStart(
             Registration registration, DiscoveryProperties properties) {
@@ -141,8 +144,9 @@ class ClusterConfiguration {
     }
 
     /**
-     * The coordinator is ready when it knows the users, and a cluster state that lists it. An older state may come from a master that has just restarted, and
-     * name nodes that are gone. Without a leader, it becomes ready after a while and stays so, because it can still serve searches.
+     * The coordinator is ready when it knows the users, and a cluster state that lists it. An older state may come from
+     * a master that has just restarted, and name nodes that are gone. Without a leader, it becomes ready after a while
+     * and stays so, because it can still serve searches.
      */
     @Bean
     HealthIndicator clusterStateHealthIndicator(

@@ -18,15 +18,16 @@ import org.springframework.grpc.client.GrpcChannelFactory;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Opens gRPC channels to masters and data nodes. Channels to data nodes run on the event loops that also serve clients. Other settings are in
- * coordinator.yaml.
+ * Opens gRPC channels to masters and data nodes. Channels to data nodes run on the event loops that also serve clients.
+ * Other settings are in coordinator.yaml.
  */
 final class GrpcChannels {
     /** Large enough for bulk requests and large pages of hits. Larger messages are rejected. */
     private static final int MAX_MESSAGE_BYTES = 128 << 20;
 
     /**
-     * The share of the heap that one response may use. Data nodes send documents in several responses, so only a single document can be this large.
+     * The share of the heap that one response may use. Data nodes send documents in several responses, so only a single
+     * document can be this large.
      */
     private static final double MAX_HEAP_SHARE = 0.4;
 

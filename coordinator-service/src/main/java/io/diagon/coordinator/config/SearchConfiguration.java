@@ -177,8 +177,8 @@ class SearchConfiguration {
     }
 
     /**
-     * The maximum number of aggregation buckets in a response: the cluster setting {@code search.max_buckets}, or the coordinator's own setting if it
-     * is not set.
+     * The maximum number of aggregation buckets in a response: the cluster setting {@code search.max_buckets}, or the
+     * coordinator's own setting if it is not set.
      */
     static final class BucketLimit implements IntSupplier {
         private final Supplier<ClusterState> state;

@@ -1,4 +1,6 @@
-/** Creates and connects the coordinator's components as Spring beans. The components themselves do not depend on Spring. */
+/**
+ * Creates and connects the coordinator's components as Spring beans. The components themselves do not depend on Spring.
+ */
 @NullMarked
 package io.diagon.coordinator.config;
 

@@ -41,7 +41,10 @@ record BodyDecoder(String encoding, ContentFormat format) {
         }
     };
 
-    /** The content type of a request body is not supported. The response is a 406 with a plain text reason, as in OpenSearch. */
+    /**
+     * The content type of a request body is not supported. The response is a 406 with a plain text reason, as in
+     * OpenSearch.
+     */
     static final class NotAcceptableException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -78,7 +81,10 @@ record BodyDecoder(String encoding, ContentFormat format) {
         return !equals(NONE);
     }
 
-    /** @throws SearchException PARSING if the body is malformed, CONTENT_TOO_LONG or CIRCUIT_BREAKING if the result is too large */
+    /**
+     * @throws SearchException PARSING if the body is malformed, CONTENT_TOO_LONG or CIRCUIT_BREAKING if the result is
+     *     too large
+     */
     void decode(RequestBodies.Body body) {
         try {
             if (!encoding.equals(IDENTITY)) {

@@ -27,8 +27,9 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the page of the console and its files from the class path. They contain no data of the cluster, so they need no login. Each file is read and
- * compressed at its first use. Browsers revalidate their copies, so an upgrade takes effect with the next page load. Thread-safe.
+ * Serves the page of the console and its files from the class path. They contain no data of the cluster, so they need
+ * no login. Each file is read and compressed at its first use. Browsers revalidate their copies, so an upgrade takes
+ * effect with the next page load. Thread-safe.
  */
 final class ConsoleFiles {
     private static final String ROOT = "/_console";
@@ -67,7 +68,8 @@ final class ConsoleFiles {
                 .collect(Collectors.joining(",", "{\"imports\":{", "}}"));
         // Chromium sets style attributes when the user types over a selection in the editor.
         policy = "default-src 'none'; script-src 'self' 'sha256-" + sha256(importMap.getBytes(UTF_8))
-                + "'; style-src 'self'; style-src-attr 'unsafe-inline'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+                + "'; style-src 'self'; style-src-attr 'unsafe-inline'; img-src 'self'; connect-src 'self'; "
+                + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
     }
 
     /** Whether {@link #respond} answers the request. */

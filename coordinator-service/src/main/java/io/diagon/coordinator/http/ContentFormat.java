@@ -19,7 +19,10 @@ import tools.jackson.dataformat.cbor.CBORFactory;
 import tools.jackson.dataformat.smile.SmileFactory;
 import tools.jackson.dataformat.yaml.YAMLFactory;
 
-/** The formats of bodies. For a response, the URL parameter {@code format} selects one, or else the header {@code Accept}. */
+/**
+ * The formats of bodies. For a response, the URL parameter {@code format} selects one, or else the header
+ * {@code Accept}.
+ */
 enum ContentFormat {
     JSON("json", "; charset=UTF-8", DocumentJson.FACTORY),
     YAML("yaml", "", new YAMLFactory()),
@@ -59,7 +62,10 @@ enum ContentFormat {
         return JSON;
     }
 
-    /** The value of the URL parameter for the header {@code Accept}, or else for a body that is not JSON. Null if neither names a format. */
+    /**
+     * The value of the URL parameter for the header {@code Accept}, or else for a body that is not JSON. Null if
+     * neither names a format.
+     */
     static @Nullable String accepted(@Nullable String accept, @Nullable String bodyType) {
         ContentFormat format = accept == null ? null : ofMediaType(accept);
         if (format != null) {
@@ -69,7 +75,10 @@ enum ContentFormat {
         return ofBody == null || ofBody == JSON ? null : ofBody.parameter;
     }
 
-    /** Also takes the types of vendors, such as {@code application/vnd.elasticsearch+json; compatible-with=7}. Null: another type. */
+    /**
+     * Also takes the types of vendors, such as {@code application/vnd.elasticsearch+json; compatible-with=7}. Null:
+     * another type.
+     */
     static @Nullable ContentFormat ofMediaType(String header) {
         if (header.equals("application/json")) {
             return JSON;

@@ -10,7 +10,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Lets pages of other origins call the API from a browser (Fetch standard, section 3.2). The names are those of OpenSearch.
+ * Lets pages of other origins call the API from a browser (Fetch standard, section 3.2). The names are those of
+ * OpenSearch.
  *
  * @param allowOrigin origins with commas between them, {@code *}, or a regular expression between slashes
  * @param maxAge how many seconds a browser may remember the answer to a preflight request
@@ -65,7 +66,10 @@ record Cors(
                 && request.headers().contains(HttpHeaderNames.ACCESS_CONTROL_REQUEST_METHOD);
     }
 
-    /** A form on any web page can make a browser send a POST, with the password that it remembers or to a cluster on its own machine. */
+    /**
+     * A form on any web page can make a browser send a POST, with the password that it remembers or to a cluster on its
+     * own machine.
+     */
     static void rejectOtherSites(HttpRequest request) {
         String site =
                 request.method().equals(HttpMethod.POST) ? request.headers().get("sec-fetch-site") : null;

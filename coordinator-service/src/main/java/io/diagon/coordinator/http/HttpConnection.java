@@ -26,9 +26,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of one client. Lets a request log in, reads its whole body, lets the dispatcher process it, and only then starts with the next one. Requests
- * for management endpoints are passed on to Spring Boot's handlers. All methods except {@link #write}, {@link #finish} and {@link #close} run on the
- * connection's event loop.
+ * The connection of one client. Lets a request log in, reads its whole body, lets the dispatcher process it, and only
+ * then starts with the next one. Requests for management endpoints are passed on to Spring Boot's handlers. All methods
+ * except {@link #write}, {@link #finish} and {@link #close} run on the connection's event loop.
  */
 final class HttpConnection extends ChannelDuplexHandler {
     /** After this time, a body has to arrive at the minimum rate. */
@@ -59,8 +59,8 @@ final class HttpConnection extends ChannelDuplexHandler {
     private boolean isForManagement;
     private boolean isDrainingQueue;
     /**
-     * Whether the last response is sent but the client still sends its body. If the connection were closed now, the client would not read the
-     * response.
+     * Whether the last response is sent but the client still sends its body. If the connection were closed now, the
+     * client would not read the response.
      */
     private volatile boolean isClosing;
 
@@ -115,7 +115,10 @@ final class HttpConnection extends ChannelDuplexHandler {
         ctx.fireChannelWritabilityChanged();
     }
 
-    /** Only responses of management endpoints pass here. Spring Boot's server may leave the connection without anybody who reads the next request. */
+    /**
+     * Only responses of management endpoints pass here. Spring Boot's server may leave the connection without anybody
+     * who reads the next request.
+     */
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         ChannelPromise sent = promise.unvoid();
@@ -219,7 +222,10 @@ final class HttpConnection extends ChannelDuplexHandler {
         }
     }
 
-    /** @param rejection why the request is rejected; null: it is processed. The rest of a rejected request's body is discarded */
+    /**
+     * @param rejection why the request is rejected; null: it is processed. The rest of a rejected request's body is
+     *     discarded
+     */
     private void process(Incoming current, @Nullable Exception rejection) {
         isProcessing = true;
         processed = current.body().memory();

@@ -13,8 +13,9 @@ import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * All client connections. They stay open between requests. If there are more than the limit, those with only failed logins are closed first, then those that have been idle longest.
- * During shutdown each connection closes after its current response.
+ * All client connections. They stay open between requests. If there are more than the limit, those with only failed
+ * logins are closed first, then those that have been idle longest. During shutdown each connection closes after its
+ * current response.
  */
 final class HttpConnections implements SmartLifecycle {
     /** One sixteenth of the connections is closed at a time, so that the search for idle ones runs rarely. */

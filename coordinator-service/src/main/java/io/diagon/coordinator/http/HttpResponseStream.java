@@ -28,8 +28,9 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the response to one request. A short response is sent at once with its length; a long one is sent in chunks. Writing blocks while two chunks
- * wait for the client. So on an event loop, a long response fails with {@link BlockingRequiredException} before anything is sent.
+ * Writes the response to one request. A short response is sent at once with its length; a long one is sent in chunks.
+ * Writing blocks while two chunks wait for the client. So on an event loop, a long response fails with
+ * {@link BlockingRequiredException} before anything is sent.
  */
 final class HttpResponseStream extends OutputStream {
     private static final int FIRST_BYTES = 4 << 10;
@@ -40,7 +41,10 @@ final class HttpResponseStream extends OutputStream {
 
     /** How long to wait for a client that does not read. */
     private static final long WRITE_TIMEOUT_SECONDS = 60;
-    /** The same while memory is short, since the response holds memory that other requests need. A client has to read 128 kB/s then. */
+    /**
+     * The same while memory is short, since the response holds memory that other requests need. A client has to read
+     * 128 kB/s then.
+     */
     private static final long SHORT_WRITE_TIMEOUT_SECONDS = 2;
 
     private final HttpConnection connection;
@@ -160,7 +164,10 @@ final class HttpResponseStream extends OutputStream {
                 : Unpooled.wrappedBuffer(gzip.compress(bytes, size, isLast));
     }
 
-    /** Compresses the parts of one response. It takes the fastest level, because short responses are written on an event loop. */
+    /**
+     * Compresses the parts of one response. It takes the fastest level, because short responses are written on an event
+     * loop.
+     */
     private static final class Gzip {
         private final ByteArrayOutputStream compressed = new ByteArrayOutputStream();
         private @Nullable GZIPOutputStream stream;

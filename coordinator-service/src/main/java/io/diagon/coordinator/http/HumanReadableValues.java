@@ -8,7 +8,10 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.SerializableString;
 import tools.jackson.core.util.JsonGeneratorDelegate;
 
-/** Applies {@code human=true}: adds {@code "time": "1.5s"} to {@code "time_in_millis": 1500}, and the same for sizes in bytes. */
+/**
+ * Applies {@code human=true}: adds {@code "time": "1.5s"} to {@code "time_in_millis": 1500}, and the same for sizes in
+ * bytes.
+ */
 final class HumanReadableValues extends JsonGeneratorDelegate {
     private static final String MILLIS = "_in_millis";
     private static final String NANOS = "_in_nanos";

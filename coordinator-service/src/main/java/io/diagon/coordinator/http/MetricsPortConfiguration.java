@@ -7,7 +7,9 @@ import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
 
-/** Limits the memory of the separate port of probes and metrics. It has no logins, so a connection serves one request. */
+/**
+ * Limits the memory of the separate port of probes and metrics. It has no logins, so a connection serves one request.
+ */
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
 class MetricsPortConfiguration {
     @Bean

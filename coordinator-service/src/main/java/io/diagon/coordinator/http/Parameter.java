@@ -10,8 +10,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declaration of a URL parameter. A route rejects the parameters that it does not list. Its handler reads each of the others with
- * {@link RestRequest#get}, unless it is declared {@link #withoutEffect}. {@code ParameterDeclarationsTest} checks this, and finds declarations only in static fields.
+ * The declaration of a URL parameter. A route rejects the parameters that it does not list. Its handler reads each of
+ * the others with {@link RestRequest#get}, unless it is declared {@link #withoutEffect}.
+ * {@code ParameterDeclarationsTest} checks this, and finds declarations only in static fields.
  *
  * @param <T> the type of its value
  */

@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The URL parameters and path variables of a request. Only its {@link Parameter declaration} gives the value of a URL parameter. */
+/**
+ * The URL parameters and path variables of a request. Only its {@link Parameter declaration} gives the value of a URL
+ * parameter.
+ */
 public final class ParameterValues {
     private final Map<String, String> texts;
 

@@ -13,15 +13,18 @@ import tools.jackson.core.filter.FilteringGeneratorDelegate;
 import tools.jackson.core.filter.TokenFilter;
 
 /**
- * Filters JSON by paths, for {@code filter_path}. The elements of a path are separated by dots; {@code *} matches within an element, {@code **} any
- * number of elements.
+ * Filters JSON by paths, for {@code filter_path}. The elements of a path are separated by dots; {@code *} matches
+ * within an element, {@code **} any number of elements.
  */
 final class PathFilter extends TokenFilter {
     /** How many names each filter caches the result for. Hits repeat the same names. */
     private static final int MAX_KNOWN = 256;
 
     private final Patterns patterns;
-    /** The pattern elements that the next name is compared with. The patterns bound their number, not the depth of the JSON. */
+    /**
+     * The pattern elements that the next name is compared with. The patterns bound their number, not the depth of the
+     * JSON.
+     */
     private final BitSet states;
 
     private final boolean keep;
@@ -48,7 +51,9 @@ final class PathFilter extends TokenFilter {
             return new Patterns(elements, starts);
         }
 
-        /** Adds the elements that may follow the name to {@code after}. Returns whether a pattern ends with the name. */
+        /**
+         * Adds the elements that may follow the name to {@code after}. Returns whether a pattern ends with the name.
+         */
         boolean step(BitSet states, String name, BitSet after) {
             BitSet open = (BitSet) states.clone();
             for (int state = open.nextSetBit(0); state >= 0; state = open.nextSetBit(state + 1)) {

@@ -17,8 +17,8 @@ import java.io.OutputStream;
 import java.util.Arrays;
 
 /**
- * Buffers request bodies. One limit applies to each body, another one to all bodies together. Memory is reserved as a body arrives, not by its {@code
- * Content-Length}.
+ * Buffers request bodies. One limit applies to each body, another one to all bodies together. Memory is reserved as a
+ * body arrives, not by its {@code Content-Length}.
  */
 final class RequestBodies {
     private static final int FIRST_BYTES = 8 << 10;

@@ -11,11 +11,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the request lines and headers that have arrived without a login. Anybody can send them, and the HTTP decoder keeps them on the heap. Above the limit,
- * the connection with the most bytes is closed, so ordinary requests still get in. Thread-safe.
+ * Limits the request lines and headers that have arrived without a login. Anybody can send them, and the HTTP decoder
+ * keeps them on the heap. Above the limit, the connection with the most bytes is closed, so ordinary requests still get
+ * in. Thread-safe.
  */
 final class RequestHeads {
-    /** A decoded header of five bytes takes over a hundred. So this many bytes on the wire fill about a tenth of the heap. */
+    /**
+     * A decoded header of five bytes takes over a hundred. So this many bytes on the wire fill about a tenth of the
+     * heap.
+     */
     static final long DEFAULT_LIMIT = Runtime.getRuntime().maxMemory() / 200;
 
     private final long limit;
@@ -38,7 +42,10 @@ final class RequestHeads {
     final class Counter extends ChannelInboundHandlerAdapter {
         private final Channel channel;
         private long bytes;
-        /** The part of the total. It follows {@link #bytes} after each read, so a request that logs in at once does not change the total. */
+        /**
+         * The part of the total. It follows {@link #bytes} after each read, so a request that logs in at once does not
+         * change the total.
+         */
         private final AtomicLong reported = new AtomicLong();
 
         private Counter(Channel channel) {

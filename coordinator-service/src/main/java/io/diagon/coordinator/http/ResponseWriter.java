@@ -12,7 +12,10 @@ import tools.jackson.core.PrettyPrinter;
 import tools.jackson.core.util.DefaultIndenter;
 import tools.jackson.core.util.DefaultPrettyPrinter;
 
-/** Writes responses, and applies the URL parameters {@code format}, {@code pretty}, {@code human} and {@code filter_path}. */
+/**
+ * Writes responses, and applies the URL parameters {@code format}, {@code pretty}, {@code human} and
+ * {@code filter_path}.
+ */
 final class ResponseWriter {
     private static final DefaultIndenter INDENTER = new DefaultIndenter("  ", "\n");
 

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
- * Processes every request of the REST API: finds its route, authorizes it, calls the handler, writes the response or the error, and records metrics.
+ * Processes every request of the REST API: finds its route, authorizes it, calls the handler, writes the response or
+ * the error, and records metrics.
  */
 final class RestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RestDispatcher.class);
@@ -51,7 +52,8 @@ final class RestDispatcher {
     }
 
     /**
-     * Processes a request. Must be called on the event loop of its connection. Work that may block moves to a virtual thread.
+     * Processes a request. Must be called on the event loop of its connection. Work that may block moves to a virtual
+     * thread.
      *
      * @param rejection why the request is rejected without being processed; null: it is processed
      */
@@ -201,7 +203,10 @@ final class RestDispatcher {
             }
         }
 
-        /** Takes the next step on the thread that receives the last response of a data node. If the step may block, a virtual thread takes it. */
+        /**
+         * Takes the next step on the thread that receives the last response of a data node. If the step may block, a
+         * virtual thread takes it.
+         */
         private void await(PendingResult<RestResponse> pending) {
             AtomicBoolean woken = new AtomicBoolean();
             long wakeAt = pending.responses().wakeAt();
@@ -251,7 +256,10 @@ final class RestDispatcher {
             });
         }
 
-        /** Works for the request's user and in its trace, and adds the client's {@code X-Opaque-Id} to everything that is logged meanwhile. */
+        /**
+         * Works for the request's user and in its trace, and adds the client's {@code X-Opaque-Id} to everything that
+         * is logged meanwhile.
+         */
         private void inContext(Runnable work) {
             if (opaqueId == null) {
                 CurrentUser.run(body.memory().user(), () -> trace.run(work));

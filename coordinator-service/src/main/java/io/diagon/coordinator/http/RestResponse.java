@@ -16,7 +16,10 @@ public sealed interface RestResponse {
         void write(JsonGenerator json);
     }
 
-    /** JSON that is written directly to the connection. Everything that can fail has to be done before. The body may be written twice. */
+    /**
+     * JSON that is written directly to the connection. Everything that can fail has to be done before. The body may be
+     * written twice.
+     */
     record JsonResponse(int status, Body body) implements RestResponse {}
 
     /** The body of an error, to which {@code filter_path} does not apply. */

@@ -32,7 +32,8 @@ public final class RestRoutes {
     /**
      * The routes that match a path.
      *
-     * @param variables the values of the path variables, in the order of the path; each route has its own names for them
+     * @param variables the values of the path variables, in the order of the path; each route has its own names for
+     *     them
      */
     record Match(Map<RestMethod, RestRoute> routes, List<String> variables) {}
 
@@ -63,7 +64,9 @@ public final class RestRoutes {
                 method, path, action, handler, byName(parameters), contentType, false, RestApi.of(method, path)));
     }
 
-    /** Registers the refusal of an API that is not supported. It accepts any URL parameter and newline-delimited JSON. */
+    /**
+     * Registers the refusal of an API that is not supported. It accepts any URL parameter and newline-delimited JSON.
+     */
     public void onUnsupported(RestMethod method, String path, RestHandler handler) {
         add(new RestRoute(method, path, Action.UNSUPPORTED, handler, Map.of(), null, false, RestApi.OTHER));
     }

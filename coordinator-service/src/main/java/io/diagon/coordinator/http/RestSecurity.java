@@ -9,7 +9,10 @@ import io.netty.handler.codec.http.HttpRequest;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Lets requests in. A request logs in as soon as its head has arrived, so that strangers cannot fill the memory with bodies. */
+/**
+ * Lets requests in. A request logs in as soon as its head has arrived, so that strangers cannot fill the memory with
+ * bodies.
+ */
 @FunctionalInterface
 public interface RestSecurity {
     RestSecurity OFF = (_, _) -> Login.UNRESTRICTED;

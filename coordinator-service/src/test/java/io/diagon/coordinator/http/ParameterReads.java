@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds the parameters that a handler reads: the declarations that its bytecode loads, or that of a method or lambda which it reaches. */
+/**
+ * Finds the parameters that a handler reads: the declarations that its bytecode loads, or that of a method or lambda
+ * which it reaches.
+ */
 final class ParameterReads {
     private static final ClassDesc PARAMETER = ClassDesc.of(Parameter.class.getName());
 

@@ -23,7 +23,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** A data node whose documents have 200 KB each. Like a real one, it returns about a megabyte of them in one response. */
+/**
+ * A data node whose documents have 200 KB each. Like a real one, it returns about a megabyte of them in one response.
+ */
 final class LargeDocumentsNode implements AutoCloseable {
     static final int DOCUMENT_BYTES = 200_000;
     private static final int PORTION = 6;

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Checks that a coordinator with a heap of 128 MB and few connections rejects requests that are too large for it, and serves the next one. */
+/**
+ * Checks that a coordinator with a heap of 128 MB and few connections rejects requests that are too large for it, and
+ * serves the next one.
+ */
 class SmallHeapTest {
     private static final int MAX_CONNECTIONS = 64;
 

@@ -26,7 +26,10 @@ public final class IndexingPressure {
         void close();
     }
 
-    /** Reserves memory for a request of the {@link CurrentUser}. A request larger than the limit is accepted when it is alone, since it could never succeed otherwise. The request breaker still applies. */
+    /**
+     * Reserves memory for a request of the {@link CurrentUser}. A request larger than the limit is accepted when it is
+     * alone, since it could never succeed otherwise. The request breaker still applies.
+     */
     public Permit acquire(long bytes) {
         diskSpace.requireFree(bytes);
         String user = CurrentUser.name();

@@ -3,7 +3,10 @@ package io.diagon.datanode.admission;
 import io.diagon.memory.RequestMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts the heap that one response takes until it is sent. Documents are sent in portions; the coordinator requests the rest. */
+/**
+ * Counts the heap that one response takes until it is sent. Documents are sent in portions; the coordinator requests
+ * the rest.
+ */
 public final class ResponseMemory implements AutoCloseable {
     /** Larger portions save few round trips, and fewer of them fit into memory at the same time. */
     private static final long PORTION_BYTES = 4 << 20;

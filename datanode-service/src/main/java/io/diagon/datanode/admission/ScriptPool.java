@@ -11,12 +11,15 @@ import io.diagon.script.shard.ShardScripts;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Threads for the code of users, and the node's compiled scripts. Slow scripts only delay each other, because all other work has other pools. */
+/**
+ * Threads for the code of users, and the node's compiled scripts. Slow scripts only delay each other, because all other
+ * work has other pools.
+ */
 public record ScriptPool(WorkerPool threads, Scripts scripts) {
 
     /**
-     * Whether a search or fetch has met a script, and must start again in this pool. The node can not know that before: it does not parse requests, and
-     * a percolator finds scripts in documents.
+     * Whether a search or fetch has met a script, and must start again in this pool. The node can not know that before:
+     * it does not parse requests, and a percolator finds scripts in documents.
      */
     public static boolean isRequiredBy(Throwable failure) {
         return failure instanceof SearchException known && known.code() == ErrorCode.SCRIPT_HOST_REQUIRED;

@@ -8,8 +8,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which kinds of tasks are short, from the moving average of their times. Short tasks run on the event loop that received them, because to wake
- * a thread of a pool and the event loop again takes longer than they do. All others run in a pool, because an event loop serves many calls.
+ * Knows which kinds of tasks are short, from the moving average of their times. Short tasks run on the event loop that
+ * received them, because to wake a thread of a pool and the event loop again takes longer than they do. All others run
+ * in a pool, because an event loop serves many calls.
  *
  * <p>A kind whose entry was overwritten by another kind is not known to be short. Thread-safe.
  */
@@ -41,7 +42,10 @@ public final class ShortTasks {
         return isOf(kind, entry) && (entry & MAX_MICROS) * count < LIMIT_MICROS;
     }
 
-    /** Runs a task on the calling event loop. Returns null if it needs Lucene's analyzers or the disk; the next tasks of its kind then go to a pool. */
+    /**
+     * Runs a task on the calling event loop. Returns null if it needs Lucene's analyzers or the disk; the next tasks of
+     * its kind then go to a pool.
+     */
     public <T> @Nullable T tryOnEventLoop(long kind, Supplier<T> task) {
         try {
             return NativeTexts.onEventLoop(task);

@@ -40,9 +40,14 @@ public record ThreadPools(
         WorkerPool upload) {
     /** Queue size of pools whose tasks are bounded by the number of shards. */
     private static final int SHARD_TASKS = 20_000;
-    /** Less than the calls that a coordinator allows for each node, so that waiting scripts leave some to other searches. */
+    /**
+     * Less than the calls that a coordinator allows for each node, so that waiting scripts leave some to other
+     * searches.
+     */
     private static final int SCRIPT_SEARCHES = 400;
-    /** These threads mostly wait for a repository. More would search more cold shards at once, but each takes memory. */
+    /**
+     * These threads mostly wait for a repository. More would search more cold shards at once, but each takes memory.
+     */
     private static final int REMOTE_THREADS = 16;
 
     public static ThreadPools of(DataNodeSettings.Limits limits) {

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A fixed number of platform threads with a bounded queue, for native calls: these would pin the carrier of a virtual thread. The threads are never
- * interrupted.
+ * A fixed number of platform threads with a bounded queue, for native calls: these would pin the carrier of a virtual
+ * thread. The threads are never interrupted.
  */
 public final class WorkerPool implements AutoCloseable {
     private final String name;
@@ -28,7 +28,9 @@ public final class WorkerPool implements AutoCloseable {
         this(name, threads, 0, queueCapacity, platformThreads(name));
     }
 
-    /** A pool in which the long tasks of some users do not delay the first task of another; see {@link FairExecutor}. */
+    /**
+     * A pool in which the long tasks of some users do not delay the first task of another; see {@link FairExecutor}.
+     */
     public static WorkerPool withSpareThreads(String name, int threads, int queueCapacity) {
         return new WorkerPool(name, threads, threads, queueCapacity, platformThreads(name));
     }
@@ -54,12 +56,18 @@ public final class WorkerPool implements AutoCloseable {
         return this;
     }
 
-    /** Work that may wait for a repository runs in a pool with many threads. So a slow bucket does not delay the work on other shards. */
+    /**
+     * Work that may wait for a repository runs in a pool with many threads. So a slow bucket does not delay the work on
+     * other shards.
+     */
     public WorkerPool orRemote(boolean mayWait) {
         return mayWait ? remote : this;
     }
 
-    /** Queues the task for the current user. Fails with {@code REJECTED_EXECUTION} if the queue, or the share of the user, is full. */
+    /**
+     * Queues the task for the current user. Fails with {@code REJECTED_EXECUTION} if the queue, or the share of the
+     * user, is full.
+     */
     public void execute(Runnable task) {
         try {
             executor.execute(task);
@@ -72,8 +80,8 @@ public final class WorkerPool implements AutoCloseable {
     }
 
     /**
-     * Runs the work on a thread of the pool and waits for it. The caller is a virtual thread. An interrupt does not end the wait, because the work
-     * continues.
+     * Runs the work on a thread of the pool and waits for it. The caller is a virtual thread. An interrupt does not end
+     * the wait, because the work continues.
      */
     public <T> T call(Supplier<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();

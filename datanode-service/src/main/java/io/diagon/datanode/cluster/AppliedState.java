@@ -29,7 +29,10 @@ public final class AppliedState {
         return true;
     }
 
-    /** Waits until the state matches or the timeout ends. Returns the current state, which does not match after a timeout. */
+    /**
+     * Waits until the state matches or the timeout ends. Returns the current state, which does not match after a
+     * timeout.
+     */
     public synchronized ClusterState await(Predicate<ClusterState> wanted, Duration timeout)
             throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();

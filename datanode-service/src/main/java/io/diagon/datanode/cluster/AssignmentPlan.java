@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Compares the shards that the cluster state assigns to a node with the shards that are on the node. A pure function. */
+/**
+ * Compares the shards that the cluster state assigns to a node with the shards that are on the node. A pure function.
+ */
 public final class AssignmentPlan {
     /**
      * A shard as it is on this node.
@@ -113,7 +115,10 @@ public final class AssignmentPlan {
         }
     }
 
-    /** An open primary never becomes a replica, and an open replica never becomes a different copy. A new primary starts anew. */
+    /**
+     * An open primary never becomes a replica, and an open replica never becomes a different copy. A new primary starts
+     * anew.
+     */
     private static boolean mustReopen(LocalCopy view, ShardRouting copy) {
         boolean isOther = !view.allocationId().equals(copy.getAllocationId());
         return copy.getPrimary() ? isOther && copy.getCreateEmpty() : isOther || view.primary();

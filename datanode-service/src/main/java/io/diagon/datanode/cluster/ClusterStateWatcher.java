@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
 /** Follows the cluster state by long polls. While no master answers, the node continues with the last known state. */
 public final class ClusterStateWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterStateWatcher.class);
-    /** Short, because a poll does not notice that its master is gone with its host. An idle poll costs less than a heartbeat. */
+    /**
+     * Short, because a poll does not notice that its master is gone with its host. An idle poll costs less than a
+     * heartbeat.
+     */
     private static final Duration POLL = Duration.ofSeconds(3);
     /** Time for the response, in addition to the time that the master may hold the poll. */
     private static final Duration RESPONSE_TIME = Duration.ofSeconds(3);
@@ -52,8 +55,8 @@ public final class ClusterStateWatcher implements AutoCloseable {
     }
 
     /**
-     * Takes states only after the master has registered the node. Before, the master may take a restarted node for the process that ended, and its
-     * state says that the primaries of this node have been open all the time.
+     * Takes states only after the master has registered the node. Before, the master may take a restarted node for the
+     * process that ended, and its state says that the primaries of this node have been open all the time.
      */
     private void run() {
         try {
@@ -97,7 +100,9 @@ public final class ClusterStateWatcher implements AutoCloseable {
         return RETRY;
     }
 
-    /** Stops the polls. Waits up to 5 seconds until the last state is applied. Call it after the membership is closed. */
+    /**
+     * Stops the polls. Waits up to 5 seconds until the last state is applied. Call it after the membership is closed.
+     */
     @Override
     public void close() {
         stop.countDown();

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The indices on the disk of this node that belong to an earlier cluster and are not in the present one. Their metadata come from the {@link
- * StateFile}s named {@code *.detached} in the data directory. Thread-safe.
+ * The indices on the disk of this node that belong to an earlier cluster and are not in the present one. Their metadata
+ * come from the {@link StateFile}s named {@code *.detached} in the data directory. Thread-safe.
  */
 public final class DanglingIndices {
     private static final String DETACHED = ".detached";

@@ -15,8 +15,8 @@ public interface MasterGateway {
     IndexMapping addFields(ShardId shard, IndexMapping fields);
 
     /**
-     * Removes a copy from the in-sync set, because its primary can not write to it. Returns true when the master has committed the removal, and
-     * false if there is a newer primary.
+     * Removes a copy from the in-sync set, because its primary can not write to it. Returns true when the master has
+     * committed the removal, and false if there is a newer primary.
      *
      * @param nodeId empty: the copy has no node
      * @throws io.diagon.error.SearchException if no master answers
@@ -24,8 +24,8 @@ public interface MasterGateway {
     boolean removeCopy(ShardId shard, String allocationId, String nodeId, long primaryTerm, String reason);
 
     /**
-     * Makes another copy the primary. Returns whether the copy that asks is no longer the primary. After a lost answer it returns false, although
-     * the master may have made the change.
+     * Makes another copy the primary. Returns whether the copy that asks is no longer the primary. After a lost answer
+     * it returns false, although the master may have made the change.
      */
     boolean handOffPrimary(
             ShardId shard,
@@ -36,7 +36,8 @@ public interface MasterGateway {
             long requiredFreeBytes);
 
     /**
-     * Reports a manifest or an idle mark. Returns the record of the shard afterwards, which tells whether the masters have accepted the report.
+     * Reports a manifest or an idle mark. Returns the record of the shard afterwards, which tells whether the masters
+     * have accepted the report.
      *
      * @throws io.diagon.error.SearchException if no master answers. The report may then still be recorded.
      */

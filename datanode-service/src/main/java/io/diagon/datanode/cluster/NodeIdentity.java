@@ -13,7 +13,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The id of this node, which stays with its data directory, and a lock that keeps other processes out of the directory. */
+/**
+ * The id of this node, which stays with its data directory, and a lock that keeps other processes out of the directory.
+ */
 public final class NodeIdentity implements Closeable {
     private static final String ID_FILE = "node.id";
     private static final String LOCK_FILE = "node.lock";

@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Delays the next attempt to open a shard that failed to open: by 1 s, then twice as long each time, up to a minute. Not thread-safe. */
+/**
+ * Delays the next attempt to open a shard that failed to open: by 1 s, then twice as long each time, up to a minute.
+ * Not thread-safe.
+ */
 public final class RetryDelays {
     private static final long FIRST_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long LONGEST_NANOS = Duration.ofMinutes(1).toNanos();

@@ -49,7 +49,8 @@ public sealed interface ShardAction {
     /**
      * Closes a shard that is not assigned to this node any more. Its files stay.
      *
-     * @param served whether other nodes serve the shard; it stays open for a while then, for coordinators that do not know the new state yet
+     * @param served whether other nodes serve the shard; it stays open for a while then, for coordinators that do not
+     *     know the new state yet
      */
     record Close(ShardKey key, boolean served) implements ShardAction {}
 

@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens, updates, closes and deletes the shards of this node as the cluster state asks. Runs for the changed shards after every new state, and for all shards periodically. A shard
- * that is being opened, promoted, closed or deleted is skipped until the next run. A failing shard does not delay the others.
+ * Opens, updates, closes and deletes the shards of this node as the cluster state asks. Runs for the changed shards
+ * after every new state, and for all shards periodically. A shard that is being opened, promoted, closed or deleted is
+ * skipped until the next run. A failing shard does not delay the others.
  */
 public final class ShardAssignmentReconciler implements IndexShard.FailureListener {
     private static final Logger LOG = LoggerFactory.getLogger(ShardAssignmentReconciler.class);
@@ -265,8 +266,8 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
     }
 
     /**
-     * Whether an unassigned shard stays open. If other nodes serve it, it stays open for 2 seconds, because some coordinators still have the old
-     * cluster state.
+     * Whether an unassigned shard stays open. If other nodes serve it, it stays open for 2 seconds, because some
+     * coordinators still have the old cluster state.
      */
     private boolean staysOpen(IndexShard shard, boolean served) {
         unwanted.keySet().removeIf(other -> registry.find(other.key()) != other);

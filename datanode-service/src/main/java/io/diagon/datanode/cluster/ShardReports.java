@@ -19,7 +19,10 @@ import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports started and failed shards to the master. Sends each report once at a time. The next run of the reconciler repeats a lost report. */
+/**
+ * Reports started and failed shards to the master. Sends each report once at a time. The next run of the reconciler
+ * repeats a lost report.
+ */
 final class ShardReports {
     private static final Logger LOG = LoggerFactory.getLogger(ShardReports.class);
     private static final Duration ATTEMPT = Duration.ofSeconds(10);
@@ -27,8 +30,8 @@ final class ShardReports {
 
     private static final int MAX_STARTED = 1000;
     /**
-     * A report waits 1 ms for each shard that is still opening, and at most this long. Early shards serve up to a second later, but a restart with
-     * 10,000 shards changes the cluster state once a second instead of 50 times.
+     * A report waits 1 ms for each shard that is still opening, and at most this long. Early shards serve up to a
+     * second later, but a restart with 10,000 shards changes the cluster state once a second instead of 50 times.
      */
     private static final int MAX_WAIT_MILLIS = 1000;
 

@@ -14,9 +14,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Tells whether a restarted node is ready: it is in the cluster, and every copy from its disk serves, has failed, or is not assigned to it. New
- * copies do not count. Copies that wait for other nodes do not count either; otherwise no node of a restarted cluster could become ready first. Once
- * ready, a node stays ready.
+ * Tells whether a restarted node is ready: it is in the cluster, and every copy from its disk serves, has failed, or is
+ * not assigned to it. New copies do not count. Copies that wait for other nodes do not count either; otherwise no node
+ * of a restarted cluster could become ready first. Once ready, a node stays ready.
  */
 public final class StartupReadiness {
     /** How long to wait for a copy that the master has assigned here. It may have a long log to replay. */

@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the last cluster state, so that a restarted node can serve its shards while no master answers. The file has a whole state, and then the
- * changes since, each with its length and CRC-32C. It is written anew when the changes are larger than the state. Damaged records are ignored.
- * Used by one thread at a time.
+ * Stores the last cluster state, so that a restarted node can serve its shards while no master answers. The file has a
+ * whole state, and then the changes since, each with its length and CRC-32C. It is written anew when the changes are
+ * larger than the state. Damaged records are ignored. Used by one thread at a time.
  */
 public final class StateFile {
     private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);

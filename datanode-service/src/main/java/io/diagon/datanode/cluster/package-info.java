@@ -1,4 +1,7 @@
-/** The node as a member of the cluster: its identity, its connection to the master, and the reconciliation of its shards with the cluster state. */
+/**
+ * The node as a member of the cluster: its identity, its connection to the master, and the reconciliation of its shards
+ * with the cluster state.
+ */
 @NullMarked
 package io.diagon.datanode.cluster;
 

@@ -40,8 +40,9 @@ import org.springframework.grpc.client.GrpcChannelFactory;
 @EnableConfigurationProperties(DataNodeProperties.class)
 class DataNodeConfiguration {
     /**
-     * How long the start waits for the zone of the node. Where copies are spread over zones, a node that joins without a zone loses its copies.
-     * Shorter than `index.unassigned.node_left.delayed_timeout`, for which the copies of a restarted node wait.
+     * How long the start waits for the zone of the node. Where copies are spread over zones, a node that joins without
+     * a zone loses its copies. Shorter than `index.unassigned.node_left.delayed_timeout`, for which the copies of a
+     * restarted node wait.
      */
     private static final Duration ZONE = Duration.ofSeconds(30);
 

@@ -52,7 +52,8 @@ public record DataNodeProperties(
      * @param data a directory that no other node uses
      * @param repo directories that all data nodes share, for snapshot repositories
      * @param dictionaries a directory with the files of analyzers, such as synonyms; the same files on all data nodes
-     * @param s3Endpoints patterns of the servers to which repositories may send the node's S3 credentials, besides Amazon's
+     * @param s3Endpoints patterns of the servers to which repositories may send the node's S3 credentials, besides
+     *     Amazon's
      */
     public record Directories(
             @DefaultValue("data") String data,
@@ -79,7 +80,8 @@ public record DataNodeProperties(
             @DefaultValue("0") int advertisedPort) {}
 
     /**
-     * @param grace how long the node serves requests after it has told the master that it is gone; 0: it tells nothing and stops at once
+     * @param grace how long the node serves requests after it has told the master that it is gone; 0: it tells nothing
+     *     and stops at once
      * @param timeout how long the node waits for the master's permission before it stops without
      */
     public record Shutdown(
@@ -105,8 +107,10 @@ public record DataNodeProperties(
             @DefaultValue("0") long maxBytes) {}
 
     /**
-     * @param limitBytes 0: half of the memory that the heap leaves of the machine or container; the other half is for mapped files
-     * @param processLimitBytes the resident memory at which the engine refuses large requests; 0: 90 % of the machine or container
+     * @param limitBytes 0: half of the memory that the heap leaves of the machine or container; the other half is for
+     *     mapped files
+     * @param processLimitBytes the resident memory at which the engine refuses large requests; 0: 90 % of the machine
+     *     or container
      */
     public record NativeMemory(
             @DefaultValue("0") long limitBytes,

@@ -12,11 +12,15 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The event loops of the gRPC server, which also run short searches. They take connections in turn. In gRPC's shared loops, each timer of a client
- * takes a turn too, so the connections of a coordinator often met on one loop while a processor was idle.
+ * The event loops of the gRPC server, which also run short searches. They take connections in turn. In gRPC's shared
+ * loops, each timer of a client takes a turn too, so the connections of a coordinator often met on one loop while a
+ * processor was idle.
  */
 final class ServerEventLoops implements AutoCloseable {
-    /** The connections of masters and replicas take turns too. With more loops than processors, busy connections still seldom share one. */
+    /**
+     * The connections of masters and replicas take turns too. With more loops than processors, busy connections still
+     * seldom share one.
+     */
     private static final int LOOPS_PER_PROCESSOR = 2;
 
     private final EventLoopGroup acceptor = group("grpc-acceptor", 1);

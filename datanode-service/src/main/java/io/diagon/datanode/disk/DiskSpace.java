@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The space on the disk of a directory. A part is reserved: new writes are rejected before the disk is full, so that accepted writes can still be
- * committed and the translog trimmed. Thread-safe.
+ * The space on the disk of a directory. A part is reserved: new writes are rejected before the disk is full, so that
+ * accepted writes can still be committed and the translog trimmed. Thread-safe.
  */
 public final class DiskSpace {
     /** A tenth of the disk, up to {@link #MAX_RESERVED_BYTES}. */

@@ -5,8 +5,8 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 
 /**
- * The kinds of files that name their format, each with its version at every supported feature level, the oldest first. Like the engine, all nodes of a
- * process write the same versions. Thread-safe.
+ * The kinds of files that name their format, each with its version at every supported feature level, the oldest first.
+ * Like the engine, all nodes of a process write the same versions. Thread-safe.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the array never changes
 public enum FileFormat {

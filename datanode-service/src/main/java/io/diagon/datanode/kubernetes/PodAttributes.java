@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads node attributes from the labels of the node's pod: {@code diagon.io/attribute.<name>}, and the zone and region. If the pod has no zone, the
- * labels of its Kubernetes node tell it. Retries until the API server answers.
+ * Reads node attributes from the labels of the node's pod: {@code diagon.io/attribute.<name>}, and the zone and region.
+ * If the pod has no zone, the labels of its Kubernetes node tell it. Retries until the API server answers.
  */
 public final class PodAttributes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PodAttributes.class);
@@ -51,7 +51,8 @@ public final class PodAttributes implements AutoCloseable {
     }
 
     /**
-     * Returns the attributes, or none if the API server does not answer in time: a node without attributes is better than no node.
+     * Returns the attributes, or none if the API server does not answer in time: a node without attributes is better
+     * than no node.
      *
      * @param late receives the attributes, once, if they are found later
      */
@@ -117,8 +118,8 @@ public final class PodAttributes implements AutoCloseable {
         } catch (ApiException failure) {
             requireAnswer(failure);
             LOG.warn(
-                    "labels of the pod can not be read, the node has no attributes of them [{}/{}]: {}; the service account needs the verb"
-                            + " get for pods",
+                    "labels of the pod can not be read, the node has no attributes of them [{}/{}]: {}; "
+                            + "the service account needs the verb" + " get for pods",
                     namespace,
                     pod,
                     KubernetesApi.describe(failure));
@@ -144,14 +145,16 @@ public final class PodAttributes implements AutoCloseable {
         } catch (ApiException failure) {
             requireAnswer(failure);
             LOG.info(
-                    "zone is unknown [{}]: {}; label the pods with topology.kubernetes.io/zone, or allow the service account the verb get for"
-                            + " nodes by a ClusterRole",
+                    "zone is unknown [{}]: {}; label the pods with topology.kubernetes.io/zone, "
+                            + "or allow the service account the verb get for" + " nodes by a ClusterRole",
                     name,
                     KubernetesApi.describe(failure));
         }
     }
 
-    /** A refusal such as 403 is an answer. A missing connection, too many requests and failures of the server are not. */
+    /**
+     * A refusal such as 403 is an answer. A missing connection, too many requests and failures of the server are not.
+     */
     private static void requireAnswer(ApiException failure) throws Unavailable {
         int status = failure.getCode();
         if (status < 400 || status == 408 || status == 429 || status >= 500) {

@@ -28,7 +28,8 @@ public final class StatefulSetScale {
     }
 
     /**
-     * Returns REMOVAL if the StatefulSet is scaled below the ordinal of this pod, DELETION if it is deleted, and RESTART otherwise.
+     * Returns REMOVAL if the StatefulSet is scaled below the ordinal of this pod, DELETION if it is deleted, and
+     * RESTART otherwise.
      *
      * @throws SearchException if the API server does not tell
      */

@@ -26,7 +26,10 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
-/** Registers the values that are read at each scrape. Statistics of engines are about a second old, so that a scrape waits for no write. */
+/**
+ * Registers the values that are read at each scrape. Statistics of engines are about a second old, so that a scrape
+ * waits for no write.
+ */
 public final class NodeGauges {
     private static final double MILLIS = TimeUnit.SECONDS.toMillis(1);
 

@@ -13,7 +13,10 @@ public final class NodeSampler {
     private static final long INTERVAL_MILLIS = 5000;
     private static final int MAX_SAMPLES = 120;
 
-    /** Each doubling of the latency has 4 buckets, so a percentile is at most a quarter too high. The last bucket ends at 2^40 ns, or 18 minutes. */
+    /**
+     * Each doubling of the latency has 4 buckets, so a percentile is at most a quarter too high. The last bucket ends
+     * at 2^40 ns, or 18 minutes.
+     */
     private static final int SUB_BUCKET_BITS = 2;
 
     private static final int SUB_BUCKETS = 1 << SUB_BUCKET_BITS;
@@ -35,7 +38,8 @@ public final class NodeSampler {
     }
 
     /**
-     * Must be called every second. It takes a sample when the wall clock enters the next interval, so that the samples of all nodes line up.
+     * Must be called every second. It takes a sample when the wall clock enters the next interval, so that the samples
+     * of all nodes line up.
      *
      * @param usage a sample with the memory and the disk
      */

@@ -9,7 +9,10 @@ import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.ShardRecovery;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 
-/** The metrics of the node under the names of OpenSearch's Prometheus exporter, for dashboards that were made for OpenSearch. */
+/**
+ * The metrics of the node under the names of OpenSearch's Prometheus exporter, for dashboards that were made for
+ * OpenSearch.
+ */
 public final class OpenSearchMetrics {
     private final String name;
     private final String id;

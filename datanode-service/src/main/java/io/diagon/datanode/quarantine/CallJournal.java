@@ -20,14 +20,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Records the calls into the engine that are under way, in a memory-mapped file. The mapped pages belong to the operating system, so they survive a
- * process that dies in a call. Nothing is synced, because a loss of power is not a crash of the engine. An entry costs two stores and the copies of
- * two names and of the beginning of the request. Thread-safe.
+ * Records the calls into the engine that are under way, in a memory-mapped file. The mapped pages belong to the
+ * operating system, so they survive a process that dies in a call. Nothing is synced, because a loss of power is not a
+ * crash of the engine. An entry costs two stores and the copies of two names and of the beginning of the request.
+ * Thread-safe.
  *
- * <p>Layout, native byte order: a header of {@link #HEADER_BYTES} bytes and {@link #SLOTS} slots. The header has the path of the virtual machine's
- * crash report (length, UTF-8) and, at its end, the format (8), whether the process was shut down (8) and its start in milliseconds (8). A slot has
- * the owner (8, thread id, 0: free), phase (4), shard number (4), index uuid (length 4, UTF-8), thread name (length 4, UTF-8; empty for a virtual
- * thread), and the beginning of the request (length 4, protobuf).
+ * <p>Layout, native byte order: a header of {@link #HEADER_BYTES} bytes and {@link #SLOTS} slots. The header has the
+ * path of the virtual machine's crash report (length, UTF-8) and, at its end, the format (8), whether the process was
+ * shut down (8) and its start in milliseconds (8). A slot has the owner (8, thread id, 0: free), phase (4), shard
+ * number (4), index uuid (length 4, UTF-8), thread name (length 4, UTF-8; empty for a virtual thread), and the
+ * beginning of the request (length 4, protobuf).
  */
 public final class CallJournal {
     static final int HEADER_BYTES = 4096;
@@ -61,7 +63,8 @@ public final class CallJournal {
      * A call that was under way when the process ended.
      *
      * @param thread empty: a virtual thread
-     * @param request the shape of the request, without the values of the user; empty: calls of this phase have no request
+     * @param request the shape of the request, without the values of the user; empty: calls of this phase have no
+     *     request
      */
     record Call(ShardKey shard, Phase phase, String thread, String request) {}
 
@@ -140,8 +143,8 @@ public final class CallJournal {
     }
 
     /**
-     * Maps a file of zeros. The zeros are written, because a store to a page of a sparse file kills the process when the disk is full. They overwrite
-     * the old file, so that a node can start on a full disk.
+     * Maps a file of zeros. The zeros are written, because a store to a page of a sparse file kills the process when
+     * the disk is full. They overwrite the old file, so that a node can start on a full disk.
      */
     private static MemorySegment map(Path file) throws IOException {
         try (FileChannel channel =
@@ -155,7 +158,10 @@ public final class CallJournal {
         }
     }
 
-    /** Records that this thread calls the engine. Returns the slot for {@link #exit}. If too many calls are under way, some are not recorded. */
+    /**
+     * Records that this thread calls the engine. Returns the slot for {@link #exit}. If too many calls are under way,
+     * some are not recorded.
+     */
     int enter(Entry shard, Phase phase, Request request) {
         Thread thread = Thread.currentThread();
         long owner = thread.threadId();

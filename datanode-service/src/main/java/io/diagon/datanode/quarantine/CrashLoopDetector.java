@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks at startup whether the previous process died in a call into the engine, logs the calls that were under way, and quarantines a shard with
- * which the engine crashed twice.
+ * Checks at startup whether the previous process died in a call into the engine, logs the calls that were under way,
+ * and quarantines a shard with which the engine crashed twice.
  */
 public final class CrashLoopDetector {
     private static final Logger LOG = LoggerFactory.getLogger(CrashLoopDetector.class);
@@ -93,8 +93,8 @@ public final class CrashLoopDetector {
     }
 
     /**
-     * Returns the calls of the crashed thread. For a virtual thread the report names the carrier: then all calls of virtual threads are suspects.
-     * Without a thread name all calls are.
+     * Returns the calls of the crashed thread. For a virtual thread the report names the carrier: then all calls of
+     * virtual threads are suspects. Without a thread name all calls are.
      */
     static List<CallJournal.Call> suspects(List<CallJournal.Call> calls, Optional<String> thread) {
         boolean known = thread.isPresent()
@@ -135,7 +135,10 @@ public final class CrashLoopDetector {
         }
     }
 
-    /** Counts the crashes that speak against the shard. Searches of the same shape count once, because the search may be the cause. */
+    /**
+     * Counts the crashes that speak against the shard. Searches of the same shape count once, because the search may be
+     * the cause.
+     */
     private static int reasons(ShardCrashes crashes) {
         Set<String> searches = new HashSet<>();
         int reasons = 0;

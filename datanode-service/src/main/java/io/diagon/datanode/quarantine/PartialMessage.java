@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** Parses the beginning of a message that may be cut anywhere. Protobuf's own parsers drop a nested message that is cut. */
+/**
+ * Parses the beginning of a message that may be cut anywhere. Protobuf's own parsers drop a nested message that is cut.
+ */
 final class PartialMessage {
     private PartialMessage() {}
 

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Keeps the files of a commit while a new shard is made from them. The snapshot has hard links to the files. The engine replaces files and never changes
- * them, so the links keep the content.
+ * Keeps the files of a commit while a new shard is made from them. The snapshot has hard links to the files. The engine
+ * replaces files and never changes them, so the links keep the content.
  */
 public final class CommitSnapshot implements Closeable {
 

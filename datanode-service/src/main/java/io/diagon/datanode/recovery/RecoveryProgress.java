@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The progress of the recovery of one copy, for the recovery API and for metrics. Updates after its end are ignored: a copy that follows its primary
- * gets the same updates as one that recovers. Thread-safe.
+ * The progress of the recovery of one copy, for the recovery API and for metrics. Updates after its end are ignored: a
+ * copy that follows its primary gets the same updates as one that recovers. Thread-safe.
  */
 public final class RecoveryProgress {
     private final String allocationId;

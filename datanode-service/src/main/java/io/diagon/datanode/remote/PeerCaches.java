@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
 /** Asks other data nodes for the content of their caches. Thread-safe. */
 public final class PeerCaches {
     private static final Logger LOG = LoggerFactory.getLogger(PeerCaches.class);
-    /** A new search replica warms its cache for this long. A longer time would spare it more misses, but delay the relief of its siblings. */
+    /**
+     * A new search replica warms its cache for this long. A longer time would spare it more misses, but delay the
+     * relief of its siblings.
+     */
     private static final Duration WARMING = Duration.ofSeconds(1);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -61,7 +64,9 @@ public final class PeerCaches {
                 .collect(Collectors.toSet());
     }
 
-    /** Loads the pages that another search replica of the shard uses, or else another copy. A failure is only logged. */
+    /**
+     * Loads the pages that another search replica of the shard uses, or else another copy. A failure is only logged.
+     */
     public void warm(IndexShard shard) {
         ClusterState current = state.get();
         CachedFilesRequest request = CachedFilesRequest.newBuilder()

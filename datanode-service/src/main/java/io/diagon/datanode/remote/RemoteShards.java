@@ -35,13 +35,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the background work of the copies on this node whose index has a repository. Primaries upload. All copies download or delete uploaded files
- * as {@code index.store.data_locality} asks, and suspend their engines while the shard is idle and unused. Thread-safe.
+ * Runs the background work of the copies on this node whose index has a repository. Primaries upload. All copies
+ * download or delete uploaded files as {@code index.store.data_locality} asks, and suspend their engines while the
+ * shard is idle and unused. Thread-safe.
  */
 public final class RemoteShards {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteShards.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
-    /** An idle shard is suspended after this time without a read. The next search then needs one more request, and builds its ordinals again. */
+    /**
+     * An idle shard is suspended after this time without a read. The next search then needs one more request, and
+     * builds its ordinals again.
+     */
     private static final Duration SUSPEND_AFTER = Duration.ofMinutes(5);
     /** The same while the heads of open segments overfill the cache, and the least time in any case. */
     private static final Duration SUSPEND_EARLY = Duration.ofSeconds(5);
@@ -269,7 +273,10 @@ public final class RemoteShards {
                     >= shard.remote().recorded().getSummary().getCheckpoint();
         }
 
-        /** The primary of an idle shard sends no views. A search replica that has missed the last one opens its engine again, from the manifest. */
+        /**
+         * The primary of an idle shard sends no views. A search replica that has missed the last one opens its engine
+         * again, from the manifest.
+         */
         private void installManifest() {
             shard.writeLock().lock();
             try {

@@ -19,9 +19,15 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Decides when a primary uploads, deletes its uploaded files, and becomes idle. One thread at a time calls {@link #run}. */
+/**
+ * Decides when a primary uploads, deletes its uploaded files, and becomes idle. One thread at a time calls
+ * {@link #run}.
+ */
 final class UploadSchedule {
-    /** So many bytes of new segments are uploaded at once. Less would cost more requests, and more would be lost with all disks. */
+    /**
+     * So many bytes of new segments are uploaded at once. Less would cost more requests, and more would be lost with
+     * all disks.
+     */
     private static final long UPLOAD_BYTES = 64 << 20;
 
     private final IndexShard shard;
@@ -31,12 +37,18 @@ final class UploadSchedule {
     private final WorkerPool pool;
     /** Since when the shard has had a change that is not uploaded, by {@link System#nanoTime}; null: it has none. */
     private volatile @Nullable Long behindSince;
-    /** The files of this view leave the disk one upload interval after {@link #agingSince}. New segments are merged and searched most, so they stay for that long. */
+    /**
+     * The files of this view leave the disk one upload interval after {@link #agingSince}. New segments are merged and
+     * searched most, so they stay for that long.
+     */
     private ShardView aging = ShardView.getDefaultInstance();
 
     private long agingSince = System.nanoTime();
 
-    /** The index at the last upload of an idle shard. An idle shard that starts here assumes the present one, which spares it a request. */
+    /**
+     * The index at the last upload of an idle shard. An idle shard that starts here assumes the present one, which
+     * spares it a request.
+     */
     private volatile IndexMetadata idleIndex;
 
     UploadSchedule(IndexShard shard, PrimaryGroup group, Uploader uploader, ScrubbedCopy scrub, WorkerPool pool) {
@@ -122,7 +134,10 @@ final class UploadSchedule {
         return shard.settings().isPartial() && stats.getStoreBytes() > stats.getRemoteBytes();
     }
 
-    /** A merge may have ended after the mark. Its segment needs an upload, which adds no operation. So does a new definition. */
+    /**
+     * A merge may have ended after the mark. Its segment needs an upload, which adds no operation. So does a new
+     * definition.
+     */
     private void whileIdle(IndexMetadata index) {
         if (mustWake()) {
             group.idle().wake();
@@ -151,7 +166,10 @@ final class UploadSchedule {
                 .sum();
     }
 
-    /** @param withBuffer whether the manifest must have everything written before the call. Otherwise an upload makes no segment. */
+    /**
+     * @param withBuffer whether the manifest must have everything written before the call. Otherwise an upload makes no
+     *     segment.
+     */
     Manifest upload(boolean withBuffer) {
         long start = System.nanoTime();
         Manifest manifest = uploader.upload(

@@ -27,7 +27,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Uploads the views of one primary during one term, and has the masters record them. Uploads run one at a time, on platform threads. Thread-safe. */
+/**
+ * Uploads the views of one primary during one term, and has the masters record them. Uploads run one at a time, on
+ * platform threads. Thread-safe.
+ */
 public final class Uploader {
     private final IndexShard shard;
     private final long term;
@@ -38,7 +41,10 @@ public final class Uploader {
     private final ReentrantLock lock = new ReentrantLock();
     private long number;
     private @Nullable Manifest recorded;
-    /** The masters have not answered for it. The next upload could name blobs that this one has dropped, so it waits for their answer. */
+    /**
+     * The masters have not answered for it. The next upload could name blobs that this one has dropped, so it waits for
+     * their answer.
+     */
     private @Nullable Manifest unconfirmed;
 
     Uploader(
@@ -81,7 +87,8 @@ public final class Uploader {
     }
 
     /**
-     * Returns when the masters have recorded a manifest with the view. Fails with {@code STALE_PRIMARY} if the term is over.
+     * Returns when the masters have recorded a manifest with the view. Fails with {@code STALE_PRIMARY} if the term is
+     * over.
      *
      * @param views called under the lock, so that manifests ascend
      * @param inherited segments of the source of a new shard that are in the repository

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Has the masters mark the shard of a primary as idle, and wakes it for the next write. Thread-safe. */
 public final class IdlePrimary {
-    /** Writes wait so long for the new replicas. Without the wait the first writes would be faster, but on one disk only. */
+    /**
+     * Writes wait so long for the new replicas. Without the wait the first writes would be faster, but on one disk
+     * only.
+     */
     private static final Duration REPLICA_WAIT = Duration.ofSeconds(3);
 
     private final IndexShard shard;
@@ -31,7 +34,10 @@ public final class IdlePrimary {
         this.tracker = new IdleTracker(term, shard.remote().isIdle());
     }
 
-    /** Sets the mark, unless the shard has operations after the recorded checkpoint, or a write has come within {@code quiet}. */
+    /**
+     * Sets the mark, unless the shard has operations after the recorded checkpoint, or a write has come within
+     * {@code quiet}.
+     */
     public void markIdle(long recordedCheckpoint, Duration quiet) {
         IdleMark mark;
         if (!shard.writeLock().tryLock()) {
@@ -50,7 +56,10 @@ public final class IdlePrimary {
         send(mark);
     }
 
-    /** Clears the mark if it may be set, and waits briefly for the replicas. Fails with a retryable error if the masters do not confirm it. */
+    /**
+     * Clears the mark if it may be set, and waits briefly for the replicas. Fails with a retryable error if the masters
+     * do not confirm it.
+     */
     public void wake() {
         clearMark();
         long left = replicasDueNanos - System.nanoTime();

@@ -3,8 +3,9 @@ package io.diagon.datanode.replication;
 import io.diagon.protocol.upload.IdleMark;
 
 /**
- * The idle mark of a shard, as its primary sees it during one term. A request may reach the masters at any later time. So from a request to set the mark
- * on, the primary takes no write until they have recorded a later request to clear it. Thread-safe.
+ * The idle mark of a shard, as its primary sees it during one term. A request may reach the masters at any later time.
+ * So from a request to set the mark on, the primary takes no write until they have recorded a later request to clear
+ * it. Thread-safe.
  */
 public final class IdleTracker {
     private final long term;
@@ -21,7 +22,9 @@ public final class IdleTracker {
         return mayBeIdle;
     }
 
-    /** Returns the next request. To set the mark, the recorded manifest must have all operations, and no write may run. */
+    /**
+     * Returns the next request. To set the mark, the recorded manifest must have all operations, and no write may run.
+     */
     public synchronized IdleMark request(boolean idle) {
         mayBeIdle |= idle;
         if (last.getNumber() == 0 || last.getIdle() != idle) {

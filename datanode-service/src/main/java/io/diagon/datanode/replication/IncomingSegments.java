@@ -28,11 +28,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Receives the files of one stream into a directory, where they wait for their view. A file gets its name when it is verified. So it is not sent
- * again after the stream breaks, and streams that overlap do not mix their chunks. Thread-safe for different files.
+ * Receives the files of one stream into a directory, where they wait for their view. A file gets its name when it is
+ * verified. So it is not sent again after the stream breaks, and streams that overlap do not mix their chunks.
+ * Thread-safe for different files.
  */
 final class IncomingSegments {
-    /** A larger file is verified in the pool, and synced at once. So neither a carrier thread nor the next commit is busy with it for long. */
+    /**
+     * A larger file is verified in the pool, and synced at once. So neither a carrier thread nor the next commit is
+     * busy with it for long.
+     */
     private static final long LARGE_BYTES = 16 << 20;
 
     private final IndexShard copy;
@@ -48,7 +52,10 @@ final class IncomingSegments {
         this.directory = copy.store().incoming(copy.key());
     }
 
-    /** Returns the segments of the first view that are not on this disk. Deletes the files that earlier streams have sent in vain. */
+    /**
+     * Returns the segments of the first view that are not on this disk. Deletes the files that earlier streams have
+     * sent in vain.
+     */
     List<ViewFile> offer(ShardView view) {
         try {
             Files.createDirectories(directory);
@@ -71,7 +78,9 @@ final class IncomingSegments {
         }
     }
 
-    /** The engine may still have a segment that an earlier primary has merged. A link keeps it through the next commit. */
+    /**
+     * The engine may still have a segment that an earlier primary has merged. A link keeps it through the next commit.
+     */
     private boolean reuse(ViewFile segment) throws IOException {
         Path path = path(segment.getName());
         Path own = copy.store().engine(copy.key()).resolve(segment.getName());

@@ -156,8 +156,9 @@ public final class PrimaryGroup {
     }
 
     /**
-     * Writes a batch to the primary and its copies. Returns how many copies have it, when every in-sync copy has it: in its log and, if the index
-     * asks for it, on its disk. If the batch fails, the operations that it has applied are replicated all the same.
+     * Writes a batch to the primary and its copies. Returns how many copies have it, when every in-sync copy has it: in
+     * its log and, if the index asks for it, on its disk. If the batch fails, the operations that it has applied are
+     * replicated all the same.
      */
     public int replicate(Batch batch, long timeoutMillis) {
         Translog translog = shard.translog();
@@ -180,7 +181,8 @@ public final class PrimaryGroup {
 
     /**
      * @param position in the log, up to which it has to be synced
-     * @param maxSeqNo the last operation that the results depend on; even a rejection may depend on an earlier write, which could still be lost
+     * @param maxSeqNo the last operation that the results depend on; even a rejection may depend on an earlier write,
+     *     which could still be lost
      */
     private record Logged(long position, long maxSeqNo) {}
 
@@ -221,7 +223,10 @@ public final class PrimaryGroup {
         }
     }
 
-    /** Fails the shard if the engine has operations that the log can not take: only reopening the shard makes them equal again. */
+    /**
+     * Fails the shard if the engine has operations that the log can not take: only reopening the shard makes them equal
+     * again.
+     */
     private long log(Batch batch) {
         assert shard.writeLock().isHeldByCurrentThread();
         try {
@@ -233,7 +238,10 @@ public final class PrimaryGroup {
         }
     }
 
-    /** Gets and handoffs wait until the operations that a failed batch has applied are acknowledged, so they must not stay unsynced. */
+    /**
+     * Gets and handoffs wait until the operations that a failed batch has applied are acknowledged, so they must not
+     * stay unsynced.
+     */
     private void syncFailedBatch(Batch batch) {
         if (lastSeqNo(batch) >= 0 && shard.state() == ShardState.STARTED) {
             shard.maintenance().syncLog();
@@ -335,7 +343,10 @@ public final class PrimaryGroup {
         }
     }
 
-    /** Fails if this copy is no longer the primary. That can not change while the caller holds the write lock of the shard. */
+    /**
+     * Fails if this copy is no longer the primary. That can not change while the caller holds the write lock of the
+     * shard.
+     */
     synchronized void requirePrimary() {
         if (stopped != null) {
             throw stopped;
@@ -461,7 +472,10 @@ public final class PrimaryGroup {
         return context;
     }
 
-    /** Called after each write and about once a second, so that idle copies hear of the global checkpoint and of their lag. */
+    /**
+     * Called after each write and about once a second, so that idle copies hear of the global checkpoint and of their
+     * lag.
+     */
     synchronized void signalSenders() {
         senders.values().forEach(ReplicaSender::signal);
     }

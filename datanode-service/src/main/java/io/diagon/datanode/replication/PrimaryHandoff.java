@@ -28,11 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes an in-sync copy the primary in place of the copy on this node, when the primary relocates, its node shuts down or its disk is full. Thread-safe.
+ * Makes an in-sync copy the primary in place of the copy on this node, when the primary relocates, its node shuts down
+ * or its disk is full. Thread-safe.
  *
- * <p>A handoff takes the write lock of the shard, waits until all operations are acknowledged, and asks the master. Writes wait meanwhile. After a
- * handoff they are rejected before they change anything, and the coordinator retries them on the new primary. Without a handoff they continue. A lost
- * answer of the master counts as no handoff: if there is a new primary, the copies reject the operations of this one.
+ * <p>A handoff takes the write lock of the shard, waits until all operations are acknowledged, and asks the master.
+ * Writes wait meanwhile. After a handoff they are rejected before they change anything, and the coordinator retries
+ * them on the new primary. Without a handoff they continue. A lost answer of the master counts as no handoff: if there
+ * is a new primary, the copies reject the operations of this one.
  */
 public final class PrimaryHandoff {
     private static final Logger LOG = LoggerFactory.getLogger(PrimaryHandoff.class);
@@ -101,7 +103,10 @@ public final class PrimaryHandoff {
                 .toList();
     }
 
-    /** Starts a handoff in the background, unless one is under way. The result tells whether the copy here is no longer the primary. */
+    /**
+     * Starts a handoff in the background, unless one is under way. The result tells whether the copy here is no longer
+     * the primary.
+     */
     CompletableFuture<Boolean> start(PrimaryGroup group, String target) {
         return start(group, target, 0);
     }
@@ -180,8 +185,9 @@ public final class PrimaryHandoff {
     }
 
     /**
-     * Hands off a primary whose disk is full, to a copy whose node has this many free bytes. Returns whether the copy here is no longer the primary.
-     * Concurrent callers share an attempt, and a failed one is not repeated for a second.
+     * Hands off a primary whose disk is full, to a copy whose node has this many free bytes. Returns whether the copy
+     * here is no longer the primary. Concurrent callers share an attempt, and a failed one is not repeated for a
+     * second.
      */
     boolean handOffFull(ClusterState state, PrimaryGroup group, long requiredFreeBytes) {
         CompletableFuture<Boolean> own = new CompletableFuture<>();
@@ -200,8 +206,9 @@ public final class PrimaryHandoff {
     }
 
     /**
-     * Hands off all primaries of this node in parallel, before it shuts down. Waits for copies that are recovering on other nodes, because they can
-     * take over when they are in sync. The master replaces the remaining primaries when the node is gone.
+     * Hands off all primaries of this node in parallel, before it shuts down. Waits for copies that are recovering on
+     * other nodes, because they can take over when they are in sync. The master replaces the remaining primaries when
+     * the node is gone.
      */
     void handOffAll(Supplier<ClusterState> state, Supplier<List<PrimaryGroup>> groups, Duration timeout) {
         long end = System.nanoTime() + timeout.toNanos();

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes the views and the merged segments of a primary to its senders, and lets refreshes wait for the copies. Thread-safe. */
+/**
+ * Passes the views and the merged segments of a primary to its senders, and lets refreshes wait for the copies.
+ * Thread-safe.
+ */
 public final class PrimaryViews implements ViewListener {
     private static final Logger LOG = LoggerFactory.getLogger(PrimaryViews.class);
 
@@ -63,7 +66,10 @@ public final class PrimaryViews implements ViewListener {
         }
     }
 
-    /** Waits until every in-sync copy has the current view or a later one. The wait outlasts a short timeout, so that a late copy gets no searches. */
+    /**
+     * Waits until every in-sync copy has the current view or a later one. The wait outlasts a short timeout, so that a
+     * late copy gets no searches.
+     */
     public void awaitCopies(long timeoutMillis) {
         awaitCopiesAtMost(Math.max(timeoutMillis, 2 * ViewSender.STALE_LAG.toMillis()));
     }

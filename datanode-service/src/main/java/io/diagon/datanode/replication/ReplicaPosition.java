@@ -6,8 +6,8 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.view.ShardView;
 
 /**
- * The end of the log of a replica, and the rules by which the replica accepts operations and views from a primary. The log is a prefix of the log of the
- * primary in {@code adoptedTerm}. Immutable.
+ * The end of the log of a replica, and the rules by which the replica accepts operations and views from a primary. The
+ * log is a prefix of the log of the primary in {@code adoptedTerm}. Immutable.
  *
  * @param term the newest term that the copy knows; primaries of older terms are rejected
  * @param adoptedTerm term of the primary that the log was last compared with; 0: none
@@ -16,8 +16,8 @@ import io.diagon.protocol.view.ShardView;
 public record ReplicaPosition(long term, long adoptedTerm, TermHistory history, long maxSeqNo) {
 
     /**
-     * Compares the log with that of a primary. Returns the last sequence number that both have. The replica drops all later operations: they were
-     * never acknowledged, because every later primary has everything acknowledged.
+     * Compares the log with that of a primary. Returns the last sequence number that both have. The replica drops all
+     * later operations: they were never acknowledged, because every later primary has everything acknowledged.
      */
     public long lastCommonSeqNo(long primaryTerm, TermHistory primaryHistory, long primaryMaxSeqNo) {
         requireCurrent(primaryTerm);
@@ -43,8 +43,8 @@ public record ReplicaPosition(long term, long adoptedTerm, TermHistory history, 
     }
 
     /**
-     * Fails unless the view may replace the installed one. A stream that the primary has given up may still deliver an older view. A commit of that
-     * view would lack operations that the log has trimmed.
+     * Fails unless the view may replace the installed one. A stream that the primary has given up may still deliver an
+     * older view. A commit of that view would lack operations that the log has trimmed.
      *
      * @param installedTerm of the primary that sent the installed view
      */

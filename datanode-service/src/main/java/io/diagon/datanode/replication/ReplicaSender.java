@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one copy up to date with the primary. A session compares the logs, starts a {@link ViewSender}, and sends the records of the log, several
- * batches at a time. After a failure of either stream, the next session begins. If an in-sync copy keeps failing while requests or views wait
- * for it, the sender asks the master to remove the copy from the in-sync set. Runs on a virtual thread of its own until it is closed.
+ * Keeps one copy up to date with the primary. A session compares the logs, starts a {@link ViewSender}, and sends the
+ * records of the log, several batches at a time. After a failure of either stream, the next session begins. If an
+ * in-sync copy keeps failing while requests or views wait for it, the sender asks the master to remove the copy from
+ * the in-sync set. Runs on a virtual thread of its own until it is closed.
  */
 final class ReplicaSender implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSender.class);

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies what one stream of a primary sends to one copy on this node, in order: records of the log, or files and views. A method that returns a
- * supplier leaves slow work to it, which may run beside the next requests.
+ * Applies what one stream of a primary sends to one copy on this node, in order: records of the log, or files and
+ * views. A method that returns a supplier leaves slow work to it, which may run beside the next requests.
  */
 public final class ReplicaSession {
     /** Less than the time for which the primary waits for an answer. */
@@ -52,7 +52,8 @@ public final class ReplicaSession {
 
     /**
      * @param pool verifies large files
-     * @param closed called when the copy closes; the primary then connects again and tells the reopened copy that it is in sync
+     * @param closed called when the copy closes; the primary then connects again and tells the reopened copy that it is
+     *     in sync
      */
     public ReplicaSession(ShardRegistry shards, WorkerPool pool, DiskSpace diskSpace, Runnable closed) {
         this.shards = shards;
@@ -61,7 +62,10 @@ public final class ReplicaSession {
         this.closed = closed;
     }
 
-    /** Compares the logs, and removes the operations that the primary does not have. Returns the last sequence number of the copy. */
+    /**
+     * Compares the logs, and removes the operations that the primary does not have. Returns the last sequence number of
+     * the copy.
+     */
     public long open(OpenCopy request) {
         IndexShard copy = attach(request.getShard(), request.getAllocationId(), request.getPrimaryTerm());
         TermHistory primary = new TermHistory(request.getTermsList());
@@ -81,7 +85,10 @@ public final class ReplicaSession {
         });
     }
 
-    /** Views end at the global checkpoint or before it. So the engine is affected only if the primary has lost acknowledged writes. */
+    /**
+     * Views end at the global checkpoint or before it. So the engine is affected only if the primary has lost
+     * acknowledged writes.
+     */
     private static void truncate(IndexShard copy, OpenedShard open, long lastCommon, boolean inSync) {
         if (copy.replicationState().globalCheckpoint().get() <= lastCommon) {
             try {

@@ -13,7 +13,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
-/** The primary's end of one gRPC stream to a copy. One thread sends. Every request gets one answer, which is queued until it is taken. */
+/**
+ * The primary's end of one gRPC stream to a copy. One thread sends. Every request gets one answer, which is queued
+ * until it is taken.
+ */
 final class ReplicaStream implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -7,10 +7,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tracks the copies of a shard for its primary, during one term. The global checkpoint is the smallest local checkpoint of the in-sync copies: all of
- * them have the operations up to it, and these are acknowledged. The in-sync set here always contains the one of the master: a copy is added before
- * the master is told, and is removed only after the master has committed its removal. So whichever copy the master promotes has every acknowledged
- * operation. Not thread-safe.
+ * Tracks the copies of a shard for its primary, during one term. The global checkpoint is the smallest local checkpoint
+ * of the in-sync copies: all of them have the operations up to it, and these are acknowledged. The in-sync set here
+ * always contains the one of the master: a copy is added before the master is told, and is removed only after the
+ * master has committed its removal. So whichever copy the master promotes has every acknowledged operation. Not
+ * thread-safe.
  */
 public final class ReplicationTracker {
     /** How many operations a copy may lack when it is marked as in sync. */
@@ -75,8 +76,8 @@ public final class ReplicationTracker {
     }
 
     /**
-     * Records that the log of the copy is a prefix of the primary's log and ends at the checkpoint. Returns false if an in-sync copy lacks
-     * acknowledged operations, because its disk has lost them.
+     * Records that the log of the copy is a prefix of the primary's log and ends at the checkpoint. Returns false if an
+     * in-sync copy lacks acknowledged operations, because its disk has lost them.
      */
     public boolean resetCheckpoint(String id, long checkpoint) {
         Copy copy = copies.get(id);
@@ -100,8 +101,9 @@ public final class ReplicationTracker {
     }
 
     /**
-     * Marks a copy that has nearly caught up as in sync. From then on the global checkpoint waits for it, so that it catches up however fast writes
-     * come. Returns whether the copy has all acknowledged operations, so that the master may add it to its in-sync set.
+     * Marks a copy that has nearly caught up as in sync. From then on the global checkpoint waits for it, so that it
+     * catches up however fast writes come. Returns whether the copy has all acknowledged operations, so that the master
+     * may add it to its in-sync set.
      */
     public boolean markInSync(String id) {
         Copy copy = copies.get(id);
@@ -160,7 +162,10 @@ public final class ReplicationTracker {
                 .count();
     }
 
-    /** Whether a view with this checkpoint has all operations of earlier terms. A copy may have a newer view than one that does not. */
+    /**
+     * Whether a view with this checkpoint has all operations of earlier terms. A copy may have a newer view than one
+     * that does not.
+     */
     public boolean coversEarlierTerms(long checkpoint) {
         return checkpoint >= inherited;
     }

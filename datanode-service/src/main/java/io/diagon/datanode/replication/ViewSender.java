@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the views of a primary to one copy, during one session of its {@link ReplicaSender}. It always takes the newest view, so a slow copy skips
- * some. Between two views it sends a chunk of a merged segment, so a merge delays a refresh by a few chunks at most. Runs on a virtual thread of its
- * own. Thread-safe.
+ * Sends the views of a primary to one copy, during one session of its {@link ReplicaSender}. It always takes the newest
+ * view, so a slow copy skips some. Between two views it sends a chunk of a merged segment, so a merge delays a refresh
+ * by a few chunks at most. Runs on a virtual thread of its own. Thread-safe.
  */
 final class ViewSender implements AutoCloseable {
     /** A copy with a longer lag gets no searches. */
@@ -186,7 +186,10 @@ final class ViewSender implements AutoCloseable {
         base = next;
     }
 
-    /** Returns false if there is nothing to send. The shortest file goes first, so a small merge does not wait for a large one. */
+    /**
+     * Returns false if there is nothing to send. The shortest file goes first, so a small merge does not wait for a
+     * large one.
+     */
     private boolean sendMergedChunk(ViewStream stream) {
         merges.removeIf(
                 merged -> stream.has(merged.segment()) && merged.copied().complete(null));
@@ -215,7 +218,10 @@ final class ViewSender implements AutoCloseable {
         return installed;
     }
 
-    /** Whether the copy has the view that the primary had at the first call. Later refreshes wait for the copy, if it was in sync by then. */
+    /**
+     * Whether the copy has the view that the primary had at the first call. Later refreshes wait for the copy, if it
+     * was in sync by then.
+     */
     boolean hasRequiredView() {
         if (requiredGeneration == 0) {
             requiredGeneration = group.views().generation();

@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * The snapshots and the uploads in a repository. Thread-safe.
  *
  * <pre>
- * snapshots/UUID                     a Snapshot; it is written last and deleted first, so it decides whether the snapshot exists
+ * snapshots/UUID                     a Snapshot; it is written last and deleted first, so it decides whether the
+ *                                    snapshot exists
  * metadata/UUID                      its SnapshotMetadata
  * shards/INDEX/SHARD/manifest-RANDOM small files of a view, and its ShardManifest; see {@link ShardFiles}
  * shards/INDEX/SHARD/segment-RANDOM  a large segment
@@ -53,8 +54,9 @@ import org.jspecify.annotations.Nullable;
  * garbage/…                          see {@link GarbageRecords}
  * </pre>
  *
- * Only a repair writes a blob again, and no blob lists the snapshots. So a crash at any point leaves only blobs that no snapshot uses. A message is stored with
- * a byte before it, and the CRC-32C of both after it. The lowest bit of the byte tells whether the message is compressed, and the others are its version.
+ * Only a repair writes a blob again, and no blob lists the snapshots. So a crash at any point leaves only blobs that no
+ * snapshot uses. A message is stored with a byte before it, and the CRC-32C of both after it. The lowest bit of the
+ * byte tells whether the message is compressed, and the others are its version.
  */
 public final class BlobRepository {
     static final String SNAPSHOTS = "snapshots";
@@ -187,7 +189,10 @@ public final class BlobRepository {
         write(SNAPSHOTS + "/" + snapshot.getUuid(), snapshot);
     }
 
-    /** Returns a token by which other nodes find the blob that this node has written. It is empty if this cluster only reads. */
+    /**
+     * Returns a token by which other nodes find the blob that this node has written. It is empty if this cluster only
+     * reads.
+     */
     public String beginVerification() {
         if (RepositorySettings.READONLY.in(definition.getSettingsMap())
                 || ownership.describe().hasRefusal()) {

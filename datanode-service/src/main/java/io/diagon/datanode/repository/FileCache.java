@@ -19,9 +19,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The cache of a node for the pages of remote segments. It loads them from the repositories, and is empty after a restart. Thread-safe. */
+/**
+ * The cache of a node for the pages of remote segments. It loads them from the repositories, and is empty after a
+ * restart. Thread-safe.
+ */
 public final class FileCache implements AutoCloseable {
-    /** Running requests may exceed the size by half, and at least by this much. Without an excess, one large search would fail with a small cache. */
+    /**
+     * Running requests may exceed the size by half, and at least by this much. Without an excess, one large search
+     * would fail with a small cache.
+     */
     private static final long MIN_EXCESS_BYTES = 512 << 20;
 
     private final Path directory;
@@ -84,7 +90,10 @@ public final class FileCache implements AutoCloseable {
         return stats;
     }
 
-    /** Evicts pages until at most so many bytes are left. The pages of running requests and the heads of open segments stay. */
+    /**
+     * Evicts pages until at most so many bytes are left. The pages of running requests and the heads of open segments
+     * stay.
+     */
     public void trim(long bytes) {
         if (pages != null) {
             stats = pages.trim(bytes);

@@ -70,7 +70,10 @@ public record Manifest(String name, ShardManifest content) {
                         .equals(ViewFiles.withoutLocations(other).getSegmentsList());
     }
 
-    /** The parts of an index that an import from the repository needs in their newest form. The numbers of replicas may follow the nodes. */
+    /**
+     * The parts of an index that an import from the repository needs in their newest form. The numbers of replicas may
+     * follow the nodes.
+     */
     private static List<Object> definitionOf(IndexMetadata index) {
         Map<String, String> settings = new HashMap<>(index.getSettingsMap());
         settings.keySet().removeAll(Set.of(IndexSettings.REPLICAS.name(), IndexSettings.SEARCH_REPLICAS.name()));

@@ -10,8 +10,9 @@ import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
 /**
- * Remembers the blobs of the manifests of the last sweep, so that the next one makes no request for an idle shard. It keeps 64-bit hashes of their
- * names. That takes 8 MB for a million blobs, and a collision only keeps a blob. Thread-safe.
+ * Remembers the blobs of the manifests of the last sweep, so that the next one makes no request for an idle shard. It
+ * keeps 64-bit hashes of their names. That takes 8 MB for a million blobs, and a collision only keeps a blob.
+ * Thread-safe.
  */
 final class ManifestBlobs {
     private static final int PARALLEL_READS = 16;

@@ -6,7 +6,8 @@ import io.diagon.protocol.view.ViewFile;
 import java.util.List;
 
 /**
- * Files of a view one after the other, and then a trailer. The engine verifies each page that it returns, so no damaged file is uploaded.
+ * Files of a view one after the other, and then a trailer. The engine verifies each page that it returns, so no damaged
+ * file is uploaded.
  *
  * @param checkCancelled throws to end the upload
  */

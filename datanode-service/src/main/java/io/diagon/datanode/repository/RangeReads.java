@@ -20,8 +20,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Reads the parts of blobs that requests wait for. A late read is sent a second time, and each read ends within {@link #TIMEOUT}. The threads are
- * platform threads, because the callers wait in native code, where they may pin all carriers. Thread-safe.
+ * Reads the parts of blobs that requests wait for. A late read is sent a second time, and each read ends within
+ * {@link #TIMEOUT}. The threads are platform threads, because the callers wait in native code, where they may pin all
+ * carriers. Thread-safe.
  */
 final class RangeReads implements AutoCloseable {
     /** Less than a coordinator waits for a node, so that the error names the repository. */

@@ -98,7 +98,10 @@ public final class Repositories implements AutoCloseable {
         }
     }
 
-    /** Closes the repositories that are not registered. A new one is verified before it is registered, so it stays open for a while. */
+    /**
+     * Closes the repositories that are not registered. A new one is verified before it is registered, so it stays open
+     * for a while.
+     */
     public synchronized void retain(Map<String, Repository> registered) {
         open.entrySet().removeIf(entry -> {
             boolean isGone = !registered.containsValue(entry.getKey())
@@ -118,7 +121,10 @@ public final class Repositories implements AutoCloseable {
         open.values().forEach(each -> each.repository().close());
     }
 
-    /** Wildcards match only a plain host and port. In any other URL, a user name or a path could pose as the allowed host. */
+    /**
+     * Wildcards match only a plain host and port. In any other URL, a user name or a path could pose as the allowed
+     * host.
+     */
     private boolean isAllowed(String endpoint) {
         return s3Endpoints.contains(endpoint)
                 || (HOST_AND_PORT.matcher(endpoint).matches()

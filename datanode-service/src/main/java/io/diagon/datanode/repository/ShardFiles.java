@@ -40,13 +40,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Copies views into a repository and out of it. Thread-safe.
  *
- * <p>An upload writes a blob for each new large segment, and one more: the new small files, the manifest, and the length of the manifest as a
- * big-endian int. The files have checksums of their own.
+ * <p>An upload writes a blob for each new large segment, and one more: the new small files, the manifest, and the
+ * length of the manifest as a big-endian int. The files have checksums of their own.
  */
 public final class ShardFiles {
     static final String MANIFEST = "manifest";
     private static final Logger LOG = LoggerFactory.getLogger(ShardFiles.class);
-    /** Smaller files share a blob, which saves requests. But the blob stays until merges have replaced the last of them. */
+    /**
+     * Smaller files share a blob, which saves requests. But the blob stays until merges have replaced the last of them.
+     */
     private static final long LARGE_BYTES = 32 << 20;
 
     private static final int BUFFER_BYTES = 256 << 10;
@@ -66,7 +68,8 @@ public final class ShardFiles {
     }
 
     /**
-     * Uploads the files of the draft that have no location, and the manifest. It has no rate limit, because it must keep up with the writes.
+     * Uploads the files of the draft that have no location, and the manifest. It has no rate limit, because it must
+     * keep up with the writes.
      *
      * @param checkCancelled throws to end the upload
      */
@@ -230,7 +233,10 @@ public final class ShardFiles {
                 ErrorCode.REPOSITORY, "manifest is malformed, or has an older format [" + name + "]");
     }
 
-    /** The manifest of an earlier snapshot if all its blobs still exist, else {@link Manifest#NONE}. So a new snapshot does not inherit the loss of a blob. */
+    /**
+     * The manifest of an earlier snapshot if all its blobs still exist, else {@link Manifest#NONE}. So a new snapshot
+     * does not inherit the loss of a blob.
+     */
     public Manifest reusable(String name) {
         try {
             if (name.startsWith(BlobRepository.SHARDS + "/")) {
@@ -249,7 +255,8 @@ public final class ShardFiles {
     }
 
     /**
-     * Writes a file of a manifest into the directory and verifies it, without a sync. After a broken connection it continues where it was.
+     * Writes a file of a manifest into the directory and verifies it, without a sync. After a broken connection it
+     * continues where it was.
      *
      * @param progress gets the size of each part; throws to end the download
      */

@@ -14,10 +14,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names the blobs of one upload: {@code indices/CLUSTER/REPOSITORY/INDEX/SHARD/TERM-NUMBER-KIND-RANDOM_EPOCH}. Each cluster and each name of a repository has
- * a root of its own, so two incarnations never write the same name.
+ * Names the blobs of one upload: {@code indices/CLUSTER/REPOSITORY/INDEX/SHARD/TERM-NUMBER-KIND-RANDOM_EPOCH}. Each
+ * cluster and each name of a repository has a root of its own, so two incarnations never write the same name.
  *
- * @param number ascends within the term. A primary begins the next upload only when the last one is recorded, or will never be reported.
+ * @param number ascends within the term. A primary begins the next upload only when the last one is recorded, or will
+ *     never be reported.
  * @param epoch of the claim of the uploader, see {@link Ownership}; 0: the name has none
  */
 public record UploadName(String root, ShardKey shard, long term, long number, long epoch) {

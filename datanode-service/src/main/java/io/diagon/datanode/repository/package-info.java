@@ -1,4 +1,7 @@
-/** The blobs of snapshot repositories, on a shared file system or in S3. Entry point: {@link io.diagon.datanode.repository.BlobRepository}. */
+/**
+ * The blobs of snapshot repositories, on a shared file system or in S3. Entry point:
+ * {@link io.diagon.datanode.repository.BlobRepository}.
+ */
 @NullMarked
 package io.diagon.datanode.repository;
 

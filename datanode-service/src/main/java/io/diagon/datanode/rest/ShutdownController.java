@@ -14,8 +14,8 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Takes the node out of the cluster before its process is stopped. Only a process on the same host, or in the same pod, may ask. The header is
- * required, so that opening the address or following a link does not stop a node.
+ * Takes the node out of the cluster before its process is stopped. Only a process on the same host, or in the same pod,
+ * may ask. The header is required, so that opening the address or following a link does not stop a node.
  */
 @RestController
 final class ShutdownController {
@@ -30,7 +30,10 @@ final class ShutdownController {
 
     record Response(String node, ShutdownReason reason, ShutdownResult.Outcome outcome) {}
 
-    /** Responds when the node has left the cluster. The node then serves requests until its process is stopped, and does not join again. */
+    /**
+     * Responds when the node has left the cluster. The node then serves requests until its process is stopped, and does
+     * not join again.
+     */
     @GetMapping("/shutdown")
     ResponseEntity<?> leaveCluster(
             @RequestHeader(name = HEADER, required = false) @Nullable String value, HttpServletRequest request) {

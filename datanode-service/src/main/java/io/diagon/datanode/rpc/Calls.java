@@ -81,7 +81,10 @@ final class Calls {
         }
     }
 
-    /** A response waits in network buffers until the coordinator reads it. gRPC cancels the context of the call when it is sent. */
+    /**
+     * A response waits in network buffers until the coordinator reads it. gRPC cancels the context of the call when it
+     * is sent.
+     */
     private static void release(ResponseMemory memory, Context call) {
         if (memory.bytes() < MIN_WAITING_BYTES) {
             memory.close();

@@ -10,8 +10,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the thread of a gRPC handler. Handlers that only queue work in a pool run on the thread of the connection, because a thread switch costs
- * more than they do. All others may block, and run on virtual threads.
+ * Chooses the thread of a gRPC handler. Handlers that only queue work in a pool run on the thread of the connection,
+ * because a thread switch costs more than they do. All others may block, and run on virtual threads.
  */
 public final class HandlerExecutors implements ServerCallExecutorSupplier {
     private static final Set<String> DIRECT = Set.of(

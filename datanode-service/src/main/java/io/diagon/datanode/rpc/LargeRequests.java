@@ -18,13 +18,15 @@ import java.io.InputStream;
 import java.util.Objects;
 
 /**
- * Charges the breaker for a large request before gRPC parses it. The charge ends with the parsing, because only the parsed request names its user.
- * The handler then charges that user.
+ * Charges the breaker for a large request before gRPC parses it. The charge ends with the parsing, because only the
+ * parsed request names its user. The handler then charges that user.
  */
 public final class LargeRequests {
     private LargeRequests() {}
 
-    /** @param service has only unary methods. A refused call fails with CIRCUIT_BREAKING, and does not reach the service */
+    /**
+     * @param service has only unary methods. A refused call fails with CIRCUIT_BREAKING, and does not reach the service
+     */
     public static BindableService charged(BindableService service, RequestBreaker breaker) {
         ServerServiceDefinition plain = service.bindService();
         ServerServiceDefinition.Builder charged =
@@ -46,7 +48,10 @@ public final class LargeRequests {
                 (call, headers) -> new Listener(call, handler.startCall(call, headers)));
     }
 
-    /** Returns the request or the {@link SearchException} that refuses it. If it threw, gRPC would hide the reason from the caller. */
+    /**
+     * Returns the request or the {@link SearchException} that refuses it. If it threw, gRPC would hide the reason from
+     * the caller.
+     */
     private record Parser(LargeMessages<?> messages, RequestBreaker breaker)
             implements MethodDescriptor.Marshaller<Object> {
         @Override

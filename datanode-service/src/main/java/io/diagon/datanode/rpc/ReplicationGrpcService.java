@@ -22,7 +22,10 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Receives the streams from primaries to the copies on this node. The log is synced, and a file is verified, while the next requests run. */
+/**
+ * Receives the streams from primaries to the copies on this node. The log is synced, and a file is verified, while the
+ * next requests run.
+ */
 public final class ReplicationGrpcService extends ReplicationServiceGrpc.ReplicationServiceImplBase {
     private final Function<Runnable, ReplicaSession> sessions;
     private final Function<CachedFilesRequest, CachedFiles> cache;

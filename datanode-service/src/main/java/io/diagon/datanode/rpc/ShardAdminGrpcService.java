@@ -87,7 +87,10 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
         awaitCopies(shard);
     }
 
-    /** A primary waits until its in-sync copies have its view. The coordinator may not know yet that one of them has started. */
+    /**
+     * A primary waits until its in-sync copies have its view. The coordinator may not know yet that one of them has
+     * started.
+     */
     private void awaitCopies(IndexShard shard) {
         PrimaryGroup group = groups.find(shard);
         if (group != null) {

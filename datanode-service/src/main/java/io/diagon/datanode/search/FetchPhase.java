@@ -28,7 +28,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Loads the documents of the top hits from the reader that found them. Also collects the term statistics that a search may need first. */
+/**
+ * Loads the documents of the top hits from the reader that found them. Also collects the term statistics that a search
+ * may need first.
+ */
 public final class FetchPhase {
     private final ShardRegistry shards;
     private final WorkerPool pool;

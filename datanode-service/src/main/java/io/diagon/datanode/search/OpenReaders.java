@@ -94,8 +94,8 @@ public final class OpenReaders {
         if (readers.size() >= limit) {
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION,
-                    "trying to create too many open readers (scrolls and points in time), must be less than or equal to ["
-                            + limit + "]");
+                    "trying to create too many open readers (scrolls and points in time), "
+                            + "must be less than or equal to [" + limit + "]");
         }
         String id = UUID.randomUUID().toString();
         readers.put(

@@ -41,16 +41,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
-/** Searches the shards of a request in parallel, in tasks of the search pool. Short searches run on the calling thread instead, those with scripts in the {@link ScriptPool}.
+/**
+ * Searches the shards of a request in parallel, in tasks of the search pool. Short searches run on the calling thread
+ * instead, those with scripts in the {@link ScriptPool}.
  *
- * <p>The file has over 400 lines because a query moves between these threads, and must be answered once. */
+ * <p>The file has over 400 lines because a query moves between these threads, and must be answered once.
+ */
 public final class QueryPhase {
     private static final ByteString TIMED_OUT =
             ShardSearchResponse.newBuilder().setTimedOut(true).build().toByteString();
     /** A search that takes this long on the calling thread is stopped and starts again in the pool. */
     private static final long CALLER_MILLIS = 10;
 
-    /** A request has at most this many tasks. More would spread its work better, but one request over many indices would fill the queue. */
+    /**
+     * A request has at most this many tasks. More would spread its work better, but one request over many indices would
+     * fill the queue.
+     */
     private static final int MAX_TASKS = 64;
 
     private final ShardRegistry shards;
@@ -93,8 +99,8 @@ public final class QueryPhase {
     }
 
     /**
-     * Fails the queries that have timed out in the pool's queue. To call this periodically is cheaper than a timer task for each query, which wakes
-     * a thread for most of them.
+     * Fails the queries that have timed out in the pool's queue. To call this periodically is cheaper than a timer task
+     * for each query, which wakes a thread for most of them.
      */
     public void failExpired() {
         long now = System.nanoTime();
@@ -109,7 +115,8 @@ public final class QueryPhase {
     }
 
     /**
-     * Completes when every shard has answered, failed or timed out. Does not block: the thread of the last shard completes the response.
+     * Completes when every shard has answered, failed or timed out. Does not block: the thread of the last shard
+     * completes the response.
      *
      * @param arrivalNanos when the request arrived; its timeout begins here
      * @param cancellation set when the caller has cancelled the request
@@ -292,7 +299,8 @@ public final class QueryPhase {
         }
 
         /**
-         * @param onCaller searches that run one after the other on the event loop that received them; 0: this is a thread of the pool
+         * @param onCaller searches that run one after the other on the event loop that received them; 0: this is a
+         *     thread of the pool
          * @return null if the search is too long for the event loop
          */
         private @Nullable ShardResult search(int onCaller) {

@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
 /**
  * The readers of shards that are in use. A reader that returned hits stays open for their fetch phase. Thread-safe.
  *
- * <p>The generation that callers see has the generation of the engine in its lower half, and in its upper half a number that is drawn for each
- * opening of the shard. So the hits of one opening are never fetched from another.
+ * <p>The generation that callers see has the generation of the engine in its lower half, and in its upper half a number
+ * that is drawn for each opening of the shard. So the hits of one opening are never fetched from another.
  */
 public final class ReaderLeases {
     private static final Duration KEEP = Duration.ofSeconds(30);

@@ -18,8 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches responses that depend only on the reader and the bytes of the request; the coordinator decides which do. Limited by bytes; the least used
- * entries are evicted first.
+ * Caches responses that depend only on the reader and the bytes of the request; the coordinator decides which do.
+ * Limited by bytes; the least used entries are evicted first.
  */
 public final class RequestCache {
     /** Memory of an entry beside its bytes: objects and hash table. */

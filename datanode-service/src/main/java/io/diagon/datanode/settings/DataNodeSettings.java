@@ -11,11 +11,13 @@ import java.util.Map;
  *
  * @param host address by which other nodes reach it
  * @param grpcPort 0: any free port
- * @param advertisedPort port by which other nodes reach the gRPC server behind a proxy or port mapping; 0: the server's own port
+ * @param advertisedPort port by which other nodes reach the gRPC server behind a proxy or port mapping; 0: the server's
+ *     own port
  * @param httpPort port of the metrics endpoint; 0: none
  * @param attributes node attributes such as {@code zone}
  * @param masters {@code host:port} of the masters' gRPC servers
- * @param grace how long the node still serves requests after it has left the cluster; zero: it stops without leaving the cluster first
+ * @param grace how long the node still serves requests after it has left the cluster; zero: it stops without leaving
+ *     the cluster first
  * @param shutdownTimeout how long a shutdown waits for the master's permission
  */
 public record DataNodeSettings(
@@ -62,7 +64,10 @@ public record DataNodeSettings(
             int openReaders,
             long requestCacheBytes,
             long nativeMemoryBytes) {
-        /** Memory that documents may take that are not searchable yet, in all shards. The engine writes them to segments when they take more. */
+        /**
+         * Memory that documents may take that are not searchable yet, in all shards. The engine writes them to segments
+         * when they take more.
+         */
         public long writeBufferBytes() {
             return nativeMemoryBytes / 4;
         }

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Marks the copies on this node that must not be opened, because they are corrupt or quarantined. A marker file in the directory of the copy has the
- * reason. A copy stays marked until another copy replaces it, or an operator deletes the file. Thread-safe.
+ * Marks the copies on this node that must not be opened, because they are corrupt or quarantined. A marker file in the
+ * directory of the copy has the reason. A copy stays marked until another copy replaces it, or an operator deletes the
+ * file. Thread-safe.
  */
 public final class CorruptionMarkers {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptionMarkers.class);

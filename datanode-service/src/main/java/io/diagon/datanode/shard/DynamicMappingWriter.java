@@ -20,7 +20,10 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Writes batches to an engine, and adds new fields to the mapping. The engine stops at every document with new fields until the mapping has them. */
+/**
+ * Writes batches to an engine, and adds new fields to the mapping. The engine stops at every document with new fields
+ * until the mapping has them.
+ */
 public final class DynamicMappingWriter {
     private final BiFunction<ShardId, IndexMapping, IndexMapping> mappings;
 
@@ -30,9 +33,10 @@ public final class DynamicMappingWriter {
     }
 
     /**
-     * Returns a result for each operation, in order. A document whose fields the master rejects fails alone. If no master answers, the document and
-     * all later ones fail. Documents with {@link WriteOrigin#HISTORY} are written without the rejected fields. If a later call of the engine fails,
-     * the operations that are in the engine keep their results, because the log needs them.
+     * Returns a result for each operation, in order. A document whose fields the master rejects fails alone. If no
+     * master answers, the document and all later ones fail. Documents with {@link WriteOrigin#HISTORY} are written
+     * without the rejected fields. If a later call of the engine fails, the operations that are in the engine keep
+     * their results, because the log needs them.
      *
      * @param write calls the engine
      * @throws SearchException if the first call fails, or the engine is unusable
@@ -131,8 +135,8 @@ public final class DynamicMappingWriter {
     }
 
     /**
-     * Adds the fields to the mapping. Fails if the engine still lacks a field that was already proposed for the same document: asking again would
-     * never end.
+     * Adds the fields to the mapping. Fails if the engine still lacks a field that was already proposed for the same
+     * document: asking again would never end.
      *
      * @param proposed full names of the fields that were proposed for this document; kept for the next call
      */

@@ -13,7 +13,9 @@ public interface EngineProvider {
     /** Opens the last commit in the directory, or an empty shard if there is none. */
     ShardEngine open(Path directory, ShardConfig config);
 
-    /** Fails if a shard with this configuration could not be opened, or would fail with documents later. Opens nothing. */
+    /**
+     * Fails if a shard with this configuration could not be opened, or would fail with documents later. Opens nothing.
+     */
     void check(ShardConfig config);
 
     /** Analyzes text with the built-in analyzers and those of the request. */

@@ -4,7 +4,10 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.Duration;
 
-/** Every in-sync copy of a shard is known to have the operations up to this sequence number, so no later primary lacks them. Thread-safe. */
+/**
+ * Every in-sync copy of a shard is known to have the operations up to this sequence number, so no later primary lacks
+ * them. Thread-safe.
+ */
 public final class GlobalCheckpoint {
     private volatile long seqNo = -1;
     private int waiters;

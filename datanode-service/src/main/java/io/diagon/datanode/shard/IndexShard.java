@@ -24,9 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One opening of a shard: from its assignment to this node until it is closed or has failed. A shard that is reopened is a new object. Thread-safe.
+ * One opening of a shard: from its assignment to this node until it is closed or has failed. A shard that is reopened
+ * is a new object. Thread-safe.
  *
- * <p>The file has over 400 lines because each change of the state concerns all parts of the shard, and their order matters.
+ * <p>The file has over 400 lines because each change of the state concerns all parts of the shard, and their order
+ * matters.
  */
 public final class IndexShard {
     private static final Logger LOG = LoggerFactory.getLogger(IndexShard.class);
@@ -46,7 +48,10 @@ public final class IndexShard {
     private final ReplicaView replicaView = new ReplicaView(this);
     private final RemoteState remote = new RemoteState(this);
     private final RecoveryProgress recovery;
-    /** Held from the first write of a request to its last record in the log, so that the log is in the order of sequence numbers. */
+    /**
+     * Held from the first write of a request to its last record in the log, so that the log is in the order of sequence
+     * numbers.
+     */
     private final ReentrantLock writeLock = new ReentrantLock();
 
     private volatile ShardSettings settings;
@@ -81,7 +86,8 @@ public final class IndexShard {
     }
 
     /**
-     * Opens the engine and the log. A primary replays the log and starts. A replica starts when its primary marks it as in sync.
+     * Opens the engine and the log. A primary replays the log and starts. A replica starts when its primary marks it as
+     * in sync.
      *
      * @param createEmpty whether a primary that has no files starts empty; otherwise it fails
      */
@@ -129,7 +135,9 @@ public final class IndexShard {
         }
     }
 
-    /** Applies the settings, the mapping and the assignment of the cluster state. A promotion needs {@link #promote}. */
+    /**
+     * Applies the settings, the mapping and the assignment of the cluster state. A promotion needs {@link #promote}.
+     */
     public void update(IndexMetadata index, ShardAssignment wanted) {
         if (!index.equals(appliedIndex)) {
             settings = ShardSettings.of(index);
@@ -160,12 +168,18 @@ public final class IndexShard {
         writeLock.unlock();
     }
 
-    /** @throws SearchException PROCESS_CLUSTER_EVENT_TIMEOUT if the engine does not have this version of the mapping in time */
+    /**
+     * @throws SearchException PROCESS_CLUSTER_EVENT_TIMEOUT if the engine does not have this version of the mapping in
+     *     time
+     */
     public void awaitMapping(long version, Duration timeout) {
         lifecycle.awaitMapping(version, timeout);
     }
 
-    /** Changes the assignment under the write lock, so that operations of an older primary are either in the log before, or rejected afterwards. */
+    /**
+     * Changes the assignment under the write lock, so that operations of an older primary are either in the log before,
+     * or rejected afterwards.
+     */
     private void assign(ShardAssignment wanted) {
         if (wanted.sameCopy(assignment())) {
             replicationState.renew(wanted);
@@ -190,7 +204,10 @@ public final class IndexShard {
         }
     }
 
-    /** Makes an open replica the primary. It first indexes the operations after its view, which may take seconds. Searches go on meanwhile. */
+    /**
+     * Makes an open replica the primary. It first indexes the operations after its view, which may take seconds.
+     * Searches go on meanwhile.
+     */
     public void promote(ShardAssignment wanted, DynamicMappingWriter writes, ShardSource source) {
         writeLock.lock();
         try {
@@ -220,7 +237,10 @@ public final class IndexShard {
         }
     }
 
-    /** Called when the primary of this term has marked this replica as in sync: it acknowledges no operation any more that this replica lacks. */
+    /**
+     * Called when the primary of this term has marked this replica as in sync: it acknowledges no operation any more
+     * that this replica lacks.
+     */
     public void markInSync(long term) {
         replicationState.markInSync(term);
         if (lifecycle.start()) {
@@ -258,7 +278,8 @@ public final class IndexShard {
     }
 
     /**
-     * Runs before the failure is visible: the master may assign the copy again as soon as it hears of it, and a corrupt copy must be marked by then.
+     * Runs before the failure is visible: the master may assign the copy again as soon as it hears of it, and a corrupt
+     * copy must be marked by then.
      */
     private void noteFailure(Throwable cause) {
         if (recovery.failed(GrpcFailures.toFailure(cause))) {
@@ -303,7 +324,8 @@ public final class IndexShard {
     }
 
     /**
-     * Adds a listener that runs when the shard closes or fails, before its engine closes. If that has happened already, the listener runs at once.
+     * Adds a listener that runs when the shard closes or fails, before its engine closes. If that has happened already,
+     * the listener runs at once.
      */
     public void onClose(Runnable listener) {
         lifecycle.onClose(listener);

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the background maintenance of all open shards when it is due: refreshes at the interval of the index, commits when the log is long or the
- * shard is idle, syncs of logs that no write waits for, merges, and the closing of idle logs. For each shard, one task of a kind runs at a time.
+ * Starts the background maintenance of all open shards when it is due: refreshes at the interval of the index, commits
+ * when the log is long or the shard is idle, syncs of logs that no write waits for, merges, and the closing of idle
+ * logs. For each shard, one task of a kind runs at a time.
  */
 public final class MaintenanceScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(MaintenanceScheduler.class);

@@ -15,8 +15,8 @@ public final class MemoryEngines implements EngineProvider {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryEngines.class);
 
     public MemoryEngines() {
-        LOG.warn(
-                "diagon.engine=memory is for development: documents are on the heap, and a search looks at all of them");
+        LOG.warn("diagon.engine=memory is for development: documents are on the heap, "
+                + "and a search looks at all of them");
     }
 
     @Override

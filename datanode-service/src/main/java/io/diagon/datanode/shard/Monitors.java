@@ -10,7 +10,10 @@ import java.util.function.BooleanSupplier;
 public final class Monitors {
     private Monitors() {}
 
-    /** Returns whether the condition has become true in time. The caller holds the monitor. Fails with {@code TASK_CANCELLED} on an interrupt. */
+    /**
+     * Returns whether the condition has become true in time. The caller holds the monitor. Fails with
+     * {@code TASK_CANCELLED} on an interrupt.
+     */
     public static boolean await(Object monitor, Duration timeout, BooleanSupplier condition) {
         assert Thread.holdsLock(monitor);
         long end = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);

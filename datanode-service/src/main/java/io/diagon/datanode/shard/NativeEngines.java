@@ -11,8 +11,8 @@ import java.nio.file.Path;
 /** The C++ engine in this process. */
 public final class NativeEngines implements EngineProvider {
     /**
-     * Loads the native library, and limits the memory that all shards hold outside the heap. A long search uses idle processors, up to
-     * {@code searchThreads}.
+     * Loads the native library, and limits the memory that all shards hold outside the heap. A long search uses idle
+     * processors, up to {@code searchThreads}.
      *
      * @throws IllegalStateException if there is no library for this platform
      */

@@ -28,13 +28,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An engine that an idle shard suspends, and that the next request opens again. A suspended engine has no files, no mappings and no native memory. It
- * answers for its statistics, and has nothing to refresh, commit or merge. It keeps its analyzers, so a changed
- * file takes effect at the same time as in an open engine. Thread-safe.
+ * An engine that an idle shard suspends, and that the next request opens again. A suspended engine has no files, no
+ * mappings and no native memory. It answers for its statistics, and has nothing to refresh, commit or merge. It keeps
+ * its analyzers, so a changed file takes effect at the same time as in an open engine. Thread-safe.
  */
 public final class OnDemandEngine implements ShardEngine {
     private final Function<ShardConfig, ShardEngine> opener;
-    /** Held while the engine opens or closes, which may wait for a repository. The monitor guards the fields, and is never held for long. */
+    /**
+     * Held while the engine opens or closes, which may wait for a repository. The monitor guards the fields, and is
+     * never held for long.
+     */
     private final ReentrantLock transition = new ReentrantLock();
 
     private volatile @Nullable ShardEngine current;
@@ -80,7 +83,10 @@ public final class OnDemandEngine implements ShardEngine {
         return config;
     }
 
-    /** Opens the engine if it is suspended. Callers that wait together share a failure, so that they do not each wait for a repository that is down. */
+    /**
+     * Opens the engine if it is suspended. Callers that wait together share a failure, so that they do not each wait
+     * for a repository that is down.
+     */
     public void resume() {
         lastUseNanos = System.nanoTime();
         SearchException earlier = failure;

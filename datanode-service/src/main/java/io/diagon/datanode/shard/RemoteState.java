@@ -68,7 +68,10 @@ public final class RemoteState {
         }
     }
 
-    /** Whether a call of the engine may wait for a repository. It must then not take a thread that the calls of other shards need. */
+    /**
+     * Whether a call of the engine may wait for a repository. It must then not take a thread that the calls of other
+     * shards need.
+     */
     public boolean mayWait() {
         return shard.state() == ShardState.STARTED
                 && !recorded().getManifest().isEmpty()

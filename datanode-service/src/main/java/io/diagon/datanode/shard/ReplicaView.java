@@ -5,7 +5,10 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.view.ShardView;
 import java.time.Duration;
 
-/** The view that a replica has installed, and the reads that it can answer with it. A primary can answer all reads. Thread-safe. */
+/**
+ * The view that a replica has installed, and the reads that it can answer with it. A primary can answer all reads.
+ * Thread-safe.
+ */
 public final class ReplicaView {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -60,7 +63,10 @@ public final class ReplicaView {
         }
     }
 
-    /** From the request for a handoff on, another copy may acknowledge writes. So this primary answers no real-time get, unless the handoff fails. */
+    /**
+     * From the request for a handoff on, another copy may acknowledge writes. So this primary answers no real-time get,
+     * unless the handoff fails.
+     */
     public void setHandingOff(boolean handingOff) {
         handoffTerm = handingOff ? shard.assignment().primaryTerm() : -1;
     }
@@ -79,7 +85,10 @@ public final class ReplicaView {
         }
     }
 
-    /** Has the primary refresh until the view has the operations that the log has now. Fails with {@code REPLICA_BEHIND} after 30 seconds. */
+    /**
+     * Has the primary refresh until the view has the operations that the log has now. Fails with {@code REPLICA_BEHIND}
+     * after 30 seconds.
+     */
     public void catchUp() {
         long seqNo = shard.replicationState().maxSeqNo();
         for (long left = TIMEOUT.dividedBy(REPEAT); !covers(seqNo); left--) {

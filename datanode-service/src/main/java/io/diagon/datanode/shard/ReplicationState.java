@@ -6,8 +6,8 @@ import io.diagon.protocol.shard.ShardRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The role of an open copy in replication, and the state of its log. Anyone may read it. Changes need the write lock of the shard, except where a
- * method says otherwise.
+ * The role of an open copy in replication, and the state of its log. Anyone may read it. Changes need the write lock of
+ * the shard, except where a method says otherwise.
  */
 public final class ReplicationState {
     private final StoredRecord record;
@@ -84,7 +84,10 @@ public final class ReplicationState {
         inSyncTerm = term;
     }
 
-    /** Call before files are deleted. Afterwards the copy has nothing in common with any log, and no file has to exist until it is opened. */
+    /**
+     * Call before files are deleted. Afterwards the copy has nothing in common with any log, and no file has to exist
+     * until it is opened.
+     */
     void forgetHistory() {
         record.forget(assignment);
     }
@@ -112,8 +115,9 @@ public final class ReplicationState {
     }
 
     /**
-     * The term of this primary, if the copy was already the primary of the same term before it was reopened; otherwise 0. Other copies may have
-     * operations that it wrote then and has lost, so it must not write again with the same term and sequence numbers.
+     * The term of this primary, if the copy was already the primary of the same term before it was reopened; otherwise
+     * 0. Other copies may have operations that it wrote then and has lost, so it must not write again with the same
+     * term and sequence numbers.
      */
     public long reopenedTerm() {
         return reopenedTerm;
@@ -129,7 +133,10 @@ public final class ReplicationState {
         return globalCheckpoint;
     }
 
-    /** The record beside the files of the copy: which copy they are, the history of the log, and which files have to exist. Thread-safe. */
+    /**
+     * The record beside the files of the copy: which copy they are, the history of the log, and which files have to
+     * exist. Thread-safe.
+     */
     static final class StoredRecord {
         private final ShardId shard;
         private final ShardStore store;
@@ -142,8 +149,8 @@ public final class ReplicationState {
         }
 
         /**
-         * A replica that finds older files keeps their allocation id until a primary has compared the logs: until then they may be the last in-sync
-         * copy, and have to be found under that id.
+         * A replica that finds older files keeps their allocation id until a primary has compared the logs: until then
+         * they may be the last in-sync copy, and have to be found under that id.
          */
         private synchronized void begin(@Nullable ShardRecord known, ShardAssignment as) {
             history = known == null ? TermHistory.NONE : new TermHistory(known.getTermsList());

@@ -23,11 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a damaged or quarantined copy usable, without its damaged segments, the damaged records of its log, and the operations that crash the engine.
- * The result is a commit with an empty log and no history, so other copies get all of its files anew.
+ * Makes a damaged or quarantined copy usable, without its damaged segments, the damaged records of its log, and the
+ * operations that crash the engine. The result is a commit with an empty log and no history, so other copies get all of
+ * its files anew.
  *
- * <p>A salvage continues after a crash. It writes one operation at a time and notes its sequence number first. If the engine crashes the process,
- * the next run skips the noted operation. Operations that a run repeats do no harm: they come in the same order.
+ * <p>A salvage continues after a crash. It writes one operation at a time and notes its sequence number first. If the
+ * engine crashes the process, the next run skips the noted operation. Operations that a run repeats do no harm: they
+ * come in the same order.
  */
 public final class Salvage {
     private static final Logger LOG = LoggerFactory.getLogger(Salvage.class);
@@ -57,7 +59,9 @@ public final class Salvage {
         this.writes = writes;
     }
 
-    /** Has the copy salvaged when it is opened next, if it is marked. If that cannot be recorded, the copy stays marked. */
+    /**
+     * Has the copy salvaged when it is opened next, if it is marked. If that cannot be recorded, the copy stays marked.
+     */
     public static void allow(ShardStore store, ShardKey key) {
         Path record = store.directory(key).resolve(RECORD);
         try {

@@ -46,16 +46,17 @@ public record ShardAssignment(
     }
 
     /**
-     * Whether the copy starts without the files on the disk. A new primary of an uploaded shard must not replay the log of an earlier copy. The term
-     * protects the files of a later copy from an old cluster state.
+     * Whether the copy starts without the files on the disk. A new primary of an uploaded shard must not replay the log
+     * of an earlier copy. The term protects the files of a later copy from an old cluster state.
      */
     public boolean discards(ShardRecord found, boolean createEmpty, ShardUpload recorded) {
         return searchOnly || (createEmpty && !recorded.getManifest().isEmpty() && found.getPrimaryTerm() < primaryTerm);
     }
 
     /**
-     * Whether the copy has to start from the recorded manifest instead of its own view. Either the sweep may have deleted blobs of that view, or the
-     * copy lacks operations. A newer view has only remote segments that the manifest names too.
+     * Whether the copy has to start from the recorded manifest instead of its own view. Either the sweep may have
+     * deleted blobs of that view, or the copy lacks operations. A newer view has only remote segments that the manifest
+     * names too.
      *
      * @param maxSeqNo of its log
      */

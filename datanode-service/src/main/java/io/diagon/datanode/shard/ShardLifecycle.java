@@ -11,7 +11,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The state of one opening of a shard, and the listeners that wait for its start, its mapping or its end. Thread-safe. */
+/**
+ * The state of one opening of a shard, and the listeners that wait for its start, its mapping or its end. Thread-safe.
+ */
 final class ShardLifecycle {
     private final ShardId id;
     private final RefreshListeners refreshListeners;
@@ -56,7 +58,10 @@ final class ShardLifecycle {
         return true;
     }
 
-    /** Ends the service of a shard that is about to be closed. The work is done under the lock, before the shard can fail or be closed. */
+    /**
+     * Ends the service of a shard that is about to be closed. The work is done under the lock, before the shard can
+     * fail or be closed.
+     */
     synchronized void stopServing(Runnable atOnce) {
         if (isClosedOrFailed()) {
             throw notStarted();
@@ -96,7 +101,8 @@ final class ShardLifecycle {
     }
 
     /**
-     * Adds a listener that runs when the shard closes or fails, before its engine closes. If that has happened already, the listener runs at once.
+     * Adds a listener that runs when the shard closes or fails, before its engine closes. If that has happened already,
+     * the listener runs at once.
      */
     void onClose(Runnable listener) {
         closeListeners.add(listener);

@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refreshes, commits and merges one open shard. A replica only installs and commits views. A failure of the disk fails the shard. Thread-safe.
+ * Refreshes, commits and merges one open shard. A replica only installs and commits views. A failure of the disk fails
+ * the shard. Thread-safe.
  *
  * <p>The file has over 400 lines because all this work shares the counters that tell when the next commit is due.
  */
@@ -122,8 +123,8 @@ public final class ShardMaintenance {
     }
 
     /**
-     * Waits for a refresh that makes everything written before the call searchable. Forces a refresh if too many writes are waiting, or none comes in
-     * time. Returns whether it was forced.
+     * Waits for a refresh that makes everything written before the call searchable. Forces a refresh if too many writes
+     * are waiting, or none comes in time. Returns whether it was forced.
      */
     public boolean awaitRefresh(long timeoutMillis) {
         Future<Void> listener = shard.refreshListeners().add(shard.settings().maxRefreshListeners());
@@ -151,8 +152,8 @@ public final class ShardMaintenance {
     }
 
     /**
-     * Installs a view of the primary, whose new files are in {@link ShardStore#incoming}. The log skips to the checkpoint of a view that is ahead of
-     * it. The caller holds the write lock.
+     * Installs a view of the primary, whose new files are in {@link ShardStore#incoming}. The log skips to the
+     * checkpoint of a view that is ahead of it. The caller holds the write lock.
      */
     public void install(long primaryTerm, ShardView view) {
         assert shard.writeLock().isLocked(); // its holder may wait for a pool that runs this
@@ -180,8 +181,8 @@ public final class ShardMaintenance {
     }
 
     /**
-     * Commits, and trims the log. A primary commits everything written before the call, a replica its view. Fails with {@code UNAVAILABLE_SHARDS} if
-     * the other copies do not confirm these operations.
+     * Commits, and trims the log. A primary commits everything written before the call, a replica its view. Fails with
+     * {@code UNAVAILABLE_SHARDS} if the other copies do not confirm these operations.
      */
     public void flush() {
         flushLock.lock();
@@ -206,7 +207,10 @@ public final class ShardMaintenance {
         }
     }
 
-    /** Returns the checkpoint. It is never above the global checkpoint, so no later primary undoes a commit. Needs the flush lock. */
+    /**
+     * Returns the checkpoint. It is never above the global checkpoint, so no later primary undoes a commit. Needs the
+     * flush lock.
+     */
     private long commit() {
         assert flushLock.isHeldByCurrentThread();
         long seen = segmentChanges.get();
@@ -241,7 +245,10 @@ public final class ShardMaintenance {
                 >= shard.replicationState().maxSeqNo();
     }
 
-    /** Lets the engine commit again if its last commit has expired tombstones. They may take more space than the deleted documents did. */
+    /**
+     * Lets the engine commit again if its last commit has expired tombstones. They may take more space than the deleted
+     * documents did.
+     */
     void pruneTombstones() {
         flushLock.lock();
         try {
@@ -252,8 +259,8 @@ public final class ShardMaintenance {
     }
 
     /**
-     * Commits a shard that is about to close, unless that needs other copies. Writes that wait for a refresh get one first, because no scheduled
-     * refresh comes any more.
+     * Commits a shard that is about to close, unless that needs other copies. Writes that wait for a refresh get one
+     * first, because no scheduled refresh comes any more.
      */
     public void finish() {
         finishing = true;
@@ -265,7 +272,10 @@ public final class ShardMaintenance {
         }
     }
 
-    /** Commits everything written before the call, and keeps the files of the commit for the user until the result is closed. */
+    /**
+     * Commits everything written before the call, and keeps the files of the commit for the user until the result is
+     * closed.
+     */
     public CommitSnapshot holdCommit(String user) {
         shard.awaitRunningWrite();
         shard.replicaView().catchUp();
@@ -367,7 +377,10 @@ public final class ShardMaintenance {
         }
     }
 
-    /** Holds a write back while the merges are far behind. Fails with {@code REJECTED_EXECUTION} if they do not catch up in time. */
+    /**
+     * Holds a write back while the merges are far behind. Fails with {@code REJECTED_EXECUTION} if they do not catch up
+     * in time.
+     */
     public void awaitMerges(long timeoutMillis) {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         while (shard.recentStats().getWaitingSegments() > MAX_WAITING_SEGMENTS) {
@@ -412,7 +425,9 @@ public final class ShardMaintenance {
         }
     }
 
-    /** Fails the shard if the failure leaves the engine or the log unusable. A failed read of a blob starts its scrub. */
+    /**
+     * Fails the shard if the failure leaves the engine or the log unusable. A failed read of a blob starts its scrub.
+     */
     public static void failIfFatal(IndexShard shard, SearchException e) {
         if (fatal(e)) {
             shard.fail(e);

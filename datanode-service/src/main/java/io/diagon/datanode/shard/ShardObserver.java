@@ -4,7 +4,10 @@ import io.diagon.datanode.translog.Translog;
 import io.diagon.protocol.node.SlowLogEntries;
 import io.diagon.protocol.shard.ShardRecovery;
 
-/** Observes the work on the shards of this node, for metrics. Called on the threads that do the work, so it must not block. */
+/**
+ * Observes the work on the shards of this node, for metrics. Called on the threads that do the work, so it must not
+ * block.
+ */
 public interface ShardObserver extends Translog.SyncListener {
     /** Ignores everything. */
     ShardObserver NONE = (operations, nanos) -> {};

@@ -33,8 +33,8 @@ final class ShardOpener {
     }
 
     /**
-     * Returns the record of the copy on the disk; null: there is no copy that can be used. The files of a corrupt copy stay in place while it is the
-     * copy that is assigned, and are moved aside for a new one.
+     * Returns the record of the copy on the disk; null: there is no copy that can be used. The files of a corrupt copy
+     * stay in place while it is the copy that is assigned, and are moved aside for a new one.
      *
      * @param createEmpty whether a primary without files starts empty; otherwise it fails
      */
@@ -70,7 +70,8 @@ final class ShardOpener {
         return new SearchException(
                 code,
                 what + ": " + marker.getReason() + "; delete [" + marker.getPath()
-                        + "] to have it opened again, or get the intact documents back with the reroute command [allocate_stale_primary]");
+                        + "] to have it opened again, or get the intact documents back with the reroute command "
+                        + "[allocate_stale_primary]");
     }
 
     OpenedShard open(IndexMetadata index, boolean createEmpty, ReplicationState.StoredRecord record) {

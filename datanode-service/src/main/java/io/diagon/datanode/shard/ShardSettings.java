@@ -50,7 +50,10 @@ public record ShardSettings(
     /** A split fails if its new shards fall behind by more than this. */
     private static final long SPLIT_RETENTION_BYTES = 8L << 30;
 
-    /** The lowest zstd level with large blocks. On log lines, level 9 saved 4 % of the records and took 13 times as long. */
+    /**
+     * The lowest zstd level with large blocks. On log lines, level 9 saved 4 % of the records and took 13 times as
+     * long.
+     */
     private static final int DENSE_LEVEL = 4;
 
     static ShardSettings of(IndexMetadata index) {
@@ -79,7 +82,10 @@ public record ShardSettings(
                 : 0;
     }
 
-    /** Fails if a shard of the index could not be opened. The master has a data node check this before it stores the index. */
+    /**
+     * Fails if a shard of the index could not be opened. The master has a data node check this before it stores the
+     * index.
+     */
     public static void check(CheckDefinitionRequest definition, EngineProvider engines) {
         Map<String, String> settings = definition.getSettingsMap();
         IndexMetadata index = IndexMetadata.newBuilder()

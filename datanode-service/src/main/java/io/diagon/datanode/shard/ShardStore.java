@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shards on the disk of this node, in {@code indices/<index uuid>/<shard>/}. The directory has a record of the copy ({@code shard}), the files of
- * the engine, and the log. Thread-safe for different shards.
+ * The shards on the disk of this node, in {@code indices/<index uuid>/<shard>/}. The directory has a record of the copy
+ * ({@code shard}), the files of the engine, and the log. Thread-safe for different shards.
  */
 public final class ShardStore {
     private static final Logger LOG = LoggerFactory.getLogger(ShardStore.class);
@@ -185,8 +185,8 @@ public final class ShardStore {
     }
 
     /**
-     * Makes the names in the directories of the shard durable. That includes existing ones: the process that created them may have been killed before
-     * it synced them.
+     * Makes the names in the directories of the shard durable. That includes existing ones: the process that created
+     * them may have been killed before it synced them.
      *
      * @param isFirst whether the copy was never open; otherwise only its record and its commit can have new names
      */
@@ -312,8 +312,8 @@ public final class ShardStore {
     }
 
     /**
-     * Moves the files of a corrupt copy aside, so that another copy can take its place. If that happens repeatedly, the first files are kept. {@link
-     * #deleteDamaged} deletes them.
+     * Moves the files of a corrupt copy aside, so that another copy can take its place. If that happens repeatedly, the
+     * first files are kept. {@link #deleteDamaged} deletes them.
      */
     void moveAside(ShardKey key) {
         Path aside = directory(key).resolve(DAMAGED);

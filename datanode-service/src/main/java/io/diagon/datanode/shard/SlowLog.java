@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the queries, fetches and writes of a shard that take longer than its index allows. The loggers have the names of OpenSearch's. Each line is
- * a warning, and names the level of its threshold.
+ * Logs the queries, fetches and writes of a shard that take longer than its index allows. The loggers have the names of
+ * OpenSearch's. Each line is a warning, and names the level of its threshold.
  */
 public final class SlowLog {
 

@@ -25,22 +25,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a node out of the cluster without failing requests, on SIGTERM or before it. This happens once; other callers wait for the result.
+ * Takes a node out of the cluster without failing requests, on SIGTERM or before it. This happens once; other callers
+ * wait for the result.
  *
- * <p>A node that restarts asks the master for permission, hands off its primaries, commits its shards, and tells the master that it is gone. Then it
- * serves requests for the grace period, until the other nodes know. After a timeout it stops without permission.
+ * <p>A node that restarts asks the master for permission, hands off its primaries, commits its shards, and tells the
+ * master that it is gone. Then it serves requests for the grace period, until the other nodes know. After a timeout it
+ * stops without permission.
  *
- * <p>A node that is removed has all its copies moved to other nodes, and waits without a limit until no copy is left. A deleted node does the same,
- * but gives up when no master answers, or when no copy moves any more.
+ * <p>A node that is removed has all its copies moved to other nodes, and waits without a limit until no copy is left. A
+ * deleted node does the same, but gives up when no master answers, or when no copy moves any more.
  */
 public final class NodeShutdown {
     private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
     /** For all primaries of the node together. */
     private static final Duration HANDOFF_TIMEOUT = Duration.ofSeconds(10);
-    /** When a deleted node hears nothing from the masters for this long, they are deleted too. An election of a leader takes less time. */
+    /**
+     * When a deleted node hears nothing from the masters for this long, they are deleted too. An election of a leader
+     * takes less time.
+     */
     private static final Duration MASTER_TIMEOUT = Duration.ofSeconds(15);
-    /** During a deletion, the Kubernetes API may first refuse to tell the reason, and only later report the deletion. */
+    /**
+     * During a deletion, the Kubernetes API may first refuse to tell the reason, and only later report the deletion.
+     */
     private static final Duration REASON_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
@@ -60,7 +67,8 @@ public final class NodeShutdown {
 
     /**
      * @param settings have the grace period and the timeout
-     * @param reason called again for some seconds while it throws; a reason that can not be found out counts as {@link ShutdownReason#RESTART}
+     * @param reason called again for some seconds while it throws; a reason that can not be found out counts as
+     *     {@link ShutdownReason#RESTART}
      */
     public NodeShutdown(
             DataNodeSettings settings,

@@ -6,6 +6,8 @@ public enum ShutdownReason {
     RESTART,
     /** The node does not come back. Its shards move to other nodes first. */
     REMOVAL,
-    /** The whole cluster, or the group of this node, is deleted. Its shards move to other nodes first, if there are any. */
+    /**
+     * The whole cluster, or the group of this node, is deleted. Its shards move to other nodes first, if there are any.
+     */
     DELETION
 }

@@ -42,17 +42,26 @@ final class ShutdownRequests {
                 .build();
     }
 
-    /** Asks whether the node may restart. When this is granted, the node knows the resulting cluster state, and so every copy that it has. */
+    /**
+     * Asks whether the node may restart. When this is granted, the node knows the resulting cluster state, and so every
+     * copy that it has.
+     */
     Reply requestRestart() {
         return send(self, true);
     }
 
-    /** Asks the master to move all copies off the node. When this is granted, the node knows the resulting cluster state or a newer one. */
+    /**
+     * Asks the master to move all copies off the node. When this is granted, the node knows the resulting cluster state
+     * or a newer one.
+     */
     Reply requestDrain() {
         return send(self.toBuilder().setDrain(true).build(), true);
     }
 
-    /** Tells the master that the node has left the cluster and may come back. Outlasts a change of the leader: masters may restart at the same time. */
+    /**
+     * Tells the master that the node has left the cluster and may come back. Outlasts a change of the leader: masters
+     * may restart at the same time.
+     */
     Reply reportGone() {
         long end = System.nanoTime() + ELECTION_TIME.toNanos();
         Reply reply;
@@ -64,7 +73,9 @@ final class ShutdownRequests {
         return reply;
     }
 
-    /** Tells the master that the node is gone for good. The master rejects this while it knows of a copy on the node. */
+    /**
+     * Tells the master that the node is gone for good. The master rejects this while it knows of a copy on the node.
+     */
     Reply reportRemoved() {
         return send(self.toBuilder().setDrain(true).setGone(true).build(), false);
     }

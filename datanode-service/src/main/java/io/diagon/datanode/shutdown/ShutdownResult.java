@@ -8,7 +8,10 @@ public record ShutdownResult(ShutdownReason reason, Outcome outcome) {
         LEFT,
         /** The master has confirmed that no shard is left on the node. */
         DRAINED,
-        /** The node stopped without permission after a timeout. Shards that only this node has are unavailable until it is back. */
+        /**
+         * The node stopped without permission after a timeout. Shards that only this node has are unavailable until it
+         * is back.
+         */
         TIMED_OUT,
         /** No master answered. */
         NO_MASTER

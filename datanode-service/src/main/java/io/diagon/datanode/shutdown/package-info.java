@@ -1,4 +1,7 @@
-/** Takes a node out of the cluster without failing requests. Entry point: {@link io.diagon.datanode.shutdown.NodeShutdown}. */
+/**
+ * Takes a node out of the cluster without failing requests. Entry point:
+ * {@link io.diagon.datanode.shutdown.NodeShutdown}.
+ */
 @NullMarked
 package io.diagon.datanode.shutdown;
 

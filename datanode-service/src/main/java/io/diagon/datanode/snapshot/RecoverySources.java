@@ -54,8 +54,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Opens the engine of a copy from the newest of its sources: its commit, the recorded manifest, or the {@link RecoverySource} of a new primary. An
- * idle shard starts with a suspended engine, so it opens without a request.
+ * Opens the engine of a copy from the newest of its sources: its commit, the recorded manifest, or the
+ * {@link RecoverySource} of a new primary. An idle shard starts with a suspended engine, so it opens without a request.
  */
 public final class RecoverySources implements ShardSource {
     private final Supplier<ClusterState> state;
@@ -243,7 +243,10 @@ public final class RecoverySources implements ShardSource {
         }
     }
 
-    /** Writes the first commit. A shard that names the blobs of its source records them at once, because the sweep spares them only until it starts. */
+    /**
+     * Writes the first commit. A shard that names the blobs of its source records them at once, because the sweep
+     * spares them only until it starts.
+     */
     private void fill(IndexShard shard, IndexMetadata index, ShardConfig config) {
         List<ViewFile> inherited = new ArrayList<>();
         if (index.getRecoverySource().hasIndexUuid()) {
@@ -258,7 +261,10 @@ public final class RecoverySources implements ShardSource {
         }
     }
 
-    /** Returns the segments that stay in the repository: those that this cluster has uploaded to the repository of the new index. */
+    /**
+     * Returns the segments that stay in the repository: those that this cluster has uploaded to the repository of the
+     * new index.
+     */
     private List<ViewFile> restore(IndexShard shard, IndexMetadata index, ShardConfig config) {
         RecoverySource.Snapshot snapshot = index.getRecoverySource().getSnapshot();
         ShardFiles files = files(snapshot.getRepository());

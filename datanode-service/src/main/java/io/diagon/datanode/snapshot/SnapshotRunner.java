@@ -55,8 +55,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does this node's part of the running operations on repositories: it uploads its primaries, and the oldest data node also does the rest. The cluster
- * state is the only memory, so after a failure the next primary or the next oldest node continues.
+ * Does this node's part of the running operations on repositories: it uploads its primaries, and the oldest data node
+ * also does the rest. The cluster state is the only memory, so after a failure the next primary or the next oldest node
+ * continues.
  */
 public final class SnapshotRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotRunner.class);
@@ -123,7 +124,10 @@ public final class SnapshotRunner implements AutoCloseable {
         this.uploads = uploads;
     }
 
-    /** Call it when the state from the disk is the current one. That state may be old, so the first run waits for the next. */
+    /**
+     * Call it when the state from the disk is the current one. That state may be old, so the first run waits for the
+     * next.
+     */
     public void start() {
         ClusterState stored = state.current();
         Thread.ofVirtual().name("diagon-snapshots").start(() -> {
@@ -191,7 +195,10 @@ public final class SnapshotRunner implements AutoCloseable {
         }
     }
 
-    /** The view is made after the start of the snapshot, so it has every write that was acknowledged before. Writes go on meanwhile. */
+    /**
+     * The view is made after the start of the snapshot, so it has every write that was acknowledged before. Writes go
+     * on meanwhile.
+     */
     private void upload(String id, Repository definition, IndexShard shard, Progress progress) {
         long start = System.currentTimeMillis();
         ShardSnapshot.Builder result;

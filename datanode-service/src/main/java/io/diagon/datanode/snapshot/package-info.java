@@ -1,4 +1,7 @@
-/** Takes snapshots of the primaries on this node, fills new primaries from snapshots or other shards, and searches remote snapshots. */
+/**
+ * Takes snapshots of the primaries on this node, fills new primaries from snapshots or other shards, and searches
+ * remote snapshots.
+ */
 @NullMarked
 package io.diagon.datanode.snapshot;
 

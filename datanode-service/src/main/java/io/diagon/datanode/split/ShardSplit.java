@@ -34,11 +34,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the operations of a primary on to the new shards that replace it, which are on the same node. Each new shard gets every operation with its
- * sequence number and version; the operation is a deletion there if its document belongs to another shard. So the log of a new shard has no gaps, and
- * conditional writes of clients go on across the split.
+ * Passes the operations of a primary on to the new shards that replace it, which are on the same node. Each new shard
+ * gets every operation with its sequence number and version; the operation is a deletion there if its document belongs
+ * to another shard. So the log of a new shard has no gaps, and conditional writes of clients go on across the split.
  *
- * <p>In the handoff, the primary stops writing before it tells the master. It writes again only if the cluster state says that the split has failed.
+ * <p>In the handoff, the primary stops writing before it tells the master. It writes again only if the cluster state
+ * says that the split has failed.
  */
 final class ShardSplit implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardSplit.class);

@@ -1,4 +1,7 @@
-/** Splits shards while they are written to. The master decides the phases, see {@link io.diagon.protocol.lifecycle.Split}. */
+/**
+ * Splits shards while they are written to. The master decides the phases, see
+ * {@link io.diagon.protocol.lifecycle.Split}.
+ */
 @NullMarked
 package io.diagon.datanode.split;
 

@@ -9,8 +9,9 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * The generations of the log, and how much of the newest one is certainly on the disk. It fits into one disk sector and is overwritten in place after
- * each sync of the log, without a sync of its own. After a loss of power it may be behind the log, but never ahead of it.
+ * The generations of the log, and how much of the newest one is certainly on the disk. It fits into one disk sector and
+ * is overwritten in place after each sync of the log, without a sync of its own. After a loss of power it may be behind
+ * the log, but never ahead of it.
  *
  * @param minGeneration the oldest generation that is needed
  * @param generation the newest generation, which is written to

@@ -20,7 +20,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the intact records of a log that {@link Translog#open} refuses. It needs neither the checkpoint nor the headers of the files, but only a checkpoint shows that a file is cut off or missing. */
+/**
+ * Reads the intact records of a log that {@link Translog#open} refuses. It needs neither the checkpoint nor the headers
+ * of the files, but only a checkpoint shows that a file is cut off or missing.
+ */
 public final class DamagedLog {
     /** Every payload begins with the two fields of these tags. */
     private static final int FIRST_TAG = LogRecord.OPERATIONS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_FIXED32;
@@ -33,7 +36,8 @@ public final class DamagedLog {
     private DamagedLog() {}
 
     /**
-     * Passes the intact operations to the consumer, in order. After a damaged record it looks for the next one byte by byte.
+     * Passes the intact operations to the consumer, in order. After a damaged record it looks for the next one byte by
+     * byte.
      *
      * @return whether records may be lost after the last intact one; the gaps before it show in the sequence numbers
      */
@@ -77,7 +81,9 @@ public final class DamagedLog {
         return lacksEnd;
     }
 
-    /** The generations that the directory or its checkpoint has, each with the fewest bytes that it has without a seal. */
+    /**
+     * The generations that the directory or its checkpoint has, each with the fewest bytes that it has without a seal.
+     */
     private static SortedMap<Long, Long> generations(Path directory) throws IOException {
         SortedMap<Long, Long> minBytes = new TreeMap<>();
         if (!Files.isDirectory(directory)) {

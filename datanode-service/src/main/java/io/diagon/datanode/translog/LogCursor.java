@@ -28,8 +28,8 @@ public final class LogCursor {
     }
 
     /**
-     * Returns consecutive records that begin with the sequence number, until their operations have this size without compression. Empty: the log
-     * does not have the sequence number. A read is fastest if it continues the last one.
+     * Returns consecutive records that begin with the sequence number, until their operations have this size without
+     * compression. Empty: the log does not have the sequence number. A read is fastest if it continues the last one.
      */
     public List<LogRecord> read(long seqNo, long operationBytes) {
         Generation holding = generations.holding(seqNo);

@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts between operations and the records of a log. The primary compresses a record once, for its disk, the network and the disks of its replicas. */
+/**
+ * Converts between operations and the records of a log. The primary compresses a record once, for its disk, the network
+ * and the disks of its replicas.
+ */
 public final class LogRecords {
     /** Fewer bytes fill no page of the disk, so their compression saves no write. */
     private static final int MIN_FRAME_BYTES = 4 << 10;
@@ -91,7 +94,10 @@ public final class LogRecords {
         return record.getFirstSeqNo() + record.getOperations() - 1;
     }
 
-    /** Cuts the record to the sequence numbers from {@code first} to {@code last}. The result is empty if the record is outside this range. */
+    /**
+     * Cuts the record to the sequence numbers from {@code first} to {@code last}. The result is empty if the record is
+     * outside this range.
+     */
     public static Optional<LogRecord> slice(LogRecord record, long first, long last) {
         long from = Math.max(first, record.getFirstSeqNo()) - record.getFirstSeqNo();
         long to = Math.min(last, lastSeqNo(record)) - record.getFirstSeqNo() + 1;

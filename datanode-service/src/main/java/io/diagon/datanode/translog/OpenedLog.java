@@ -59,8 +59,9 @@ record OpenedLog(LogFile checkpointFile, GenerationList generations, LogFile cur
     }
 
     /**
-     * Writes the end of the log again that was never synced for certain. It can be read, but need not be on the disk: the process may have been
-     * killed before the sync, and after a failed sync the system treats pages as clean that it could not write.
+     * Writes the end of the log again that was never synced for certain. It can be read, but need not be on the disk:
+     * the process may have been killed before the sync, and after a failed sync the system treats pages as clean that
+     * it could not write.
      */
     private static void writeAgain(LogFile file, Generation newest, long from) throws IOException {
         try (InputStream input = Files.newInputStream(newest.path())) {

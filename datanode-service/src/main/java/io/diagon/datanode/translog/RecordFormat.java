@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The format of a generation file, big endian. A header (magic, generation, checksum) is followed by records (length of the payload, checksum,
- * payload) and, once the file is complete, by a seal (-1, checksum, number of operations). The checksum is the CRC-32C of the length and the payload;
- * in the header, that of all bytes before it.
+ * The format of a generation file, big endian. A header (magic, generation, checksum) is followed by records (length of
+ * the payload, checksum, payload) and, once the file is complete, by a seal (-1, checksum, number of operations). The
+ * checksum is the CRC-32C of the length and the payload; in the header, that of all bytes before it.
  *
- * <p>A payload is a {@link LogRecord}. The version is added to the magic. All versions have the same header, so its checksum tells an unknown version
- * from damage.
+ * <p>A payload is a {@link LogRecord}. The version is added to the magic. All versions have the same header, so its
+ * checksum tells an unknown version from damage.
  */
 final class RecordFormat {
     static final int HEADER_BYTES = 20;

@@ -5,8 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The parts of a log by the primary terms in which they were written. Only one primary writes in a term, and logs have no gaps. So two logs are equal
- * up to the end of the last term that both have. The idea is that of Kafka's leader epochs (KIP-101). Immutable.
+ * The parts of a log by the primary terms in which they were written. Only one primary writes in a term, and logs have
+ * no gaps. So two logs are equal up to the end of the last term that both have. The idea is that of Kafka's leader
+ * epochs (KIP-101). Immutable.
  *
  * @param starts oldest first; terms increase, and sequence numbers never decrease
  */

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps operations on the disk from their acknowledgement until the engine has committed them. Thread-safe.
  *
- * <p>Positions count the bytes appended since the log was opened, over all generations. A sync covers everything appended before it began, so writers
- * that wait for a running sync share the next one. After a failed write or sync the content of the disk is unknown: the log rejects everything until
- * it is reopened.
+ * <p>Positions count the bytes appended since the log was opened, over all generations. A sync covers everything
+ * appended before it began, so writers that wait for a running sync share the next one. After a failed write or sync
+ * the content of the disk is unknown: the log rejects everything until it is reopened.
  */
 public final class Translog implements Closeable {
     /** Called after each sync of a log. */
@@ -261,7 +261,9 @@ public final class Translog implements Closeable {
         }
     }
 
-    /** Passes every operation after the sequence number to the consumer, in order. Must not run beside {@link #append}. */
+    /**
+     * Passes every operation after the sequence number to the consumer, in order. Must not run beside {@link #append}.
+     */
     public void replay(long committedSeqNo, Consumer<WriteOperation> consumer) {
         try {
             for (Generation generation : generations.all()) {
@@ -281,8 +283,9 @@ public final class Translog implements Closeable {
     }
 
     /**
-     * Removes the operations after the sequence number, durably. After a crash meanwhile, the log may still have some of them. All copies have the
-     * same records, so the cut is between two of them unless the primary has lost acknowledged writes. Only then can a crash lose more.
+     * Removes the operations after the sequence number, durably. After a crash meanwhile, the log may still have some
+     * of them. All copies have the same records, so the cut is between two of them unless the primary has lost
+     * acknowledged writes. Only then can a crash lose more.
      */
     public void truncate(long maxSeqNo) {
         syncLock.lock();
@@ -351,7 +354,10 @@ public final class Translog implements Closeable {
         }
     }
 
-    /** Undoes a write that failed because the disk is full. After any other failure the content of the disk is unknown, and the log fails. */
+    /**
+     * Undoes a write that failed because the disk is full. After any other failure the content of the disk is unknown,
+     * and the log fails.
+     */
     private SearchException undone(IOException cause) {
         if (DurableFiles.isDiskFull(cause)) {
             try {

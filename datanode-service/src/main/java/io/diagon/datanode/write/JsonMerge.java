@@ -17,7 +17,10 @@ import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Merges a partial document into a document: objects field by field; all other values are replaced. Numbers keep every digit. */
+/**
+ * Merges a partial document into a document: objects field by field; all other values are replaced. Numbers keep every
+ * digit.
+ */
 final class JsonMerge {
     private static final int MAX_NUMBER_LENGTH = 10_000;
     private static final int SMALL_BYTES = 4 << 10;

@@ -32,13 +32,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the operations of one bulk request to the engine of a primary. They are split into runs, so that an update sees what earlier operations did
- * to its document. The caller holds the write lock of the shard, so an update has no conflicts and is never retried.
+ * Applies the operations of one bulk request to the engine of a primary. They are split into runs, so that an update
+ * sees what earlier operations did to its document. The caller holds the write lock of the shard, so an update has no
+ * conflicts and is never retried.
  *
- * <p>Small updates can rewrite large documents. So {@link #run} ends after a part, which the caller replicates before it runs the next.
+ * <p>Small updates can rewrite large documents. So {@link #run} ends after a part, which the caller replicates before
+ * it runs the next.
  */
 final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
-    /** The sources that a part rewrites, and that one call of the engine reads. Larger parts save few syncs of the log. */
+    /**
+     * The sources that a part rewrites, and that one call of the engine reads. Larger parts save few syncs of the log.
+     */
     private static final int PART_BYTES = 4 << 20;
 
     /** For fewer operations, another call of the engine takes longer than their parsing. */
@@ -90,7 +94,10 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         this.results = new WriteResult[operations.size()];
     }
 
-    /** Parses the documents. The caller does not hold the write lock yet, so that the batches of one shard use several cores. */
+    /**
+     * Parses the documents. The caller does not hold the write lock yet, so that the batches of one shard use several
+     * cores.
+     */
     void prepare() {
         assert !shard.writeLock().isHeldByCurrentThread();
         boolean usesLibrary = engine.needsPrepare();
@@ -103,7 +110,10 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         }
     }
 
-    /** An updated document has the texts of its update and of its current source, unless a script or another write changes them. */
+    /**
+     * An updated document has the texts of its update and of its current source, unless a script or another write
+     * changes them.
+     */
     private Stream<WriteOperation> likelySources() {
         GetRequest updated = readRequest(0, operations.size()).build();
         if (updated.getDocumentsCount() == 0) {
@@ -203,7 +213,9 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         return to;
     }
 
-    /** Returns the position of the first operation that it has not applied, because its document was too much to read. */
+    /**
+     * Returns the position of the first operation that it has not applied, because its document was too much to read.
+     */
     private int run(int from, int to) {
         List<Integer> positions = new ArrayList<>(to - from);
         List<WriteOperation> batch = new ArrayList<>(to - from);

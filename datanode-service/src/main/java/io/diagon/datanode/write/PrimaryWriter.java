@@ -24,8 +24,8 @@ import io.diagon.tracing.Trace;
 import java.util.function.Supplier;
 
 /**
- * Carries out bulk requests on primaries. A result is returned only when the operations are replicated, and refreshed if the request asks for it.
- * Runs on virtual threads; native calls run in the write pool.
+ * Carries out bulk requests on primaries. A result is returned only when the operations are replicated, and refreshed
+ * if the request asks for it. Runs on virtual threads; native calls run in the write pool.
  */
 public final class PrimaryWriter {
     private static final long DEFAULT_TIMEOUT_MILLIS = 60_000;
@@ -64,7 +64,10 @@ public final class PrimaryWriter {
         this.observer = observer;
     }
 
-    /** Writes to one primary, and waits for it up to the timeout. Never throws a {@link SearchException}: the result has the failure. */
+    /**
+     * Writes to one primary, and waits for it up to the timeout. Never throws a {@link SearchException}: the result has
+     * the failure.
+     */
     @SuppressWarnings("try") // the permit is held, not used
     public ShardBulkResult write(ShardBulk bulk, RefreshPolicy refresh, long timeoutMillis) {
         long start = System.nanoTime();
@@ -148,7 +151,10 @@ public final class PrimaryWriter {
                 .build();
     }
 
-    /** Makes the operations searchable on every in-sync copy. They stay acknowledged if a copy does not get the view in time. */
+    /**
+     * Makes the operations searchable on every in-sync copy. They stay acknowledged if a copy does not get the view in
+     * time.
+     */
     private boolean refresh(
             ShardMaintenance maintenance, PrimaryGroup group, RefreshPolicy policy, long timeoutMillis) {
         return switch (policy) {

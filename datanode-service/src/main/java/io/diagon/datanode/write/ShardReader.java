@@ -21,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Gets documents by id, by default in real time. A primary returns only acknowledged versions. A version that is not acknowledged may still be lost,
- * and a later get would return an older one; so the get waits until the in-sync copies have it. A replica reads in real time only if
- * its view covers its log.
+ * Gets documents by id, by default in real time. A primary returns only acknowledged versions. A version that is not
+ * acknowledged may still be lost, and a later get would return an older one; so the get waits until the in-sync copies
+ * have it. A replica reads in real time only if its view covers its log.
  */
 public final class ShardReader {
     private static final long WAIT_MILLIS = 5_000;
@@ -49,8 +49,9 @@ public final class ShardReader {
     }
 
     /**
-     * Returns the first documents, as many as fit into the portion; none if other shards have filled it. Never fails. A get of one document runs on
-     * the calling thread if it does not have to wait. Only a get that has to wait takes a thread that may block.
+     * Returns the first documents, as many as fit into the portion; none if other shards have filled it. Never fails. A
+     * get of one document runs on the calling thread if it does not have to wait. Only a get that has to wait takes a
+     * thread that may block.
      */
     public CompletableFuture<ShardResult> get(ShardGet get, ResponseMemory memory) {
         CompletableFuture<ShardResult> result = new CompletableFuture<>();

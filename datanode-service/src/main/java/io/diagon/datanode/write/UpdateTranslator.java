@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Turns an update into an index operation that only succeeds on the document it was made from, into a delete or into a no-op. Used for one request. */
+/**
+ * Turns an update into an index operation that only succeeds on the document it was made from, into a delete or into a
+ * no-op. Used for one request.
+ */
 final class UpdateTranslator {
     private static final JsonMerge MERGE = new JsonMerge();
     /** Other writes to the shard wait for the scripts of a request. */

@@ -22,9 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clients write to a primary and its replica, refresh, and commit, while some engine calls fail half-way. Then the power fails for both copies at the
- * same moment. Whichever copy is promoted has to open, and to have everything acknowledged. The test tries many such moments: make test-full
- * tries 1,000; -Ddiagon.seed=n repeats a run, except for the order of its threads.
+ * Clients write to a primary and its replica, refresh, and commit, while some engine calls fail half-way. Then the
+ * power fails for both copies at the same moment. Whichever copy is promoted has to open, and to have everything
+ * acknowledged. The test tries many such moments: make test-full tries 1,000; -Ddiagon.seed=n repeats a run, except for
+ * the order of its threads.
  */
 class PowerLossTest {
     private static final int RUNS = Suite.volume(4, 50);

@@ -18,9 +18,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records all changes of the files below {@link #root}, in one order, and builds from the record what a loss of power may leave. Only a sync makes
- * changes durable. Of later writes to a file, any pages may survive. Of later changes to the names in a directory, the first few may survive. After a
- * failed sync the pages count as clean, as on Linux: a later sync does not write them. Thread-safe.
+ * Records all changes of the files below {@link #root}, in one order, and builds from the record what a loss of power
+ * may leave. Only a sync makes changes durable. Of later writes to a file, any pages may survive. Of later changes to
+ * the names in a directory, the first few may survive. After a failed sync the pages count as clean, as on Linux: a
+ * later sync does not write them. Thread-safe.
  */
 public final class RecordedDisk implements LogFile.Opener {
     private static final int PAGE_BYTES = 512;

@@ -17,7 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The id of a document is the name of the field that it needs. Fields that begin with "never" are not added to the mapping. */
+/**
+ * The id of a document is the name of the field that it needs. Fields that begin with "never" are not added to the
+ * mapping.
+ */
 class DynamicMappingWriterTest {
     private final List<String> mapped = new ArrayList<>(List.of("known"));
     private int proposals;

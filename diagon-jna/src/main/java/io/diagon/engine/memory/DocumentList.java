@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All versions of documents in the order of writing, deleted ones included until a merge. Guarded by the engine's lock. */
+/**
+ * All versions of documents in the order of writing, deleted ones included until a merge. Guarded by the engine's lock.
+ */
 final class DocumentList {
     /** The searchable documents at a point in time. Deleted ones count in the term statistics. */
     record Snapshot(List<MemoryDocument> documents, BitSet live, MemorySchema schema, long generation) {}
@@ -74,7 +76,10 @@ final class DocumentList {
         return new Snapshot(List.copyOf(documents), (BitSet) live.clone(), schema, generation);
     }
 
-    /** The documents written between two refreshes are a segment. One without live documents no longer counts in the statistics. */
+    /**
+     * The documents written between two refreshes are a segment. One without live documents no longer counts in the
+     * statistics.
+     */
     private void dropDeletedSegments() {
         int start = 0;
         for (int end : segmentEnds) {

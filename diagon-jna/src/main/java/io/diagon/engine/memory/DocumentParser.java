@@ -42,8 +42,8 @@ final class DocumentParser {
     private final MemorySchema schema;
     private final WriteBatch batch;
     /**
-     * Whether the primary has accepted the document. The mapping may have changed since then: members that it does not fit any more are left
-     * out.
+     * Whether the primary has accepted the document. The mapping may have changed since then: members that it does not
+     * fit any more are left out.
      */
     private final boolean accepted;
 

@@ -25,8 +25,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard on the heap, for development and tests: a search looks at every document. It never commits, so the translog keeps all operations
- * and is replayed when the shard is opened. Features that it lacks fail with {@code ILLEGAL_ARGUMENT}.
+ * A shard on the heap, for development and tests: a search looks at every document. It never commits, so the translog
+ * keeps all operations and is replayed when the shard is opened. Features that it lacks fail with
+ * {@code ILLEGAL_ARGUMENT}.
  */
 public final class InMemoryShardEngine implements ShardEngine {
     private static final long NO_COMMIT = -1;

@@ -43,7 +43,10 @@ import org.apache.lucene.util.automaton.Operations;
 import org.apache.lucene.util.automaton.RegExp;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles the queries of one search into scorers. The file has over 400 lines because it has a case for each kind of query. */
+/**
+ * Compiles the queries of one search into scorers. The file has over 400 lines because it has a case for each kind of
+ * query.
+ */
 final class QueryCompiler {
     private final MemorySchema schema;
     private final long nowMillis;
@@ -227,7 +230,9 @@ final class QueryCompiler {
         return disMax(scorers, query.hasTieBreaker() ? query.getTieBreaker() : sum);
     }
 
-    /** Expands patterns. No field stands for all. A field that is selected several times has the product of its boosts. */
+    /**
+     * Expands patterns. No field stands for all. A field that is selected several times has the product of its boosts.
+     */
     private List<Map.Entry<Field, Float>> fields(List<FieldAndBoost> given, float boost) {
         Map<Field, Float> boosts = new LinkedHashMap<>();
         FieldAndBoost all = FieldAndBoost.newBuilder().setField("*").build();

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Refuses requests and index definitions that use what this engine does not implement, so that it never gives a wrong answer. */
+/**
+ * Refuses requests and index definitions that use what this engine does not implement, so that it never gives a wrong
+ * answer.
+ */
 final class UnsupportedFeatures {
     private static final String PACKAGE = "diagon.v1.";
 

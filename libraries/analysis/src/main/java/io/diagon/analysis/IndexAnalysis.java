@@ -9,8 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The analyzers of one index, and the built-in ones. Thread-safe. The implementation has a class loader of its own, so no type of Lucene appears here.
- * Its methods run inside a {@code Meter}, and throw any unchecked exception for invalid definitions and texts.
+ * The analyzers of one index, and the built-in ones. Thread-safe. The implementation has a class loader of its own, so
+ * no type of Lucene appears here. Its methods run inside a {@code Meter}, and throw any unchecked exception for invalid
+ * definitions and texts.
  */
 public interface IndexAnalysis extends AutoCloseable {
     interface Factory {
@@ -26,7 +27,10 @@ public interface IndexAnalysis extends AutoCloseable {
 
     AnalyzeResponse analyze(TextRequest request) throws IOException;
 
-    /** Builds the updateable analyzers again from their files, and returns their names. After a failure, the old ones stay. */
+    /**
+     * Builds the updateable analyzers again from their files, and returns their names. After a failure, the old ones
+     * stay.
+     */
     List<String> reload() throws IOException;
 
     @Override

@@ -22,8 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Answers the {@link TextRequest}s of the engine. The shards of an index share its analyzers. Lucene is loaded when the first request needs it.
- * Thread-safe.
+ * Answers the {@link TextRequest}s of the engine. The shards of an index share its analyzers. Lucene is loaded when the
+ * first request needs it. Thread-safe.
  */
 public final class TextLibrary {
     private static final Instant EARLIEST = Instant.ofEpochMilli(Long.MIN_VALUE);

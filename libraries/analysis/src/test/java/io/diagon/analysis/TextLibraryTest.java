@@ -230,7 +230,10 @@ class TextLibraryTest {
                 .build();
     }
 
-    /** The analyzer {@code a} with the filter {@code f}. The pairs are its tokenizer, and the type and the parameters of the filter. */
+    /**
+     * The analyzer {@code a} with the filter {@code f}. The pairs are its tokenizer, and the type and the parameters of
+     * the filter.
+     */
     private static AnalysisSettings chain(String... pairs) {
         AnalysisComponent.Builder analyzer =
                 AnalysisComponent.newBuilder().setName("a").putParameters("filter", value("f"));

@@ -18,8 +18,9 @@ import org.apache.tika.metadata.TikaCoreProperties;
 /**
  * A process that extracts the text of files with Apache Tika, until its input ends.
  *
- * <p>A request is the most characters to extract, the length of the file and its bytes. An answer is a count, and for each property its name, the length of
- * its value and the value in UTF-8. Numbers and names are written by {@link DataOutputStream}. A file that can not be read has the property {@code error}.
+ * <p>A request is the most characters to extract, the length of the file and its bytes. An answer is a count, and for
+ * each property its name, the length of its value and the value in UTF-8. Numbers and names are written by
+ * {@link DataOutputStream}. A file that can not be read has the property {@code error}.
  */
 public final class TextExtractor {
 

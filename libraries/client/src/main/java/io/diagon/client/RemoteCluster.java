@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The REST API of a cluster. It follows no redirects. It repeats a request after a lost connection, a timeout and a {@linkplain Backoff#isTransient
- * transient} status, so a request may run twice. All failures are a {@link RemoteFailure}. Thread-safe.
+ * The REST API of a cluster. It follows no redirects. It repeats a request after a lost connection, a timeout and a
+ * {@linkplain Backoff#isTransient transient} status, so a request may run twice. All failures are a
+ * {@link RemoteFailure}. Thread-safe.
  *
  * @param url without credentials and without a slash at its end
  * @param headers of each request
@@ -76,7 +77,10 @@ public record RemoteCluster(
         return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** Escapes a path as people type it, with spaces, quotes and brackets in query strings. The result begins with a slash. */
+    /**
+     * Escapes a path as people type it, with spaces, quotes and brackets in query strings. The result begins with a
+     * slash.
+     */
     public static String escapePath(String path) {
         return "/"
                 + Pattern.compile("[^\\w/?&=,:*@%+.~-]|%(?!\\p{XDigit}{2})")

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The hits of a search, page by page. A server does not repeat a page whose response was lost. So the scroll counts its hits, and fails at its end if
- * some are missing. Not thread-safe.
+ * The hits of a search, page by page. A server does not repeat a page whose response was lost. So the scroll counts its
+ * hits, and fails at its end if some are missing. Not thread-safe.
  */
 public final class Scroll implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);

@@ -1,4 +1,7 @@
-/** Reads another cluster by its REST API: Elasticsearch, OpenSearch or Diagon. {@code _reindex} and {@code diagon migrate} use it. */
+/**
+ * Reads another cluster by its REST API: Elasticsearch, OpenSearch or Diagon. {@code _reindex} and
+ * {@code diagon migrate} use it.
+ */
 @NullMarked
 package io.diagon.client;
 

@@ -22,13 +22,16 @@ import org.opensearch.common.time.DateFormatters;
 import org.opensearch.common.util.LocaleUtils;
 
 /**
- * One or more date formats, joined by {@code ||}: names such as {@code epoch_millis}, or patterns such as {@code yyyy-MM-dd}. The first one writes
- * dates. OpenSearch's {@link DateFormatter} does the work. Thread-safe.
+ * One or more date formats, joined by {@code ||}: names such as {@code epoch_millis}, or patterns such as
+ * {@code yyyy-MM-dd}. The first one writes dates. OpenSearch's {@link DateFormatter} does the work. Thread-safe.
  */
 public final class DateFormat {
     public static final String DEFAULT = "strict_date_optional_time||epoch_millis";
 
-    /** The root locale with the weeks of ISO 8601. OpenSearch gets them from a service provider, which needs an option of the JVM. */
+    /**
+     * The root locale with the weeks of ISO 8601. OpenSearch gets them from a service provider, which needs an option
+     * of the JVM.
+     */
     private static final Locale ROOT = Locale.forLanguageTag("und-u-rg-gbzzzz");
 
     /** Bounds the depth of optional sections, which the JDK parses recursively, and the size of the cache. */
@@ -145,7 +148,8 @@ public final class DateFormat {
     }
 
     /**
-     * Evaluates a date, or date math such as {@code now-1d/d} and {@code 2020-01-01||+1M}. Returns milliseconds since the epoch.
+     * Evaluates a date, or date math such as {@code now-1d/d} and {@code 2020-01-01||+1M}. Returns milliseconds since
+     * the epoch.
      *
      * @param roundUp a rounded time is the last millisecond of its unit
      * @throws SearchException PARSE

@@ -17,8 +17,8 @@ final class IsoDate {
     }
 
     /**
-     * Writes a date such as {@code 2020-05-01T10:30:00.000Z}. The formatter of the JDK takes ten times as long, which matters for date
-     * histograms with many buckets.
+     * Writes a date such as {@code 2020-05-01T10:30:00.000Z}. The formatter of the JDK takes ten times as long, which
+     * matters for date histograms with many buckets.
      */
     static String write(long millis) {
         LocalDate date = LocalDate.ofEpochDay(Math.floorDiv(millis, DAY_MILLIS));

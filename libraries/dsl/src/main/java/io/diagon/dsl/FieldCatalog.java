@@ -62,7 +62,10 @@ public final class FieldCatalog {
                 || mappings.get().stream().anyMatch(mapping -> mapping.containsDerived(name));
     }
 
-    /** Returns the fields that match a pattern with {@code *}, without objects. A name without {@code *} is returned as it is. */
+    /**
+     * Returns the fields that match a pattern with {@code *}, without objects. A name without {@code *} is returned as
+     * it is.
+     */
     public List<String> expand(String pattern) {
         if (!Wildcards.isPattern(pattern)) {
             return List.of(pattern);
@@ -130,7 +133,10 @@ public final class FieldCatalog {
         };
     }
 
-    /** Passes on each field with its full name, including objects, multi-fields and the fields of a join field for the ids of parents. */
+    /**
+     * Passes on each field with its full name, including objects, multi-fields and the fields of a join field for the
+     * ids of parents.
+     */
     public static void forEachField(IndexMapping mapping, BiConsumer<String, FieldMapping> consumer) {
         forEachField("", mapping.getPropertiesList(), consumer);
     }
@@ -155,8 +161,8 @@ public final class FieldCatalog {
     }
 
     /**
-     * Checks that the format suits the field. This must happen before the search, because a response that is being written can not turn
-     * into an error.
+     * Checks that the format suits the field. This must happen before the search, because a response that is being
+     * written can not turn into an error.
      */
     public void checkFormat(String field, Json format, UnmappedType unmapped) {
         String pattern = format.asText();

@@ -43,7 +43,10 @@ public final class GeoPoints {
 
     private GeoPoints() {}
 
-    /** Parses an object with {@code lat} and {@code lon}, {@code [lon, lat]}, {@code "lat,lon"}, a WKT point or a geohash. */
+    /**
+     * Parses an object with {@code lat} and {@code lon}, {@code [lon, lat]}, {@code "lat,lon"}, a WKT point or a
+     * geohash.
+     */
     public static GeoPoint parse(Json value) {
         return switch (value.kind()) {
             case STRING -> parseText(value);

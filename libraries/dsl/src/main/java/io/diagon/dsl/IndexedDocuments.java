@@ -37,7 +37,10 @@ public interface IndexedDocuments {
             String preference,
             @Nullable Long version) {}
 
-    /** Returns the {@code _source} of the document, which is empty if it is not stored; null if there is no such document. Blocks. */
+    /**
+     * Returns the {@code _source} of the document, which is empty if it is not stored; null if there is no such
+     * document. Blocks.
+     */
     @Nullable
     ByteString read(Reference document);
 
@@ -47,7 +50,9 @@ public interface IndexedDocuments {
                 ErrorCode.ILLEGAL_ARGUMENT, "the query can not search for documents here [" + indices + "]");
     }
 
-    /** The names of the indices that the request searches, in which documents are that a query names without an index. */
+    /**
+     * The names of the indices that the request searches, in which documents are that a query names without an index.
+     */
     default List<String> searchedIndices() {
         return List.of();
     }

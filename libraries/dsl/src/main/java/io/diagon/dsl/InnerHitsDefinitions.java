@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the {@code inner_hits} that the queries of a search define. Queries of requests without hits may have them too, without effect. */
+/**
+ * Collects the {@code inner_hits} that the queries of a search define. Queries of requests without hits may have them
+ * too, without effect.
+ */
 public final class InnerHitsDefinitions {
     /** Parses the options of hits within a hit or a bucket. */
     @FunctionalInterface
@@ -37,7 +40,9 @@ public final class InnerHitsDefinitions {
         return hits;
     }
 
-    /** Must be called after the query of the search was parsed. Returns its inner hits. Later queries do not define any. */
+    /**
+     * Must be called after the query of the search was parsed. Returns its inner hits. Later queries do not define any.
+     */
     public List<InnerHits> endQuery() {
         ofSearch = defined;
         defined = new ArrayList<>();
@@ -45,7 +50,8 @@ public final class InnerHitsDefinitions {
     }
 
     /**
-     * Parses a query on other documents than the query around it. The inner hits that are defined in it are those of its own inner hits.
+     * Parses a query on other documents than the query around it. The inner hits that are defined in it are those of
+     * its own inner hits.
      *
      * @param options {@code inner_hits} of the query; null: none
      */

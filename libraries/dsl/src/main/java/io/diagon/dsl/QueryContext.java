@@ -8,7 +8,10 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
 
-/** State that the parsers of one request share: the fields of the searched indices, the time, and the depth of the current query. */
+/**
+ * State that the parsers of one request share: the fields of the searched indices, the time, and the depth of the
+ * current query.
+ */
 public final class QueryContext {
     /** A nested query takes two nested messages, and a protobuf reader accepts a hundred. */
     private static final int MAX_DEPTH = 40;
@@ -27,7 +30,10 @@ public final class QueryContext {
         this(fields, nowMillis, false, memory);
     }
 
-    /** @param lenientQueryStrings whether query strings ignore values that do not fit the type of a field, unless they say otherwise */
+    /**
+     * @param lenientQueryStrings whether query strings ignore values that do not fit the type of a field, unless they
+     *     say otherwise
+     */
     public QueryContext(FieldCatalog fields, long nowMillis, boolean lenientQueryStrings, MemoryAccount memory) {
         this(
                 fields,
@@ -44,7 +50,10 @@ public final class QueryContext {
                 memory);
     }
 
-    /** @param state has the stored scripts; unknown if the query is stored itself, and its scripts are looked up when it runs */
+    /**
+     * @param state has the stored scripts; unknown if the query is stored itself, and its scripts are looked up when it
+     *     runs
+     */
     public QueryContext(
             FieldCatalog fields,
             long nowMillis,

@@ -20,8 +20,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A transformer like BERT, whose first output has a vector for each token. It runs on the calling thread only. Each text is a run of its own: a quantized
- * model scales its activations over the whole input, so in a padded batch an embedding would depend on the other texts.
+ * A transformer like BERT, whose first output has a vector for each token. It runs on the calling thread only. Each
+ * text is a run of its own: a quantized model scales its activations over the whole input, so in a padded batch an
+ * embedding would depend on the other texts.
  */
 final class OnnxModel implements EmbeddingModel {
     private static final int MAX_TOKENS = 512;

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The ingest pipelines of the cluster state. Each is parsed when a document first needs it. Thread-safe. */
 public final class IngestPipelines implements AutoCloseable {
-    /** For all documents of a request. Otherwise, a few requests whose documents each take long would block the pipelines of all others. */
+    /**
+     * For all documents of a request. Otherwise, a few requests whose documents each take long would block the
+     * pipelines of all others.
+     */
     public static final Duration MAX_TIME = Duration.ofMinutes(5);
 
     private record Parsed(StoredCode definition, Pipeline pipeline) {}

@@ -3,7 +3,9 @@ package io.diagon.backpressure;
 import io.diagon.settings.BackpressureSettings;
 import java.util.Map;
 
-/** Tells whether the CPU or the heap of this node has been above its threshold several times in a row. Not thread-safe. */
+/**
+ * Tells whether the CPU or the heap of this node has been above its threshold several times in a row. Not thread-safe.
+ */
 final class NodeDuress {
     private int cpuBreaches;
     private int heapBreaches;

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cancels expensive searches while the node is in duress, OpenSearch's search backpressure. The owner calls {@link #run} every second, and reports each
- * search that ends. Thread-safe.
+ * Cancels expensive searches while the node is in duress, OpenSearch's search backpressure. The owner calls
+ * {@link #run} every second, and reports each search that ends. Thread-safe.
  */
 public final class SearchBackpressure {
     private static final Logger LOG = LoggerFactory.getLogger(SearchBackpressure.class);

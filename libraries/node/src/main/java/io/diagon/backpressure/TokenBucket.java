@@ -1,6 +1,9 @@
 package io.diagon.backpressure;
 
-/** Limits how often something happens: at most {@code rate} times for each step of a clock, and {@code burst} times at once. Not thread-safe. */
+/**
+ * Limits how often something happens: at most {@code rate} times for each step of a clock, and {@code burst} times at
+ * once. Not thread-safe.
+ */
 final class TokenBucket {
     private double tokens = Double.POSITIVE_INFINITY;
     private long lastTick;

@@ -15,7 +15,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.grpc.client.GlobalClientInterceptor;
 import org.springframework.grpc.server.ServerBuilderCustomizer;
 
-/** Tracing is off unless {@code diagon.tracing.endpoint} is set. While it is off, no class of OpenTelemetry is loaded. */
+/**
+ * Tracing is off unless {@code diagon.tracing.endpoint} is set. While it is off, no class of OpenTelemetry is loaded.
+ */
 @AutoConfiguration
 @EnableConfigurationProperties(TracingConfiguration.TracingProperties.class)
 public class TracingConfiguration {

@@ -22,8 +22,8 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Polls the ConfigMap with the dynamic settings and passes its values on. While it cannot be read, the last values stay in effect. The ConfigMap
- * is read by name, so the service account needs only the verb {@code get}.
+ * Polls the ConfigMap with the dynamic settings and passes its values on. While it cannot be read, the last values stay
+ * in effect. The ConfigMap is read by name, so the service account needs only the verb {@code get}.
  */
 final class ConfigMapWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigMapWatcher.class);

@@ -24,8 +24,8 @@ import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Applies dynamic settings to the running service. They override the configuration that the service started with. An invalid value is logged and
- * the last valid value stays in effect. Not thread-safe.
+ * Applies dynamic settings to the running service. They override the configuration that the service started with. An
+ * invalid value is logged and the last valid value stays in effect. Not thread-safe.
  */
 final class DynamicConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(DynamicConfiguration.class);
@@ -57,7 +57,10 @@ final class DynamicConfiguration {
         }
     }
 
-    /** @param values all dynamic values by key. A key that is missing now gets back the value that the service started with. */
+    /**
+     * @param values all dynamic values by key. A key that is missing now gets back the value that the service started
+     *     with.
+     */
     void apply(Map<String, Object> values) {
         if (values.equals(lastValues)) {
             return;

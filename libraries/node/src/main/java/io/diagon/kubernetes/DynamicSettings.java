@@ -15,7 +15,10 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 public record DynamicSettings<T>(String prefix, Class<T> type, List<String> keys, Consumer<T> apply) {
     static final String LOG_LEVELS = "logging.level";
 
-    /** The dynamic keys of all services. They share one ConfigMap, so each service must know which keys belong to others. */
+    /**
+     * The dynamic keys of all services. They share one ConfigMap, so each service must know which keys belong to
+     * others.
+     */
     private static final List<String> ALL_KEYS = List.of(
             LOG_LEVELS,
             "diagon.search.timeout",

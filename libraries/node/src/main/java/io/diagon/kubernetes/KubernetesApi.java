@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.kubernetes.client.KubernetesClientUtils;
 
 /**
- * A client of the Kubernetes API server that uses the pod's service account. Creating the client takes about a second of CPU time, so it happens on a
- * separate thread while the service starts. Earlier callers wait for it.
+ * A client of the Kubernetes API server that uses the pod's service account. Creating the client takes about a second
+ * of CPU time, so it happens on a separate thread while the service starts. Earlier callers wait for it.
  */
 public final class KubernetesApi {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
@@ -27,7 +27,10 @@ public final class KubernetesApi {
         this.clients = clients;
     }
 
-    /** @param server the base URL of an API server that needs no token, for example a proxy; null for the cluster of the pod */
+    /**
+     * @param server the base URL of an API server that needs no token, for example a proxy; null for the cluster of the
+     *     pod
+     */
     public static KubernetesApi starting(@Nullable String server) {
         CompletableFuture<Clients> clients = new CompletableFuture<>();
         Thread.ofPlatform().daemon().name("kubernetes-client").start(() -> {

@@ -5,8 +5,8 @@ import org.springframework.boot.autoconfigure.AutoConfigurationImportFilter;
 import org.springframework.boot.autoconfigure.AutoConfigurationMetadata;
 
 /**
- * Excludes the auto-configuration of Spring Cloud. It would create the Kubernetes client on the main thread, rebind all properties when one
- * changes, and slow down the start outside of Kubernetes.
+ * Excludes the auto-configuration of Spring Cloud. It would create the Kubernetes client on the main thread, rebind all
+ * properties when one changes, and slow down the start outside of Kubernetes.
  */
 final class SpringCloudFilter implements AutoConfigurationImportFilter {
     @Override

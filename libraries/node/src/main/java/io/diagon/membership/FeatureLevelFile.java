@@ -8,8 +8,9 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * The empty file {@code feature-level-N} in the directory of a master or a data node. It is durable before the node writes anything of that level. So an
- * older version stops before it changes a file, also while no master answers. Thread-safe.
+ * The empty file {@code feature-level-N} in the directory of a master or a data node. It is durable before the node
+ * writes anything of that level. So an older version stops before it changes a file, also while no master answers.
+ * Thread-safe.
  */
 public final class FeatureLevelFile {
     private static final String PREFIX = "feature-level-";

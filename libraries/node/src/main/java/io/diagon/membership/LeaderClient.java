@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the leader of the masters. It remembers the leader; when a call fails there, it follows the address in the failure or tries the other
- * masters in turn. Thread-safe.
+ * Calls the leader of the masters. It remembers the leader; when a call fails there, it follows the address in the
+ * failure or tries the other masters in turn. Thread-safe.
  */
 public final class LeaderClient implements AutoCloseable {
     /** The wait after all masters have failed, since an election may be in progress. */
@@ -40,7 +40,8 @@ public final class LeaderClient implements AutoCloseable {
     private volatile String current = "";
 
     /**
-     * @param addresses the current gRPC addresses of the masters as {@code host:port}, the most likely leader first; never empty
+     * @param addresses the current gRPC addresses of the masters as {@code host:port}, the most likely leader first;
+     *     never empty
      * @param open opens a channel to an address
      * @param known the newest cluster state of this node
      */
@@ -64,7 +65,8 @@ public final class LeaderClient implements AutoCloseable {
     }
 
     /**
-     * Calls the leader and retries on other masters until the total timeout. The call must be idempotent, since it may run twice.
+     * Calls the leader and retries on other masters until the total timeout. The call must be idempotent, since it may
+     * run twice.
      *
      * @param deadline for a single attempt
      * @param totalTimeout for all attempts; {@link Duration#ZERO}: try each address once
@@ -156,7 +158,10 @@ public final class LeaderClient implements AutoCloseable {
         }
     }
 
-    /** Returns the connection to a master. A call may ask for one while the client closes, so that one is shut down at once. */
+    /**
+     * Returns the connection to a master. A call may ask for one while the client closes, so that one is shut down at
+     * once.
+     */
     private ManagedChannel channel(String address) {
         ManagedChannel channel = channels.computeIfAbsent(address, open);
         return closed.getCount() == 0 ? channel.shutdownNow() : channel;

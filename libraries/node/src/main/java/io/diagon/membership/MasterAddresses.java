@@ -19,10 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current addresses of the configured masters. A host name may have several addresses that change, for example the name of a headless Service.
+ * The current addresses of the configured masters. A host name may have several addresses that change, for example the
+ * name of a headless Service.
  *
- * <p>A call that finds the addresses older than one second starts a new lookup in the background and returns the known addresses, so that
- * callers do not wait for DNS. While a lookup fails, the last addresses remain valid. Thread-safe.
+ * <p>A call that finds the addresses older than one second starts a new lookup in the background and returns the known
+ * addresses, so that callers do not wait for DNS. While a lookup fails, the last addresses remain valid. Thread-safe.
  */
 public final class MasterAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(MasterAddresses.class);
@@ -82,7 +83,10 @@ public final class MasterAddresses {
         return addresses;
     }
 
-    /** The {@code address:port} of each master, in configuration order. An entry whose host was never found is returned as configured. */
+    /**
+     * The {@code address:port} of each master, in configuration order. An entry whose host was never found is returned
+     * as configured.
+     */
     public List<String> current() {
         if (nanoClock.getAsLong() - lookedUpNanos >= MAX_AGE_NANOS && lookingUp.compareAndSet(false, true)) {
             lookups.execute(this::lookUp);

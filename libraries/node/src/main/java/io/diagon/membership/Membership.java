@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Keeps a node in the cluster: registers it with the master and sends its heartbeats. Registers it again when its description changes, or when the
- * master does not know it any more.
+ * Keeps a node in the cluster: registers it with the master and sends its heartbeats. Registers it again when its
+ * description changes, or when the master does not know it any more.
  */
 public final class Membership implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
@@ -87,7 +87,10 @@ public final class Membership implements AutoCloseable {
         return connected;
     }
 
-    /** @param listener runs when a heartbeat shows that the leader has a newer cluster state than this node; must not block */
+    /**
+     * @param listener runs when a heartbeat shows that the leader has a newer cluster state than this node; must not
+     *     block
+     */
     public void onStaleState(Runnable listener) {
         onStaleState = listener;
     }

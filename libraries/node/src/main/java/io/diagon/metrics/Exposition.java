@@ -11,7 +11,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes metrics in Prometheus' text format. Caches the text for one second. Thread-safe; concurrent callers wait for each other. */
+/**
+ * Writes metrics in Prometheus' text format. Caches the text for one second. Thread-safe; concurrent callers wait for
+ * each other.
+ */
 public final class Exposition {
     public static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
 

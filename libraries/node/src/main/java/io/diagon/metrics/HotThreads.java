@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** Finds the threads of this process that use the most CPU time. A virtual thread counts for the platform thread that carries it. */
+/**
+ * Finds the threads of this process that use the most CPU time. A virtual thread counts for the platform thread that
+ * carries it.
+ */
 public final class HotThreads {
 
     private static final int MAX_FRAMES = 64;

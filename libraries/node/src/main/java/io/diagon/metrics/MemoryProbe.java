@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Reads the memory figures that Linux reports in files: the limit and working set of the container, and the memory areas that the process has
- * mapped. A figure that is not available is empty. Thread-safe.
+ * Reads the memory figures that Linux reports in files: the limit and working set of the container, and the memory
+ * areas that the process has mapped. A figure that is not available is empty. Thread-safe.
  */
 final class MemoryProbe {
     /** cgroup v1 reports a number near 2^63 if there is no limit. */

@@ -13,7 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Collects the values of one Prometheus scrape. Unknown values must not be added, so that their series is absent. Not thread-safe. */
+/**
+ * Collects the values of one Prometheus scrape. Unknown values must not be added, so that their series is absent. Not
+ * thread-safe.
+ */
 public final class Samples {
     private final Labels common;
     private final Map<String, GaugeSnapshot.Builder> gauges = new LinkedHashMap<>();

@@ -42,7 +42,10 @@ public final class CertificateRoles {
         return roles;
     }
 
-    /** The options of a channel to a node with this role. The role takes the place of the host name, which {@link #isExpected} reads. */
+    /**
+     * The options of a channel to a node with this role. The role takes the place of the host name, which
+     * {@link #isExpected} reads.
+     */
     public static <B extends ManagedChannelBuilder<B>> ChannelBuilderOptions channelTo(NodeRole role) {
         GrpcChannelBuilderCustomizer<B> authority = (_, builder) -> builder.overrideAuthority(UNITS.get(role));
         return ChannelBuilderOptions.defaults().withCustomizer(authority);

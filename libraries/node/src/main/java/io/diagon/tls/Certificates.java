@@ -30,8 +30,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.pem.PemContent;
 
 /**
- * The key and the certificates in a directory with the files of a Kubernetes TLS Secret: {@code tls.key}, {@code tls.crt} and {@code ca.crt}. New
- * connections use the files as they are now; open connections go on. While the files are invalid or half replaced, the earlier ones stay in use. Thread-safe.
+ * The key and the certificates in a directory with the files of a Kubernetes TLS Secret: {@code tls.key},
+ * {@code tls.crt} and {@code ca.crt}. New connections use the files as they are now; open connections go on. While the
+ * files are invalid or half replaced, the earlier ones stay in use. Thread-safe.
  */
 public final class Certificates implements MeterBinder, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
@@ -69,8 +70,8 @@ public final class Certificates implements MeterBinder, AutoCloseable {
     }
 
     /**
-     * Trusts the certificates that the authorities have signed and that {@code accepts} agrees to. Host names are not checked, because pods have no
-     * fixed ones.
+     * Trusts the certificates that the authorities have signed and that {@code accepts} agrees to. Host names are not
+     * checked, because pods have no fixed ones.
      */
     public synchronized X509ExtendedTrustManager trust(BiPredicate<X509Certificate, SSLEngine> accepts)
             throws IOException, GeneralSecurityException {

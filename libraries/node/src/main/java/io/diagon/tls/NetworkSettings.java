@@ -11,7 +11,10 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
-/** Stops a node that would listen on the network without security. With security, turns on mutual TLS for its gRPC server. */
+/**
+ * Stops a node that would listen on the network without security. With security, turns on mutual TLS for its gRPC
+ * server.
+ */
 public final class NetworkSettings implements EnvironmentPostProcessor {
     public static final String SECURITY = "diagon.security.enabled";
 

@@ -30,9 +30,8 @@ public class TransportConfiguration {
         Certificates certificates = new Certificates("transport", Path.of(directory));
         if (CertificateRoles.of(certificates.chain().getFirst()).isEmpty()) {
             certificates.close();
-            throw new CertificateException(
-                    "the subject of the certificate needs OU=diagon-master, OU=diagon-coordinator or OU=diagon-data-node ["
-                            + directory + "]");
+            throw new CertificateException("the subject of the certificate needs OU=diagon-master, "
+                    + "OU=diagon-coordinator or OU=diagon-data-node [" + directory + "]");
         }
         return certificates;
     }

@@ -30,7 +30,10 @@ import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides which gRPC calls a node may make, by the roles in its certificate. A method that is not listed here is refused. */
+/**
+ * Decides which gRPC calls a node may make, by the roles in its certificate. A method that is not listed here is
+ * refused.
+ */
 final class TransportPolicy extends ServerTransportFilter implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(TransportPolicy.class);
     private static final Attributes.Key<Set<NodeRole>> ROLES = Attributes.Key.create("diagon-roles");

@@ -14,7 +14,10 @@ import io.opentelemetry.sdk.trace.samplers.Sampler;
 import java.time.Duration;
 import java.util.Map;
 
-/** Sends spans to a collector, as OTLP over HTTP. At most 2,048 spans wait, and further ones are dropped. So a slow collector delays no request. */
+/**
+ * Sends spans to a collector, as OTLP over HTTP. At most 2,048 spans wait, and further ones are dropped. So a slow
+ * collector delays no request.
+ */
 public final class OtlpExport {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

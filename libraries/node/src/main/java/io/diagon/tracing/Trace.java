@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The place of some work in its request. Without a span, all methods do nothing but carry the id. Thread-safe.
  *
- * <p>Searches change threads without blocking, so they add their spans afterwards, from the times that they measure anyway.
+ * <p>Searches change threads without blocking, so they add their spans afterwards, from the times that they measure
+ * anyway.
  *
  * @param span null: the request is not sampled
  * @param opaqueId the header {@code X-Opaque-Id}; empty: none

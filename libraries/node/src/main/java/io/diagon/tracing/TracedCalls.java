@@ -19,8 +19,8 @@ import io.micrometer.tracing.Span;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Passes the {@link Trace} of a request on in the headers of its gRPC calls, with a span on each side. Calls without a trace, such as heartbeats, pass
- * unchanged. The observations of Spring gRPC would cost every call.
+ * Passes the {@link Trace} of a request on in the headers of its gRPC calls, with a span on each side. Calls without a
+ * trace, such as heartbeats, pass unchanged. The observations of Spring gRPC would cost every call.
  */
 public final class TracedCalls implements ClientInterceptor, ServerInterceptor {
     private static final Metadata.Key<String> PARENT = key("traceparent");

@@ -8,7 +8,10 @@ import java.lang.foreign.ValueLayout;
 import java.nio.LongBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The values of a field for a {@link DocumentBlock}: a copy of a {@code diagon_script_column}. Texts stay in the memory of the engine until they are read. */
+/**
+ * The values of a field for a {@link DocumentBlock}: a copy of a {@code diagon_script_column}. Texts stay in the memory
+ * of the engine until they are read.
+ */
 public final class BlockColumn {
     private static final long MAX_WORDS = 2 << 20;
 

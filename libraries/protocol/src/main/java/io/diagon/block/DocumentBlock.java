@@ -12,7 +12,10 @@ public interface DocumentBlock {
     /** The bucket of the parent aggregation. */
     int bucket(int document);
 
-    /** The doc values of a field, or of {@code _id}, {@code _index}, {@code _seq_no} or {@code _doc}; null if it is not mapped. */
+    /**
+     * The doc values of a field, or of {@code _id}, {@code _index}, {@code _seq_no} or {@code _doc}; null if it is not
+     * mapped.
+     */
     @Nullable
     BlockColumn column(String field);
 

@@ -4,7 +4,10 @@ import com.google.protobuf.ByteString;
 import io.diagon.protocol.script.ScriptField;
 import io.diagon.protocol.script.ScriptValues;
 
-/** Runs the scripts of one request on one shard. The engine calls it on the thread of the request. An exception fails the request. */
+/**
+ * Runs the scripts of one request on one shard. The engine calls it on the thread of the request. An exception fails
+ * the request.
+ */
 public interface ScriptHost {
     /** Compiles a script and returns its handle. */
     int open(ScriptField script);

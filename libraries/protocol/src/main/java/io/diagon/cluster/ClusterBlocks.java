@@ -7,7 +7,10 @@ import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
 import java.util.Map;
 
-/** Checks changes of indices against the settings {@code cluster.blocks.*}. Cluster settings can always be changed, so that a block can be lifted. */
+/**
+ * Checks changes of indices against the settings {@code cluster.blocks.*}. Cluster settings can always be changed, so
+ * that a block can be lifted.
+ */
 public final class ClusterBlocks {
     /** What happens to an index. */
     public enum Level {

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * The cluster state: nodes, indices, routing, cluster settings, templates and the code of users. Immutable. States are ordered by (term, version).
+ * The cluster state: nodes, indices, routing, cluster settings, templates and the code of users. Immutable. States are
+ * ordered by (term, version).
  *
  * @param adoptedUuid an earlier cluster whose nodes may join this one; empty: none
  * @param lineage see {@link Incarnations}
@@ -184,7 +185,10 @@ public record ClusterState(
                 .map(entries -> entries.stream().map(StateHistory.Entry::change).toList());
     }
 
-    /** The uuids of the indices that were created, changed or deleted since the older state; empty if they are not known. */
+    /**
+     * The uuids of the indices that were created, changed or deleted since the older state; empty if they are not
+     * known.
+     */
     public Optional<Set<String>> indicesChangedSince(ClusterState older) {
         return indicesChangedSince(older.clusterUuid, older.version);
     }
@@ -261,7 +265,10 @@ public record ClusterState(
                 .toList();
     }
 
-    /** The data nodes that take search replicas, or those that take all other copies. Nodes that are being drained take none. */
+    /**
+     * The data nodes that take search replicas, or those that take all other copies. Nodes that are being drained take
+     * none.
+     */
     public List<Node> dataNodes(boolean searchOnly) {
         return nodes.values().stream()
                 .filter(node -> node.getRolesList().contains(NodeRole.DATA)
@@ -270,14 +277,20 @@ public record ClusterState(
                 .toList();
     }
 
-    /** The node with this role that has been in the cluster for the longest time. It does the work that only one node should do. */
+    /**
+     * The node with this role that has been in the cluster for the longest time. It does the work that only one node
+     * should do.
+     */
     public Optional<Node> oldestNode(NodeRole role) {
         return nodes.values().stream()
                 .filter(node -> node.getRolesList().contains(role) && !node.getSearchOnly())
                 .min(Comparator.comparingLong(Node::getJoinedMillis));
     }
 
-    /** Whether a node of the given cluster belongs to this one. A node with an empty uuid has never joined a cluster, and may join any. */
+    /**
+     * Whether a node of the given cluster belongs to this one. A node with an empty uuid has never joined a cluster,
+     * and may join any.
+     */
     public boolean admits(String uuid) {
         return uuid.isEmpty()
                 || uuid.equals(clusterUuid)

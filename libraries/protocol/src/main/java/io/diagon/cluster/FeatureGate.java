@@ -8,13 +8,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps new fields out of requests and Raft records while older nodes may be in the cluster. Protobuf lets such a node ignore an unknown field, and its
- * answer would be wrong. Immutable.
+ * Keeps new fields out of requests and Raft records while older nodes may be in the cluster. Protobuf lets such a node
+ * ignore an unknown field, and its answer would be wrong. Immutable.
  *
- * @param levels the first feature level of each field, value of an enum and method that is newer than version 1.0, by its full name
+ * @param levels the first feature level of each field, value of an enum and method that is newer than version 1.0, by
+ *     its full name
  */
 public record FeatureGate(Map<String, Integer> levels) {
-    /** {@code ProtocolCompatibilityTest} fails until every new method, and every addition to a released type, is here. */
+    /**
+     * {@code ProtocolCompatibilityTest} fails until every new method, and every addition to a released type, is here.
+     */
     public static final FeatureGate PROTOCOL = new FeatureGate(Map.ofEntries(
             // It never leaves the process of a data node.
             Map.entry("diagon.v1.WriteBatch.gc_deletes_millis", 1),

@@ -6,8 +6,9 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeOrBuilder;
 
 /**
- * The feature levels that this version supports. The level of a cluster decides which formats, records and fields its nodes may write. Only an operator
- * raises it, so a cluster can return to the version before until then. Kafka's {@code metadata.version} (KIP-778) is the model.
+ * The feature levels that this version supports. The level of a cluster decides which formats, records and fields its
+ * nodes may write. Only an operator raises it, so a cluster can return to the version before until then. Kafka's
+ * {@code metadata.version} (KIP-778) is the model.
  */
 public final class FeatureLevels {
     public static final int OLDEST = 1;

@@ -13,7 +13,8 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * The indices of a cluster state with their routing. Immutable. A changed table shares its memory with the old one, so a change takes logarithmic time.
+ * The indices of a cluster state with their routing. Immutable. A changed table shares its memory with the old one, so
+ * a change takes logarithmic time.
  *
  * @param byName the indices that requests can name
  * @param unlisted by uuid: the targets of running splits, and the indices that splits have replaced

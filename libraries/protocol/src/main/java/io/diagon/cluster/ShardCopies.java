@@ -16,7 +16,10 @@ public final class ShardCopies {
         return copy.getState() == ShardRouting.State.STARTED || copy.getState() == ShardRouting.State.RELOCATING;
     }
 
-    /** Whether the copy is the target of a relocation. It does not count as a copy of the index until it replaces the source. */
+    /**
+     * Whether the copy is the target of a relocation. It does not count as a copy of the index until it replaces the
+     * source.
+     */
     public static boolean isRelocationTarget(ShardRouting copy) {
         return copy.getState() == ShardRouting.State.INITIALIZING
                 && !copy.getRelocatingNodeId().isEmpty();

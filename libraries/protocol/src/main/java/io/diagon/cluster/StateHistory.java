@@ -7,7 +7,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** The last changes that led to a cluster state. With them, nodes send and apply a change without looking at the whole state. Immutable. */
+/**
+ * The last changes that led to a cluster state. With them, nodes send and apply a change without looking at the whole
+ * state. Immutable.
+ */
 public final class StateHistory {
     static final StateHistory NONE = new StateHistory(TreePMap.empty(), 0);
 

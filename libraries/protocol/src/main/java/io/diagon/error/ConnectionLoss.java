@@ -9,8 +9,8 @@ import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 
 /**
- * Tells whether a call failed because its connection broke during the call, as it does when the process of the node dies. Connections that could
- * not be opened, or that were closed regularly, do not count.
+ * Tells whether a call failed because its connection broke during the call, as it does when the process of the node
+ * dies. Connections that could not be opened, or that were closed regularly, do not count.
  */
 public final class ConnectionLoss {
     /** The description that gRPC uses when the peer closed the connection without an HTTP/2 GOAWAY. */
@@ -18,7 +18,10 @@ public final class ConnectionLoss {
 
     private ConnectionLoss() {}
 
-    /** Whether no connection was opened, so that the call can not have been sent. The address of a deleted pod has no route, and refuses nothing. */
+    /**
+     * Whether no connection was opened, so that the call can not have been sent. The address of a deleted pod has no
+     * route, and refuses nothing.
+     */
     public static boolean beforeConnecting(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ConnectException

@@ -3,8 +3,8 @@ package io.diagon.error;
 import java.util.Locale;
 
 /**
- * The category of an error. The number is used between nodes and in the C ABI, so it must never change its meaning. The type is OpenSearch's {@code
- * error.type}, and the status is the HTTP status of the response.
+ * The category of an error. The number is used between nodes and in the C ABI, so it must never change its meaning. The
+ * type is OpenSearch's {@code error.type}, and the status is the HTTP status of the response.
  */
 public enum ErrorCode {
     INTERNAL(1, "exception", 500, false),
@@ -26,7 +26,10 @@ public enum ErrorCode {
     TASK_CANCELLED(17, "task_cancelled_exception", 400, false),
     CORRUPT_INDEX(18, "corrupt_index_exception", 500, false),
     IO(19, "i_o_exception", 500, false),
-    /** The node does not have the shard, or has another copy of it than the caller expected. The caller must refresh the routing and retry. */
+    /**
+     * The node does not have the shard, or has another copy of it than the caller expected. The caller must refresh the
+     * routing and retry.
+     */
     SHARD_NOT_FOUND(20, "shard_not_found_exception", 404, true),
     UNAVAILABLE_SHARDS(21, "unavailable_shards_exception", 503, true),
     NO_SHARD_AVAILABLE(22, "no_shard_available_action_exception", 503, true),
@@ -89,7 +92,9 @@ public enum ErrorCode {
     WORKER_THREAD_REQUIRED(72, "illegal_state_exception", 500, false),
     /** The view of a replica is too old for the read. The coordinator asks another copy. */
     REPLICA_BEHIND(74, "illegal_index_shard_state_exception", 503, true),
-    /** A file, a record or the cluster is of another version. Nothing is damaged, so nothing may be marked or deleted. */
+    /**
+     * A file, a record or the cluster is of another version. Nothing is damaged, so nothing may be marked or deleted.
+     */
     UNSUPPORTED_FORMAT(75, "unsupported_format_exception", 400, false),
     /** A directory server can not check a login. */
     LOGIN_UNAVAILABLE(76, "security_exception", 503, true);

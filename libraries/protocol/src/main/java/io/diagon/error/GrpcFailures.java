@@ -18,8 +18,9 @@ public final class GrpcFailures {
             Metadata.Key.of("diagon-leader", Metadata.ASCII_STRING_MARSHALLER);
 
     /**
-     * Trailers must fit into the HTTP/2 header limit of 8 KiB, or the client closes the connection with all its calls. A failure grows by a third
-     * in Base64. A character takes up to three bytes, and three times as many in the description.
+     * Trailers must fit into the HTTP/2 header limit of 8 KiB, or the client closes the connection with all its calls.
+     * A failure grows by a third in Base64. A character takes up to three bytes, and three times as many in the
+     * description.
      */
     private static final int MAX_FAILURE_BYTES = 4096;
 

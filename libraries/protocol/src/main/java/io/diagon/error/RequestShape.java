@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Describes the structure of a request without user values: its members, field and analyzer names, and enum values. Elements of a list with the same
- * structure are described once, so that the number of values does not matter.
+ * Describes the structure of a request without user values: its members, field and analyzer names, and enum values.
+ * Elements of a list with the same structure are described once, so that the number of values does not matter.
  */
 public final class RequestShape {
     private static final int MAX_LENGTH = 1000;
@@ -43,8 +43,9 @@ public final class RequestShape {
     }
 
     /**
-     * A hash of the structure, of the magnitude of sizes, and of the lengths of texts and lists. Requests with the same hash take similar time.
-     * It reads the encoded request, because the reflection of Protobuf took a sixth of the coordinator's time for a small search.
+     * A hash of the structure, of the magnitude of sizes, and of the lengths of texts and lists. Requests with the same
+     * hash take similar time. It reads the encoded request, because the reflection of Protobuf took a sixth of the
+     * coordinator's time for a small search.
      */
     public static long hash(Descriptor type, ByteString request) {
         try {
@@ -142,8 +143,8 @@ public final class RequestShape {
     }
 
     /**
-     * The distinct member names of a JSON document, in document order. The document may be truncated or malformed: every string that is followed
-     * by a colon counts as a name.
+     * The distinct member names of a JSON document, in document order. The document may be truncated or malformed:
+     * every string that is followed by a colon counts as a name.
      */
     private static String memberNames(ByteString document) {
         String json = document.toStringUtf8();

@@ -82,7 +82,10 @@ public final class SearchException extends RuntimeException {
         this.column = 0;
     }
 
-    /** A trace takes some kilobytes, and a request can have an error for each of its items. So only the errors of the server have one. */
+    /**
+     * A trace takes some kilobytes, and a request can have an error for each of its items. So only the errors of the
+     * server have one.
+     */
     private static boolean hasStackTrace(ErrorCode code) {
         return code.status() >= 500;
     }

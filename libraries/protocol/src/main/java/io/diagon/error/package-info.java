@@ -1,4 +1,7 @@
-/** Errors and their codes, shared by all services and the engine, and descriptions of requests for logs and crash records. */
+/**
+ * Errors and their codes, shared by all services and the engine, and descriptions of requests for logs and crash
+ * records.
+ */
 @NullMarked
 package io.diagon.error;
 

@@ -9,8 +9,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Computes the shard of a document from its routing value, by default its id. The hash selects one of a fixed number of routing shards; each shard
- * has the same number of them, so that an index can be split without moving documents between the parts.
+ * Computes the shard of a document from its routing value, by default its id. The hash selects one of a fixed number of
+ * routing shards; each shard has the same number of them, so that an index can be split without moving documents
+ * between the parts.
  */
 public final class DocumentRouter {
     /** An index can be split into up to this many shards. */
@@ -63,7 +64,10 @@ public final class DocumentRouter {
         return numberOfShards << Math.max(1, LOG2_MAX_SHARDS - log2);
     }
 
-    /** The shards of the other index that share routing shards with this shard. One index has a multiple of the shards of the other. */
+    /**
+     * The shards of the other index that share routing shards with this shard. One index has a multiple of the shards
+     * of the other.
+     */
     public static List<Integer> overlapping(IndexMetadata index, int shard, IndexMetadata other) {
         int first = shard * other.getNumberOfShards() / index.getNumberOfShards();
         return IntStream.range(first, first + Math.max(1, other.getNumberOfShards() / index.getNumberOfShards()))

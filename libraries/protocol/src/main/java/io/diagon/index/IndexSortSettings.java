@@ -20,7 +20,8 @@ public final class IndexSortSettings {
     /**
      * @param settings the flat index settings
      * @return one entry for each sort field; empty if the index has no sort
-     * @throws SearchException if a value is not allowed, or a setting has another number of values than {@code index.sort.field}
+     * @throws SearchException if a value is not allowed, or a setting has another number of values than
+     *     {@code index.sort.field}
      */
     public static List<IndexSortField> parse(Map<String, String> settings) {
         List<String> fields = values(settings, FIELD);

@@ -5,8 +5,8 @@ import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
 /**
- * The user for whom a thread works. Request breakers, queues and limits give this user a {@link FairShare}. It decides no permission. A new
- * thread has no user, unless its task is {@link #bound}.
+ * The user for whom a thread works. Request breakers, queues and limits give this user a {@link FairShare}. It decides
+ * no permission. A new thread has no user, unless its task is {@link #bound}.
  */
 public final class CurrentUser {
     private static final ScopedValue<String> NAME = ScopedValue.newInstance();

@@ -16,13 +16,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A fixed number of threads with a bounded queue. The tasks of different {@link CurrentUser}s take turns, so the wait of one user does not grow with the
- * tasks of another. A running task is not interrupted for them, but a user without a task may take a spare thread when all others are busy. Thread-safe.
+ * A fixed number of threads with a bounded queue. The tasks of different {@link CurrentUser}s take turns, so the wait
+ * of one user does not grow with the tasks of another. A running task is not interrupted for them, but a user without a
+ * task may take a spare thread when all others are busy. Thread-safe.
  */
 public final class FairExecutor extends ThreadPoolExecutor {
     private final int capacity;
 
-    /** In the order of their turns. No queue is empty. The queue of the superclass has one placeholder for each of these tasks. */
+    /**
+     * In the order of their turns. No queue is empty. The queue of the superclass has one placeholder for each of these
+     * tasks.
+     */
     private final LinkedHashMap<String, Queue<Runnable>> users = new LinkedHashMap<>();
 
     /** The tasks of each user that wait or run. */
@@ -39,8 +43,10 @@ public final class FairExecutor extends ThreadPoolExecutor {
     }
 
     /**
-     * @param spareThreads let a short task pass the long ones of other users, for the memory of as many more running tasks
-     * @param capacity of the queue. Concurrent callers may exceed it by one task each, because a queue that checks it needs locks, which wake more threads.
+     * @param spareThreads let a short task pass the long ones of other users, for the memory of as many more running
+     *     tasks
+     * @param capacity of the queue. Concurrent callers may exceed it by one task each, because a queue that checks it
+     *     needs locks, which wake more threads.
      */
     public FairExecutor(int threads, int spareThreads, int capacity, ThreadFactory factory) {
         super(threads, threads, 1, TimeUnit.MINUTES, new LinkedTransferQueue<>(), factory);
@@ -49,7 +55,9 @@ public final class FairExecutor extends ThreadPoolExecutor {
         this.spare = Executors.newCachedThreadPool(factory);
     }
 
-    /** @throws RejectedExecutionException if the queue is full, or the user has more than the {@link FairShare} of it */
+    /**
+     * @throws RejectedExecutionException if the queue is full, or the user has more than the {@link FairShare} of it
+     */
     @Override
     public void execute(Runnable task) {
         String user = CurrentUser.name();

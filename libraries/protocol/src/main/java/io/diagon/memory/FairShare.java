@@ -5,12 +5,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Shares a limited resource between users. A user may hold at most four times what is still free, so the first user gets 80 % and leaves 20 %, whatever
- * the number of users is (Choudhury and Hahne, "Dynamic queue length thresholds for shared-memory packet switches", 1998).
- * The price is that a user who is alone cannot use all of it. Thread-safe.
+ * Shares a limited resource between users. A user may hold at most four times what is still free, so the first user
+ * gets 80 % and leaves 20 %, whatever the number of users is (Choudhury and Hahne, "Dynamic queue length thresholds for
+ * shared-memory packet switches", 1998). The price is that a user who is alone cannot use all of it. Thread-safe.
  */
 public final class FairShare {
-    /** The user of internal work, and of all requests without security. Only the limit of the whole resource applies. */
+    /**
+     * The user of internal work, and of all requests without security. Only the limit of the whole resource applies.
+     */
     public static final String NO_USER = "";
 
     private static final int HELD_PER_FREE = 4;

@@ -2,7 +2,10 @@ package io.diagon.memory;
 
 /** Computes how much heap an array takes. */
 public final class HeapArrays {
-    /** The region size of the G1 collector in heaps of up to 4 GB. An array of half a region or more occupies whole regions. */
+    /**
+     * The region size of the G1 collector in heaps of up to 4 GB. An array of half a region or more occupies whole
+     * regions.
+     */
     private static final long REGION_BYTES = 1 << 20;
 
     private static final long HEADER_BYTES = 16;
@@ -15,8 +18,8 @@ public final class HeapArrays {
     }
 
     /**
-     * The buffers that a parser needs for a moment, if the JSON is one long text: two bytes for each character, and a copy. Those of shorter JSON
-     * count as 0, because the heap beyond the breaker's limit has room for them.
+     * The buffers that a parser needs for a moment, if the JSON is one long text: two bytes for each character, and a
+     * copy. Those of shorter JSON count as 0, because the heap beyond the breaker's limit has room for them.
      */
     public static long parserBytes(long jsonBytes) {
         return jsonBytes < 4 << 20 ? 0 : 3 * jsonBytes;

@@ -11,8 +11,8 @@ import java.io.InputStream;
 import java.util.Objects;
 
 /**
- * Parses a large gRPC message with one copy of its bytes, where gRPC makes three. Its fields of bytes point into that copy, so whoever keeps one of
- * them keeps the whole message.
+ * Parses a large gRPC message with one copy of its bytes, where gRPC makes three. Its fields of bytes point into that
+ * copy, so whoever keeps one of them keeps the whole message.
  *
  * @param plain the marshaller of a protobuf message
  */

@@ -1,6 +1,9 @@
 package io.diagon.memory;
 
-/** Pays for heap that the input of a user makes a node allocate. Code that parses, expands or rewrites such input takes one as an argument. */
+/**
+ * Pays for heap that the input of a user makes a node allocate. Code that parses, expands or rewrites such input takes
+ * one as an argument.
+ */
 @FunctionalInterface
 public interface MemoryAccount {
     /**
@@ -12,8 +15,8 @@ public interface MemoryAccount {
     void add(long bytes, String label);
 
     /**
-     * Collects small amounts, and charges this account with 16 KiB or more at a time. So most requests never contend for the breaker, and up to
-     * one step stays unpaid. The result is not thread-safe.
+     * Collects small amounts, and charges this account with 16 KiB or more at a time. So most requests never contend
+     * for the breaker, and up to one step stays unpaid. The result is not thread-safe.
      */
     default MemoryAccount inSteps() {
         long[] unpaid = {0};
@@ -31,7 +34,10 @@ public interface MemoryAccount {
         return new RequestBreaker(() -> limitBytes).open();
     }
 
-    /** An account for a definition in the configuration or the cluster state, such as a pipeline. It has room for about 100,000 JSON values. */
+    /**
+     * An account for a definition in the configuration or the cluster state, such as a pipeline. It has room for about
+     * 100,000 JSON values.
+     */
     static MemoryAccount ofDefinition() {
         return upTo(16 << 20);
     }

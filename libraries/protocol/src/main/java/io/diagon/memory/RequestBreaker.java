@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /**
- * The request circuit breaker of OpenSearch: it counts the heap of all requests and rejects a reservation that would exceed the limit, or the {@link FairShare} of its user.
- * Thread-safe.
+ * The request circuit breaker of OpenSearch: it counts the heap of all requests and rejects a reservation that would
+ * exceed the limit, or the {@link FairShare} of its user. Thread-safe.
  */
 public final class RequestBreaker {
     private static final String[] UNITS = {"b", "kb", "mb", "gb", "tb"};

@@ -3,7 +3,9 @@ package io.diagon.settings;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 
-/** Parses {@code wait_for_active_shards}: the number of copies that must be active before an operation, or {@code all}. */
+/**
+ * Parses {@code wait_for_active_shards}: the number of copies that must be active before an operation, or {@code all}.
+ */
 public final class ActiveShardCount {
     public static final int ALL = -1;
 

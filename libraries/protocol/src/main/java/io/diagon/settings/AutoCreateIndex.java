@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides whether a write may create a missing index: {@code true}, {@code false}, or a list of patterns. The first matching pattern decides.
+ * Decides whether a write may create a missing index: {@code true}, {@code false}, or a list of patterns. The first
+ * matching pattern decides.
  *
  * @param text the value of the setting
  * @param otherwise the decision if no pattern matches

@@ -4,7 +4,10 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.Locale;
 
-/** Parses sizes such as {@code 512mb}. Like OpenSearch it accepts only whole numbers. Each unit is 1,024 times the previous one. */
+/**
+ * Parses sizes such as {@code 512mb}. Like OpenSearch it accepts only whole numbers. Each unit is 1,024 times the
+ * previous one.
+ */
 public final class ByteSizeValues {
     /** Long and short suffix of each unit, largest unit first. */
     private static final String[][] SUFFIXES = {{"pb", "p"}, {"tb", "t"}, {"gb", "g"}, {"mb", "m"}, {"kb", "k"}, {"b"}};

@@ -13,7 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The cluster settings that Diagon acts on. The rest of those of OpenSearch are {@link OtherSettings}. Unknown settings are rejected. */
+/**
+ * The cluster settings that Diagon acts on. The rest of those of OpenSearch are {@link OtherSettings}. Unknown settings
+ * are rejected.
+ */
 public final class ClusterSettings {
     private static final String ALLOCATION = "cluster.routing.allocation.";
     private static final String FORCED_AWARENESS = ALLOCATION + "awareness.force.";
@@ -140,7 +143,9 @@ public final class ClusterSettings {
 
     public static final Setting<Duration> SWEEP_INTERVAL =
             Setting.dynamic("cluster.remote_store.sweep_interval", "1h", ValueType.duration("1s"));
-    /** How long garbage stays in a repository. A longer time costs space, and leaves more time to notice an accident. */
+    /**
+     * How long garbage stays in a repository. A longer time costs space, and leaves more time to notice an accident.
+     */
     public static final Setting<Duration> SWEEP_GRACE_PERIOD =
             Setting.dynamic("cluster.remote_store.sweep_grace_period", "6h", ValueType.duration("0s"));
     /** The time between two scrubs of a copy; -1: none. */
@@ -304,8 +309,8 @@ public final class ClusterSettings {
     /**
      * Validates settings that depend on each other.
      *
-     * @param changed the names of the changed settings. Dependencies between other settings are not checked, so that invalid stored values do
-     *     not block the change.
+     * @param changed the names of the changed settings. Dependencies between other settings are not checked, so that
+     *     invalid stored values do not block the change.
      * @param all all settings after the change
      */
     public static void checkTogether(Set<String> changed, Map<String, String> all) {

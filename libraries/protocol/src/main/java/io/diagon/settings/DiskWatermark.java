@@ -4,7 +4,8 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 
 /**
- * A disk watermark: the used part of the disk as a percentage or ratio ({@code 85%}, {@code 0.85}), or the free space ({@code 500mb}).
+ * A disk watermark: the used part of the disk as a percentage or ratio ({@code 85%}, {@code 0.85}), or the free space
+ * ({@code 500mb}).
  *
  * @param percent maximum used percentage; 100 if the watermark is a size
  * @param freeBytes minimum free bytes; 0 if the watermark is a percentage

@@ -77,7 +77,10 @@ public final class IndexSettingRules {
                 .forEach(name -> checkChangeable(index, name));
     }
 
-    /** @throws SearchException ILLEGAL_ARGUMENT if the number of routing shards is not a multiple of the number of shards */
+    /**
+     * @throws SearchException ILLEGAL_ARGUMENT if the number of routing shards is not a multiple of the number of
+     *     shards
+     */
     public static void requireRoutingShards(Map<String, String> settings) {
         int shards = SHARDS.in(settings);
         int slots = ROUTING_SHARDS.in(settings);
@@ -103,7 +106,10 @@ public final class IndexSettingRules {
         }
     }
 
-    /** The settings of a copy of the index. Those that describe its segments can not change, except the codec, which applies to new segments. */
+    /**
+     * The settings of a copy of the index. Those that describe its segments can not change, except the codec, which
+     * applies to new segments.
+     */
     public static Map<String, String> overridden(
             IndexMetadata index, Map<String, String> changed, List<String> removed) {
         Map<String, String> checked = new HashMap<>(changed);

@@ -10,7 +10,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The index settings that Diagon acts on. The rest of those of OpenSearch are {@link OtherSettings}. Unknown settings are rejected.
+ * The index settings that Diagon acts on. The rest of those of OpenSearch are {@link OtherSettings}. Unknown settings
+ * are rejected.
  *
  * <p>{@code index.analysis.*} is not included: it has its own protobuf messages.
  */
@@ -20,7 +21,10 @@ public final class IndexSettings {
 
     public static final Setting<Integer> SHARDS =
             Setting.fixed("index.number_of_shards", "1", ValueType.integer(1, MAX_SHARDS));
-    /** The number of routing shards. Each shard has an equal number of them. The hash of its routing value assigns a document to one. */
+    /**
+     * The number of routing shards. Each shard has an equal number of them. The hash of its routing value assigns a
+     * document to one.
+     */
     public static final Setting<Integer> ROUTING_SHARDS =
             Setting.fixed("index.number_of_routing_shards", "1", ValueType.integer(1));
 

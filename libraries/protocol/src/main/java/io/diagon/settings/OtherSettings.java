@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Reads a table of the settings of OpenSearch that Diagon does not act on. A heading stands before each group. With {@code [no effect]}, any
- * valid value is accepted, because it changes no result. With {@code [only default]}, another value would, so it is refused with the heading.
+ * Reads a table of the settings of OpenSearch that Diagon does not act on. A heading stands before each group. With
+ * {@code [no effect]}, any valid value is accepted, because it changes no result. With {@code [only default]}, another
+ * value would, so it is refused with the heading.
  */
 final class OtherSettings {
     private static final String ONLY_DEFAULT = "[only default] ";

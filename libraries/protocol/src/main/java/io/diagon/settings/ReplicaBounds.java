@@ -6,7 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The value of {@code index.auto_expand_replicas}: bounds such as {@code 0-1} or {@code 1-all}, or {@code false} for a fixed number of replicas.
+ * The value of {@code index.auto_expand_replicas}: bounds such as {@code 0-1} or {@code 1-all}, or {@code false} for a
+ * fixed number of replicas.
  *
  * @param max at most {@link IndexSettings#MAX_REPLICAS}
  */

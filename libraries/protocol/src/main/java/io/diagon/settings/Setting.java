@@ -28,7 +28,8 @@ public record Setting<T>(String name, String defaultText, boolean dynamic, Value
     /**
      * The value of this setting in the given settings, or the default.
      *
-     * <p>An invalid stored value is ignored. An older version may have accepted it, and it must not keep an index from being opened or allocated.
+     * <p>An invalid stored value is ignored. An older version may have accepted it, and it must not keep an index from
+     * being opened or allocated.
      */
     public T in(Map<String, String> settings) {
         String text = settings.get(name);

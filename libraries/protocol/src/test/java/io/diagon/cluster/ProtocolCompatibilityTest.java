@@ -27,8 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Refuses a change of the {@code .proto} files that the last release could not read or would misread. {@code released-protocol.txt} has a line for each
- * field, value and method of that release. {@code -Dprotocol.write=true} writes it for a new release.
+ * Refuses a change of the {@code .proto} files that the last release could not read or would misread.
+ * {@code released-protocol.txt} has a line for each field, value and method of that release.
+ * {@code -Dprotocol.write=true} writes it for a new release.
  */
 class ProtocolCompatibilityTest {
     private static final Path RELEASED = Path.of("src/test/resources/released-protocol.txt");

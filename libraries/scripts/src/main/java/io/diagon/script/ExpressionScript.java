@@ -28,7 +28,10 @@ import org.apache.lucene.search.DoubleValues;
 import org.jspecify.annotations.Nullable;
 import org.opensearch.common.geo.GeoPoint;
 
-/** A script in the language {@code expression}, which Lucene compiles. It has no loops and allocates nothing, so it needs no metering. */
+/**
+ * A script in the language {@code expression}, which Lucene compiles. It has no loops and allocates nothing, so it
+ * needs no metering.
+ */
 public final class ExpressionScript implements CompiledScript {
     public static final Set<Script.Context> CONTEXTS = Set.of(
             Script.Context.FILTER,

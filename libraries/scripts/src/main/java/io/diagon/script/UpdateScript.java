@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the scripts that change the documents of one request or page: of {@code _update}, {@code _update_by_query} and {@code _reindex}. For one thread at a time. */
+/**
+ * Runs the scripts that change the documents of one request or page: of {@code _update}, {@code _update_by_query} and
+ * {@code _reindex}. For one thread at a time.
+ */
 public final class UpdateScript {
     private final Scripts scripts;
     /** How much larger all documents have become. */

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 /** {@code SHOW TABLES} and {@code DESCRIBE}, with the columns of JDBC's {@code DatabaseMetaData}. */
 final class Metadata {
     private static final String TABLES =
-            "TABLE_CAT TABLE_SCHEM TABLE_NAME TABLE_TYPE REMARKS TYPE_CAT TYPE_SCHEM TYPE_NAME SELF_REFERENCING_COL_NAME REF_GENERATION";
+            "TABLE_CAT TABLE_SCHEM TABLE_NAME TABLE_TYPE REMARKS TYPE_CAT TYPE_SCHEM TYPE_NAME "
+                    + "SELF_REFERENCING_COL_NAME REF_GENERATION";
 
     private Metadata() {}
 

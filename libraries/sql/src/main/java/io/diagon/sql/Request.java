@@ -27,7 +27,10 @@ public record Request(Language language, Json body, int fetchSize, String scroll
     private static final int MAX_CURSOR_LENGTH = 8 << 20;
     private static final Pattern EXPLAIN = Pattern.compile("(?i)\\s*+explain\\s");
 
-    /** A cursor has the whole request, so any coordinator can go on with it. Its scroll belongs to the user who has opened it. */
+    /**
+     * A cursor has the whole request, so any coordinator can go on with it. Its scroll belongs to the user who has
+     * opened it.
+     */
     public static Request parse(Language language, Json json, MemoryAccount memory) {
         String cursor = json.find("cursor").map(Json::asText).orElse("");
         if (cursor.isEmpty()) {

@@ -32,7 +32,8 @@ import java.util.function.Supplier;
 /**
  * Runs one request of SQL or PPL. The first use loads Calcite. All methods block.
  *
- * <p>A mistake in the query is a {@link SearchException} with the place in the text: PARSING for its syntax, and ILLEGAL_ARGUMENT for its meaning.
+ * <p>A mistake in the query is a {@link SearchException} with the place in the text: PARSING for its syntax, and
+ * ILLEGAL_ARGUMENT for its meaning.
  */
 public record Sql(Request request, Cluster cluster) {
     public Result run() {
@@ -45,7 +46,10 @@ public record Sql(Request request, Cluster cluster) {
         };
     }
 
-    /** Returns the tree of the operators. Those named {@code Scan} and {@code GroupSearch} have the requests of the engine. */
+    /**
+     * Returns the tree of the operators. Those named {@code Scan} and {@code GroupSearch} have the requests of the
+     * engine.
+     */
     public Map<String, Object> explain() {
         if (!(parse() instanceof Statement.Query(Select select))) {
             throw Values.invalid("only a SELECT has a plan");

@@ -38,8 +38,9 @@ import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
- * Blobs as objects of a bucket. The client repeats requests that were throttled or lost their connection. Its credentials come from the default
- * chain: environment variables, a web identity token, or the role of the container or machine.
+ * Blobs as objects of a bucket. The client repeats requests that were throttled or lost their connection. Its
+ * credentials come from the default chain: environment variables, a web identity token, or the role of the container or
+ * machine.
  */
 public final class S3BlobStore implements BlobStore {
     private static final int MAX_PARTS = 10_000;

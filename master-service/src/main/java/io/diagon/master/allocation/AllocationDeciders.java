@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Asks all allocation deciders. One NO makes the result NO; otherwise one THROTTLE makes it THROTTLE. The deciders that look at a single setting or
- * state are nested here.
+ * Asks all allocation deciders. One NO makes the result NO; otherwise one THROTTLE makes it THROTTLE. The deciders that
+ * look at a single setting or state are nested here.
  */
 final class AllocationDeciders {
     private static final List<AllocationDecider> ALL = List.of(
@@ -86,7 +86,11 @@ final class AllocationDeciders {
                 : Verdict.YES;
     }
 
-    /** Retries a failed allocation after a growing delay. After {@code index.allocation.max_retries}, a primary waits for an operator. An unassigned replica is tried again every few minutes: that costs a recovery, but the shard does not stay without it after a full disk or a network fault. */
+    /**
+     * Retries a failed allocation after a growing delay. After {@code index.allocation.max_retries}, a primary waits
+     * for an operator. An unassigned replica is tried again every few minutes: that costs a recovery, but the shard
+     * does not stay without it after a full disk or a network fault.
+     */
     private static final class MaxRetryDecider extends AllocationDecider {
         private static final long FIRST_BACKOFF_MILLIS = 250;
         /** Limits the backoff to about four minutes. */
@@ -124,7 +128,8 @@ final class AllocationDeciders {
             }
             if (failures >= maxRetries) {
                 return no("shard has exceeded the maximum number of retries [" + maxRetries
-                        + "] on failed allocation attempts - manually call [/_cluster/reroute?retry_failed=true] to retry, ["
+                        + "] on failed allocation attempts - manually call "
+                        + "[/_cluster/reroute?retry_failed=true] to retry, ["
                         + copy.getUnassignedDetails() + "]");
             }
             return !isDue
@@ -229,7 +234,10 @@ final class AllocationDeciders {
         }
     }
 
-    /** Limits the concurrent recoveries to and from a node. Unassigned primaries and search replicas take little or nothing from other nodes, and are not limited. */
+    /**
+     * Limits the concurrent recoveries to and from a node. Unassigned primaries and search replicas take little or
+     * nothing from other nodes, and are not limited.
+     */
     private static final class ThrottlingDecider extends AllocationDecider {
         ThrottlingDecider() {
             super("throttling");

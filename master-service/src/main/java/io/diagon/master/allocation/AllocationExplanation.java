@@ -114,7 +114,8 @@ final class AllocationExplanation {
                     .setRemainingDelayMillis(delay)
                     .setExplanation(
                             "cannot allocate because the cluster is still waiting for the departed node holding a"
-                                    + " replica to rejoin, despite being allowed to allocate the shard to at least one other node");
+                                    + " replica to rejoin, despite being allowed to allocate the shard to at least "
+                                    + "one other node");
         } else if (allowed) {
             answer.setCanAllocate("yes").setExplanation("can allocate the shard");
         } else if (nodes.stream().anyMatch(node -> node.getVerdict() == Verdict.THROTTLE)) {
@@ -134,8 +135,8 @@ final class AllocationExplanation {
                     .setExplanation(
                             moves
                                     ? "shard cannot remain on this node and is force-moved to another node"
-                                    : "cannot move shard to another node, even though it is not allowed to remain on its"
-                                            + " current node");
+                                    : "cannot move shard to another node, even though it is not allowed to "
+                                            + "remain on its" + " current node");
         } else if (AllocationDeciders.canRebalance(round, index, copy) != Verdict.YES) {
             answer.setCanMove("no").setRebalancingRefused(true).setExplanation("rebalancing is not allowed");
         } else if (ShardBalancer.improvingMove(round, index, copy).isPresent()) {

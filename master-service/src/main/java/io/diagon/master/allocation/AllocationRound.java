@@ -73,7 +73,10 @@ record AllocationRound(
         return node.getRolesList().contains(NodeRole.DATA) && reports.disks().containsKey(node.getId());
     }
 
-    /** Runs a phase for each index. If it fails for an index, all changes of the round to that index are reverted, and the other indices go on. */
+    /**
+     * Runs a phase for each index. If it fails for an index, all changes of the round to that index are reverted, and
+     * the other indices go on.
+     */
     void forEachIndex(Consumer<MutableIndexRouting> phase) {
         for (MutableIndexRouting index : indices.values()) {
             if (index.reverted()) {

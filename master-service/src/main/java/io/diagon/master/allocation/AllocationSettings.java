@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The cluster settings that allocation uses. Transient settings override persistent ones, and both override the masters' configuration. */
+/**
+ * The cluster settings that allocation uses. Transient settings override persistent ones, and both override the
+ * masters' configuration.
+ */
 public final class AllocationSettings {
     private final Map<String, String> values;
 

@@ -19,8 +19,9 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Assigns shard copies to nodes. A round has four phases: assign primaries, assign replicas of started primaries, move copies that may not stay
- * on their node, and balance. {@link AllocationDeciders} says which nodes are allowed; {@link ShardBalancer} chooses among them.
+ * Assigns shard copies to nodes. A round has four phases: assign primaries, assign replicas of started primaries, move
+ * copies that may not stay on their node, and balance. {@link AllocationDeciders} says which nodes are allowed;
+ * {@link ShardBalancer} chooses among them.
  */
 public final class Allocator {
     private final Supplier<String> allocationIds;
@@ -62,7 +63,9 @@ public final class Allocator {
         return changes(round);
     }
 
-    /** Only assigns unassigned copies. Its time does not depend on the number of indices whose copies have all started. */
+    /**
+     * Only assigns unassigned copies. Its time does not depend on the number of indices whose copies have all started.
+     */
     public List<Change> allocateUnassigned(ClusterState state, ClusterReports reports, long nowMillis) {
         Set<String> uuids = new TreeSet<>(state.table().recovering());
         if (state.nodes().values().stream()

@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Spreads the copies of a shard over the values of an attribute such as the zone. No value gets more than its even share, rounded up.
+ * Spreads the copies of a shard over the values of an attribute such as the zone. No value gets more than its even
+ * share, rounded up.
  *
- * <p>Forced values count even if no node has them, so that after the loss of a zone its copies are not all placed in the other zones. Nodes that
- * are being drained do not count: the copies of the last node of a zone must move to another zone.
+ * <p>Forced values count even if no node has them, so that after the loss of a zone its copies are not all placed in
+ * the other zones. Nodes that are being drained do not count: the copies of the last node of a zone must move to
+ * another zone.
  */
 final class AwarenessDecider extends AllocationDecider {
     AwarenessDecider() {

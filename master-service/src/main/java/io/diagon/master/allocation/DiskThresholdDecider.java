@@ -8,8 +8,8 @@ import io.diagon.settings.DiskWatermark;
 import java.util.Locale;
 
 /**
- * A node above the low watermark gets no copies except new primaries. Copies move away from a node above the high watermark. The rule does not
- * apply to a cluster with a single data node.
+ * A node above the low watermark gets no copies except new primaries. Copies move away from a node above the high
+ * watermark. The rule does not apply to a cluster with a single data node.
  */
 final class DiskThresholdDecider extends AllocationDecider {
     DiskThresholdDecider() {

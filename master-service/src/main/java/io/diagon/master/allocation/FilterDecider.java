@@ -10,8 +10,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Allocation filters of the cluster and of the index: a node must match all {@code require} filters, one of the {@code include} filters and none of
- * the {@code exclude} filters. A filter matches the name, id, address or an attribute of a node against a list of patterns with {@code *}.
+ * Allocation filters of the cluster and of the index: a node must match all {@code require} filters, one of the
+ * {@code include} filters and none of the {@code exclude} filters. A filter matches the name, id, address or an
+ * attribute of a node against a list of patterns with {@code *}.
  */
 final class FilterDecider extends AllocationDecider {
     private static final Pattern CLUSTER_FILTER =

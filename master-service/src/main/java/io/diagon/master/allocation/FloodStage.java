@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Sets {@code index.blocks.read_only_allow_delete} on indices with a copy on a disk above the flood stage watermark. Removes it when all disks with
- * copies of the index are below the high watermark.
+ * Sets {@code index.blocks.read_only_allow_delete} on indices with a copy on a disk above the flood stage watermark.
+ * Removes it when all disks with copies of the index are below the high watermark.
  */
 public final class FloodStage {
     private static final Setting<Boolean> BLOCK = IndexSettings.READ_ONLY_ALLOW_DELETE_BLOCK;

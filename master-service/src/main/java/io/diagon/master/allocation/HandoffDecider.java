@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides whether a primary may hand its role to another in-sync copy. The target becomes the primary in a new term, and the master rejects
- * everything that the previous primary still reports.
+ * Decides whether a primary may hand its role to another in-sync copy. The target becomes the primary in a new term,
+ * and the master rejects everything that the previous primary still reports.
  */
 public final class HandoffDecider {
     private HandoffDecider() {}
@@ -59,7 +59,9 @@ public final class HandoffDecider {
         return new Decision(List.of(Decision.put(after.build()), Decision.put(RoutingChanges.routing(index, routing))));
     }
 
-    /** @throws SearchException ILLEGAL_ARGUMENT if the primary asks because its disk is full, and the target's is too */
+    /**
+     * @throws SearchException ILLEGAL_ARGUMENT if the primary asks because its disk is full, and the target's is too
+     */
     public static void requireSpace(ClusterReports reports, PrimaryHandoffCommand command) {
         long free = reports.nodeOf(command.getTargetAllocationId())
                 .map(node -> reports.disk(node).free())
@@ -77,7 +79,9 @@ public final class HandoffDecider {
                 : !copy.getPrimary() && ShardCopies.isActive(copy);
     }
 
-    /** The node of the previous primary is shutting down, or its disk is full: its copy becomes an unassigned replica. */
+    /**
+     * The node of the previous primary is shutting down, or its disk is full: its copy becomes an unassigned replica.
+     */
     private static List<ShardRouting> promoteReplica(
             List<ShardRouting> shards, ShardRouting primary, ShardRouting target, boolean isDiskFull, long nowMillis) {
         List<ShardRouting> after = new ArrayList<>(shards);

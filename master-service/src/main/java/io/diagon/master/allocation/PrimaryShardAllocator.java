@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Assigns unassigned primaries. A shard that was never started gets a new, empty primary. A shard with data gets an in-sync copy: one that is
- * assigned already, or one on the disk of a node. A copy that is not in sync never becomes the primary here. An idle shard without such a copy
- * starts from its manifest on any node.
+ * Assigns unassigned primaries. A shard that was never started gets a new, empty primary. A shard with data gets an
+ * in-sync copy: one that is assigned already, or one on the disk of a node. A copy that is not in sync never becomes
+ * the primary here. An idle shard without such a copy starts from its manifest on any node.
  */
 final class PrimaryShardAllocator {
     private PrimaryShardAllocator() {}

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Assigns unassigned replicas whose primary is active. A replica prefers a node that still has its files, so that it recovers only the missing
- * operations. If its node has left, it goes to another node after {@code index.unassigned.node_left.delayed_timeout}.
+ * Assigns unassigned replicas whose primary is active. A replica prefers a node that still has its files, so that it
+ * recovers only the missing operations. If its node has left, it goes to another node after
+ * {@code index.unassigned.node_left.delayed_timeout}.
  */
 final class ReplicaShardAllocator {
     private ReplicaShardAllocator() {}

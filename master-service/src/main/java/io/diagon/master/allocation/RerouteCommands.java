@@ -16,8 +16,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Runs the commands of the reroute API. A command is rejected, or explained, if a decider says NO. A decider that says THROTTLE does not stop an
- * operator.
+ * Runs the commands of the reroute API. A command is rejected, or explained, if a decider says NO. A decider that says
+ * THROTTLE does not stop an operator.
  */
 final class RerouteCommands {
     private final AllocationRound round;
@@ -26,7 +26,9 @@ final class RerouteCommands {
         this.round = round;
     }
 
-    /** @throws SearchException ILLEGAL_ARGUMENT if a command cannot be done, unless the request asks for explanations */
+    /**
+     * @throws SearchException ILLEGAL_ARGUMENT if a command cannot be done, unless the request asks for explanations
+     */
     static List<RerouteResponse.Explanation> run(AllocationRound round, RerouteCommand command) {
         if (command.getRetryFailed()) {
             resetFailedAllocations(round);

@@ -10,7 +10,10 @@ import io.diagon.protocol.lifecycle.RecoverySource;
 import io.diagon.protocol.lifecycle.Split;
 import java.util.Optional;
 
-/** Places the first primaries of a resized index beside their source shards, whose files they link, and keeps the shards of a split in place. */
+/**
+ * Places the first primaries of a resized index beside their source shards, whose files they link, and keeps the shards
+ * of a split in place.
+ */
 final class ResizeDecider extends AllocationDecider {
     ResizeDecider() {
         super("resize");

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Pure functions that change the copies and the in-sync set of a shard.
  *
- * <p>A relocation is two routing entries. The source is RELOCATING and still serves; the target is INITIALIZING, recovers like a replica and
- * then replaces the source.
+ * <p>A relocation is two routing entries. The source is RELOCATING and still serves; the target is INITIALIZING,
+ * recovers like a replica and then replaces the source.
  */
 public final class RoutingChanges {
     /** The node left the cluster. It may come back with its files. */
@@ -60,7 +60,8 @@ public final class RoutingChanges {
      * <ul>
      *   <li>A lost target ends the relocation: the source is an ordinary started copy again.
      *   <li>A lost source of a replica leaves the target as an ordinary initializing copy.
-     *   <li>A lost source of a primary removes the target too. The target's files may still become the primary if they are in sync.
+     *   <li>A lost source of a primary removes the target too. The target's files may still become the primary if they
+     *       are in sync.
      * </ul>
      *
      * @param unassign makes the unassigned entry of the lost copy

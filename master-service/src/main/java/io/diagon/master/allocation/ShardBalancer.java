@@ -12,15 +12,18 @@ import java.util.Optional;
 /**
  * Chooses nodes by weight: new copies go to the lightest allowed node, and copies move from heavy to light nodes.
  *
- * <p>The mass of a copy is 1 plus its load, see {@link ClusterReports#loads}. Every move lowers a sum of squares over the nodes: of their masses, and of
- * their numbers of copies of each index. So the moves end.
+ * <p>The mass of a copy is 1 plus its load, see {@link ClusterReports#loads}. Every move lowers a sum of squares over
+ * the nodes: of their masses, and of their numbers of copies of each index. So the moves end.
  */
 final class ShardBalancer {
-    /** A move has to be worth this share of the loads involved. Loads change all the time, and copies must not follow each change. */
+    /**
+     * A move has to be worth this share of the loads involved. Loads change all the time, and copies must not follow
+     * each change.
+     */
     private static final double LOAD_MARGIN = 0.1;
     /**
-     * An idle shard moves only to a node that has fewer copies by this share, and by this number. Nodes stay less even, but idle shards keep their cached
-     * pages while the replicas of others come and go.
+     * An idle shard moves only to a node that has fewer copies by this share, and by this number. Nodes stay less even,
+     * but idle shards keep their cached pages while the replicas of others come and go.
      */
     private static final double IDLE_MARGIN = 0.2;
 
@@ -31,7 +34,9 @@ final class ShardBalancer {
     /** A copy and the node that it should move to. */
     record Move(ShardRouting copy, Node target) {}
 
-    /** Moves copies that may not stay on their node, for example because the node is drained or its disk is too full. */
+    /**
+     * Moves copies that may not stay on their node, for example because the node is drained or its disk is too full.
+     */
     static void moveShards(AllocationRound round) {
         round.forEachIndex(index -> {
             for (ShardRouting copy : List.copyOf(index.shards())) {
@@ -113,8 +118,9 @@ final class ShardBalancer {
     }
 
     /**
-     * The weight difference that a move must exceed. A move shifts weight from one node to the other. If the nodes differ by less than that, the move
-     * makes the imbalance larger and the next move undoes it. The small additions absorb rounding errors.
+     * The weight difference that a move must exceed. A move shifts weight from one node to the other. If the nodes
+     * differ by less than that, the move makes the imbalance larger and the next move undoes it. The small additions
+     * absorb rounding errors.
      */
     private static double threshold(AllocationRound round, double mass, String nodeId) {
         AllocationSettings settings = round.settings();

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides the routing changes after a data node reports that a copy has started or failed. A late report about a copy that is no longer assigned
- * is ignored.
+ * Decides the routing changes after a data node reports that a copy has started or failed. A late report about a copy
+ * that is no longer assigned is ignored.
  */
 public final class ShardEvents {
     private ShardEvents() {}
@@ -102,7 +102,10 @@ public final class ShardEvents {
                 .build();
     }
 
-    /** Removes the copy from its node and from the in-sync set in one step. Rejects the report of a primary whose term is over. */
+    /**
+     * Removes the copy from its node and from the in-sync set in one step. Rejects the report of a primary whose term
+     * is over.
+     */
     public static Decision failed(ClusterState state, ShardFailedCommand command, long nowMillis) {
         Optional<IndexMetadata> found = state.indexByUuid(command.getShard().getIndexUuid());
         if (found.isEmpty()) {

@@ -5,10 +5,16 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The operations per second of each shard, from the sequence numbers in heartbeats: a moving average over about ten minutes. Not thread-safe. */
+/**
+ * The operations per second of each shard, from the sequence numbers in heartbeats: a moving average over about ten
+ * minutes. Not thread-safe.
+ */
 public final class WriteRates {
     private static final Duration INTERVAL = Duration.ofMinutes(1);
-    /** The newest sample has this weight in the moving average. A larger weight follows changes faster. It also lets short bursts move shards. */
+    /**
+     * The newest sample has this weight in the moving average. A larger weight follows changes faster. It also lets
+     * short bursts move shards.
+     */
     private static final double NEWEST = 0.1;
 
     private Map<ShardKey, Long> seqNos = Map.of();

@@ -100,8 +100,8 @@ public class MasterConfiguration {
     }
 
     /**
-     * Transfers leadership before the web server and the gRPC server stop, so that clients still learn the new leader from this master. Then
-     * ends the long polls, for which a graceful shutdown would wait.
+     * Transfers leadership before the web server and the gRPC server stop, so that clients still learn the new leader
+     * from this master. Then ends the long polls, for which a graceful shutdown would wait.
      */
     @Bean
     ApplicationListener<ContextClosedEvent> leadershipTransfer(RaftNode raft) {

@@ -15,7 +15,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param cluster the same on every node
  * @param failureDetector when a node is removed from the cluster
- * @param settings defaults of cluster settings, with their names in brackets: {@code diagon.settings.[cluster.routing.allocation.enable]}
+ * @param settings defaults of cluster settings, with their names in brackets:
+ *     {@code diagon.settings.[cluster.routing.allocation.enable]}
  */
 @ConfigurationProperties("diagon")
 public record MasterProperties(
@@ -66,7 +67,10 @@ public record MasterProperties(
             @DefaultValue("2m") Duration adoptWait,
             @DefaultValue("0") int featureLevel) {}
 
-    /** @param peers every master as {@code id@host:raftPort:grpcPort}; empty if this is the only master. A master that is not among them waits until it is added. */
+    /**
+     * @param peers every master as {@code id@host:raftPort:grpcPort}; empty if this is the only master. A master that
+     *     is not among them waits until it is added.
+     */
     public record RaftProperties(
             @DefaultValue("9302") int port,
             @DefaultValue({}) List<String> peers,

@@ -75,7 +75,8 @@ public final class Adoption {
                     "the node knows a newer cluster state than the restored masters; "
                             + (node.getClusterUuid().equals(state.clusterUuid())
                                     ? "start them with [diagon.cluster.adopt=" + state.clusterUuid() + "]"
-                                    : "it came too late for the restore, and its disk may have writes that the cluster lacks"));
+                                    : "it came too late for the restore, and its disk may have writes that the "
+                                            + "cluster lacks"));
         }
     }
 

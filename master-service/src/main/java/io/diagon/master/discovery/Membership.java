@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the changes of the cluster state when nodes join or leave. The record of a node follows those of its copies. So the next leader
- * repeats a decision of which only a part took effect.
+ * Decides the changes of the cluster state when nodes join or leave. The record of a node follows those of its copies.
+ * So the next leader repeats a decision of which only a part took effect.
  */
 public final class Membership {
     private static final int SECRET_BYTES = 32;
@@ -53,7 +53,10 @@ public final class Membership {
         return new Decision(records, true);
     }
 
-    /** A node sends no heartbeats any more. Its copies stay in the in-sync sets, since primaries may still replicate to them. */
+    /**
+     * A node sends no heartbeats any more. Its copies stay in the in-sync sets, since primaries may still replicate to
+     * them.
+     */
     public static Decision left(ClusterState state, String nodeId, long nowMillis) {
         if (!state.nodes().containsKey(nodeId)) {
             return Decision.NOTHING;
@@ -61,7 +64,10 @@ public final class Membership {
         return remove(state, nodeId, false, nowMillis);
     }
 
-    /** The process of a node has stopped. Its copies leave the in-sync sets of shards that have another active in-sync copy. */
+    /**
+     * The process of a node has stopped. Its copies leave the in-sync sets of shards that have another active in-sync
+     * copy.
+     */
     static Decision stopped(ClusterState state, String nodeId, long nowMillis) {
         return remove(state, nodeId, true, nowMillis);
     }

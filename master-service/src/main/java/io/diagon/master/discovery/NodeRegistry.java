@@ -27,8 +27,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The last heartbeat of each node, and the nodes that have become unresponsive. It exists only in the memory of the leader: a new leader gives
- * every node the full timeout again. Thread-safe.
+ * The last heartbeat of each node, and the nodes that have become unresponsive. It exists only in the memory of the
+ * leader: a new leader gives every node the full timeout again. Thread-safe.
  */
 public final class NodeRegistry {
     /** A node is steady while its heartbeats are at most this far apart. */
@@ -41,8 +41,9 @@ public final class NodeRegistry {
     private ClusterReports reports = new ClusterReports.Builder().build(writeRates, 0);
 
     /**
-     * How long a node may send no heartbeat before it is removed from the cluster. A process that ends closes its connections, so the timeout
-     * after that is short. A busy node keeps its connection, and to move its shards away would only add load.
+     * How long a node may send no heartbeat before it is removed from the cluster. A process that ends closes its
+     * connections, so the timeout after that is short. A busy node keeps its connection, and to move its shards away
+     * would only add load.
      *
      * @param disconnected for a node whose connection has closed
      * @param connected for a node whose connection is open, or that this leader has not heard from yet
@@ -129,7 +130,10 @@ public final class NodeRegistry {
         return new Heartbeat("", since, since, () -> true, List.of(), 0, 0);
     }
 
-    /** The nodes among these whose last heartbeat is too old. A node without a heartbeat gets the full timeout from now on. */
+    /**
+     * The nodes among these whose last heartbeat is too old. A node without a heartbeat gets the full timeout from now
+     * on.
+     */
     public List<String> unresponsive(Iterable<String> nodeIds, Timeouts timeouts) {
         List<String> unresponsive = new ArrayList<>();
         long now = nanoTime.getAsLong();
@@ -198,7 +202,10 @@ public final class NodeRegistry {
         return oldest;
     }
 
-    /** The reports of all nodes that this leader has heard from. They list every shard, so they are put together only after a new heartbeat. */
+    /**
+     * The reports of all nodes that this leader has heard from. They list every shard, so they are put together only
+     * after a new heartbeat.
+     */
     public synchronized ClusterReports reports() {
         Map<String, Heartbeat> current = new HashMap<>(heartbeats);
         if (!current.equals(reported)) {

@@ -16,8 +16,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a data node may shut down now, or must wait. Commands are decided one at a time. So if all nodes with copies of a shard ask at
- * once, at least one of them must stay.
+ * Decides whether a data node may shut down now, or must wait. Commands are decided one at a time. So if all nodes with
+ * copies of a shard ask at once, at least one of them must stay.
  */
 public final class ShutdownDecider {
     private ShutdownDecider() {}
@@ -113,8 +113,8 @@ public final class ShutdownDecider {
     }
 
     /**
-     * Whether another copy of the shard is on a node that is shutting down, or has not started again since. Only one copy may be missing at a
-     * time.
+     * Whether another copy of the shard is on a node that is shutting down, or has not started again since. Only one
+     * copy may be missing at a time.
      */
     private static boolean isOtherCopyMissing(ClusterState state, IndexMetadata index, ShardRouting copy) {
         return state.shards(index.getUuid()).stream()
@@ -137,7 +137,10 @@ public final class ShutdownDecider {
         return ShardCopies.isActive(copy) && ShardCopies.isInSync(index, copy);
     }
 
-    /** Whether a replica can start on another node. A single data node must not wait for replicas that were never assigned. */
+    /**
+     * Whether a replica can start on another node. A single data node must not wait for replicas that were never
+     * assigned.
+     */
     private static boolean isReplicaExpected(ClusterState state, IndexMetadata index, ShardRouting copy) {
         boolean otherNodes = state.nodes().values().stream()
                 .anyMatch(node -> node.getRolesList().contains(NodeRole.DATA)

@@ -21,8 +21,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Decides the steps of a {@link Split}. The target replaces the source only when every primary of the source has reported that it has passed on all
- * its operations and accepts no more. A primary that begins a new term may accept writes again, so a new term makes the split fail.
+ * Decides the steps of a {@link Split}. The target replaces the source only when every primary of the source has
+ * reported that it has passed on all its operations and accepts no more. A primary that begins a new term may accept
+ * writes again, so a new term makes the split fail.
  */
 public final class InPlaceSplit {
     /** Writes wait during the handoff. */
@@ -198,7 +199,10 @@ public final class InPlaceSplit {
                                         .setFailure(reason))));
     }
 
-    /** The target takes everything from the source but its shards, also the settings and aliases that have changed during the split. */
+    /**
+     * The target takes everything from the source but its shards, also the settings and aliases that have changed
+     * during the split.
+     */
     private static Decision replace(ClusterState state, IndexMetadata source, IndexMetadata target, long nowMillis) {
         IndexMetadata next = source.toBuilder()
                 .setUuid(target.getUuid())

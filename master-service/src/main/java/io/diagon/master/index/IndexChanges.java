@@ -120,8 +120,9 @@ public final class IndexChanges {
     }
 
     /**
-     * Applies {@code index.auto_expand_replicas}, for example {@code 0-1} or {@code 1-all}: the index gets as many replicas as there are other
-     * data nodes, within these bounds. Nodes that are being drained do not count. Search replicas expand to the search nodes in the same way.
+     * Applies {@code index.auto_expand_replicas}, for example {@code 0-1} or {@code 1-all}: the index gets as many
+     * replicas as there are other data nodes, within these bounds. Nodes that are being drained do not count. Search
+     * replicas expand to the search nodes in the same way.
      */
     public static Decision autoExpandReplicas(ClusterState state, long nowMillis) {
         int otherNodes = state.dataNodes(false).size() - 1;

@@ -178,7 +178,10 @@ public final class IndexCreation {
         return index.getPrimaryTermsList().stream().reduce(0L, Math::max);
     }
 
-    /** Adds a dangling index. It keeps its in-sync sets, by which its primaries are found on the disks of the data nodes. */
+    /**
+     * Adds a dangling index. It keeps its in-sync sets, by which its primaries are found on the disks of the data
+     * nodes.
+     */
     public static Decision importDangling(ClusterState state, IndexMetadata index, long nowMillis) {
         if (state.indexByUuid(index.getUuid()).isPresent()) {
             return Decision.NOTHING;
@@ -197,7 +200,10 @@ public final class IndexCreation {
                         _ -> Decision.of(Decision.put(imported.build()))));
     }
 
-    /** An index from another cluster. The versions of two clusters' states are not comparable, so its own version says which metadata are newer. */
+    /**
+     * An index from another cluster. The versions of two clusters' states are not comparable, so its own version says
+     * which metadata are newer.
+     */
     public static IndexMetadata takenOver(IndexMetadata index) {
         return index.toBuilder()
                 .setSettingsVersion(index.getSettingsVersion() + 1)

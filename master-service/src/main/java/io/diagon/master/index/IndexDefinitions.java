@@ -27,8 +27,8 @@ public final class IndexDefinitions {
     /**
      * A definition that a decision would change.
      *
-     * @param plain whether it can be stored without a check by a data node. False if it adds something that only the engine can validate, such
-     *     as an analyzer name or a date format.
+     * @param plain whether it can be stored without a check by a data node. False if it adds something that only the
+     *     engine can validate, such as an analyzer name or a date format.
      */
     public record Changed(CheckDefinitionRequest definition, boolean plain) {}
 

@@ -60,7 +60,8 @@ public final class MappingMerge {
     }
 
     /**
-     * @param inferred the update comes from dynamic mapping. If it conflicts with the current mapping, the current mapping wins.
+     * @param inferred the update comes from dynamic mapping. If it conflicts with the current mapping, the current
+     *     mapping wins.
      * @param settings of the index
      */
     static IndexMapping merge(

@@ -14,14 +14,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Validates a complete mapping: the number and depth of fields, their names, and the targets of aliases and {@code copy_to}. Data nodes would
- * request the same mapping update again and again if the master stored a mapping that breaks one of these rules.
+ * Validates a complete mapping: the number and depth of fields, their names, and the targets of aliases and
+ * {@code copy_to}. Data nodes would request the same mapping update again and again if the master stored a mapping that
+ * breaks one of these rules.
  */
 public final class MappingRules {
     /** Each object level is a nested protobuf message, and protobuf parses at most 100 nested messages. */
     private static final int MAX_DEPTH = 50;
 
-    /** Of the full names of all fields. Each shard keeps them, and the name of an object counts for each field in it. */
+    /**
+     * Of the full names of all fields. Each shard keeps them, and the name of an object counts for each field in it.
+     */
     private static final int MAX_NAME_CHARACTERS = 2_000_000;
 
     private static final Set<String> METADATA = Set.of(

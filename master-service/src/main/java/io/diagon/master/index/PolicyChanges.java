@@ -10,7 +10,10 @@ import io.diagon.protocol.lifecycle.ManagedIndex;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.record.ClusterRecord;
 
-/** Decides changes of policies, and of the progress of indices in them. Two coordinators may run a policy at once, so each change names the revision that it follows. */
+/**
+ * Decides changes of policies, and of the progress of indices in them. Two coordinators may run a policy at once, so
+ * each change names the revision that it follows.
+ */
 public final class PolicyChanges {
     private static final int MAX_POLICY_BYTES = 64 << 10;
 

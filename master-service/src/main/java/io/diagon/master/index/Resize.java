@@ -51,7 +51,8 @@ public final class Resize {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
                     "target index [" + target.getName()
-                            + "] will be blocked by [index.blocks.read_only=true] which is copied from the source index ["
+                            + "] will be blocked by [index.blocks.read_only=true] which is copied from the "
+                            + "source index ["
                             + source.getName()
                             + "], this will disable metadata writes and cause the shards to be unassigned");
         }

@@ -26,10 +26,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Rejects changes that would make the cluster state too large: {@code cluster.max_state_size} and {@code cluster.max_shards_per_node}. Every node holds
- * the whole state, so one user could otherwise fill the heap of all. A change that adds nothing passes even above a limit.
+ * Rejects changes that would make the cluster state too large: {@code cluster.max_state_size} and
+ * {@code cluster.max_shards_per_node}. Every node holds the whole state, so one user could otherwise fill the heap of
+ * all. A change that adds nothing passes even above a limit.
  *
- * <p>The totals follow the changes of the state, so a check does not look at unchanged indices. Used by the thread of the command queue.
+ * <p>The totals follow the changes of the state, so a check does not look at unchanged indices. Used by the thread of
+ * the command queue.
  */
 public final class StateLimits {
     /** The heap of a parsed field and of a shard copy, without their texts. */
@@ -173,7 +175,10 @@ public final class StateLimits {
                         : IndexMapping.getDefaultInstance());
     }
 
-    /** Each shard has the definition of its index in the memory of its engine. A quarter counts, since shards spread over the nodes. */
+    /**
+     * Each shard has the definition of its index in the memory of its engine. A quarter counts, since shards spread
+     * over the nodes.
+     */
     private static long definitionOfShards(IndexMetadata index) {
         return ((long) index.getMapping().getSerializedSize()
                         + index.getAnalysis().getSerializedSize())

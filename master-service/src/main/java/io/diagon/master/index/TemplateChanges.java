@@ -111,7 +111,8 @@ public final class TemplateChanges {
                                 + other.getName() + "] with patterns (" + other.getName() + " => "
                                 + other.getIndexPatternsList() + ") that have the same priority ["
                                 + template.getPriority()
-                                + "], multiple index templates may not match during index creation, please use a different priority");
+                                + "], multiple index templates may not match during index creation, "
+                                + "please use a different priority");
             }
         }
     }

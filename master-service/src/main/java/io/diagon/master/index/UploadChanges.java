@@ -26,8 +26,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Records manifests and idle marks. Only the primary of the current term is heard, so a repository needs no conditional writes.
- * Any node may report damaged blobs.
+ * Records manifests and idle marks. Only the primary of the current term is heard, so a repository needs no conditional
+ * writes. Any node may report damaged blobs.
  */
 public final class UploadChanges {
     private static final Comparator<ShardUpload> UPLOAD_ORDER =
@@ -37,7 +37,10 @@ public final class UploadChanges {
 
     private UploadChanges() {}
 
-    /** Ignores late and repeated reports. A shard loses its replicas when it becomes idle, and gets new ones when it wakes. */
+    /**
+     * Ignores late and repeated reports. A shard loses its replicas when it becomes idle, and gets new ones when it
+     * wakes.
+     */
     public static Decision report(ClusterState state, UploadReports command, long nowMillis) {
         Map<String, List<UploadReports.Report>> byIndex = command.getReportsList().stream()
                 .collect(Collectors.groupingBy(report -> report.getShard().getIndexUuid()));
@@ -97,7 +100,9 @@ public final class UploadChanges {
         return (check.equals(BlobCheck.getDefaultInstance()) ? upload.clearCheck() : upload.setCheck(check)).build();
     }
 
-    /** @throws SearchException ILLEGAL_ARGUMENT if the index cannot use its repository, or has settings that need one */
+    /**
+     * @throws SearchException ILLEGAL_ARGUMENT if the index cannot use its repository, or has settings that need one
+     */
     static void checkSettings(ClusterState state, IndexMetadata index) {
         Map<String, String> settings = index.getSettingsMap();
         if (Uploads.isEnabled(index)) {

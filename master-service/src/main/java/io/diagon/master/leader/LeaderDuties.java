@@ -52,13 +52,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The periodic tasks of the leader: update the list of masters, remove unresponsive nodes, and allocate shards. All tasks run on one thread. On
- * the other masters it does nothing.
+ * The periodic tasks of the leader: update the list of masters, remove unresponsive nodes, and allocate shards. All
+ * tasks run on one thread. On the other masters it does nothing.
  */
 public final class LeaderDuties implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(15);
-    /** A full round looks at every index, the others at those that recover. The pause keeps its share of the time constant, but lets moves of shards begin later in a large cluster. */
+    /**
+     * A full round looks at every index, the others at those that recover. The pause keeps its share of the time
+     * constant, but lets moves of shards begin later in a large cluster.
+     */
     private static final Duration PAUSE_PER_HUNDRED_INDICES = Duration.ofMillis(50);
 
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
@@ -215,7 +218,10 @@ public final class LeaderDuties implements AutoCloseable {
         }
     }
 
-    /** A new leader has no connection to the node yet. It connects once a second until the first heartbeat, to notice a node that is gone. */
+    /**
+     * A new leader has no connection to the node yet. It connects once a second until the first heartbeat, to notice a
+     * node that is gone.
+     */
     private void probe(Node node) {
         Duration timeout = timeouts.disconnected();
         Thread.startVirtualThread(() -> {
@@ -290,7 +296,9 @@ public final class LeaderDuties implements AutoCloseable {
         executeIfNeeded(state -> Membership.updateMasters(state, answering, clock.getAsLong()));
     }
 
-    /** Masters are configured by host name. The cluster state has their current address, since that is what users see. */
+    /**
+     * Masters are configured by host name. The cluster state has their current address, since that is what users see.
+     */
     private Node masterNode(RaftPeers.Peer peer, ClusterState state) {
         List<String> current = masterAddresses
                 .computeIfAbsent(peer.id(), id -> MasterAddresses.of(List.of(peer.grpcAddress())))

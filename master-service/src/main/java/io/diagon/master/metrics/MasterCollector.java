@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Reads the gauges of the master when Prometheus scrapes it. One scrape reads a single cluster state, so its values are consistent. Every master
- * reports the cluster state; only the leader reports heartbeats and disks.
+ * Reads the gauges of the master when Prometheus scrapes it. One scrape reads a single cluster state, so its values are
+ * consistent. Every master reports the cluster state; only the leader reports heartbeats and disks.
  */
 public final class MasterCollector implements MultiCollector {
     /** Reasons that get a label of their own. All others are counted as {@link #OTHER}. */

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Executes commands that may change index definitions. Before a definition is stored, a data node checks exactly this definition, merged with
- * all earlier changes, so that every data node can open the index.
+ * Executes commands that may change index definitions. Before a definition is stored, a data node checks exactly this
+ * definition, merged with all earlier changes, so that every data node can open the index.
  *
- * <p>The check runs outside of the command queue, between two decisions. If another command has changed the index meanwhile, the new result is
- * checked again.
+ * <p>The check runs outside of the command queue, between two decisions. If another command has changed the index
+ * meanwhile, the new result is checked again.
  */
 final class CheckedCommands {
     private final Executor executor;

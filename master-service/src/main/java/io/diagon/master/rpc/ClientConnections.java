@@ -12,7 +12,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the handler of a gRPC call observe whether the client's connection is still open, even after the call has ended. */
+/**
+ * Lets the handler of a gRPC call observe whether the client's connection is still open, even after the call has ended.
+ */
 public final class ClientConnections extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<AtomicBoolean> OPEN = Attributes.Key.create("diagon-connection-open");
     private static final Context.Key<AtomicBoolean> CURRENT = Context.key("diagon-connection-open");

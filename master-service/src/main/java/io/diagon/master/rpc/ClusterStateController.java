@@ -22,9 +22,10 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * {@code GET /cluster/state} returns the whole cluster state; every master answers it. With {@code after=term.version} and {@code wait=30s} it
- * is a long poll: it answers when there is a newer state, or with 304 after the wait time. The body is a {@code ClusterStateMessage}, as
- * protobuf or as JSON. A client with an etag can ask for a {@code WatchStateResponse} instead, which has only the changes.
+ * {@code GET /cluster/state} returns the whole cluster state; every master answers it. With {@code after=term.version}
+ * and {@code wait=30s} it is a long poll: it answers when there is a newer state, or with 304 after the wait time. The
+ * body is a {@code ClusterStateMessage}, as protobuf or as JSON. A client with an etag can ask for a
+ * {@code WatchStateResponse} instead, which has only the changes.
  *
  * <p>This port has no TLS. With security, it has only probes and metrics, and coordinators get the state by gRPC.
  */

@@ -25,7 +25,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks a data node to check an index definition. The data node runs the same code as when it opens a shard. Thread-safe. */
+/**
+ * Asks a data node to check an index definition. The data node runs the same code as when it opens a shard.
+ * Thread-safe.
+ */
 public final class DefinitionChecks implements CheckedCommands.Check, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionChecks.class);
     private static final int CALL_SECONDS = 5;
@@ -43,7 +46,10 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
         this.connect = connect;
     }
 
-    /** Asks one data node after the other until one answers. If no data node can be reached, only plain definitions pass. */
+    /**
+     * Asks one data node after the other until one answers. If no data node can be reached, only plain definitions
+     * pass.
+     */
     @Override
     public void check(ClusterState state, IndexDefinitions.Changed changed) {
         Set<String> holders = holders(state, changed.definition().getIndexName());

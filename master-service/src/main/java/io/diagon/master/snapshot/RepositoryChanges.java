@@ -39,7 +39,10 @@ public final class RepositoryChanges {
         return decision(state.snapshots().toBuilder().putRepositories(repository.getName(), repository));
     }
 
-    /** Registers the repository of the masters' configuration. A cluster that has no setting for it uploads its new indices there. */
+    /**
+     * Registers the repository of the masters' configuration. A cluster that has no setting for it uploads its new
+     * indices there.
+     */
     public static Decision putDefault(ClusterState state, Repository repository) {
         String setting = ClusterSettings.DEFAULT_REPOSITORY.name();
         UpdateClusterSettingsCommand command = UpdateClusterSettingsCommand.newBuilder()

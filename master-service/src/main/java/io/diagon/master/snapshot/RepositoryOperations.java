@@ -30,8 +30,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Keeps the queue of operations on repositories. Only one runs on a location at a time, so a deletion never removes the blobs of a running snapshot.
- * An operation belongs to no node: the node that has a primary uploads the shard, and the oldest data node does the rest.
+ * Keeps the queue of operations on repositories. Only one runs on a location at a time, so a deletion never removes the
+ * blobs of a running snapshot. An operation belongs to no node: the node that has a primary uploads the shard, and the
+ * oldest data node does the rest.
  */
 public final class RepositoryOperations {
     private static final int MAX_OPERATIONS = 100;

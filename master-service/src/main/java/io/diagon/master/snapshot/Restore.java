@@ -26,7 +26,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Decides a restore. The indices and the global state enter the cluster state together; then the primaries read their files. */
+/**
+ * Decides a restore. The indices and the global state enter the cluster state together; then the primaries read their
+ * files.
+ */
 public final class Restore {
     private Restore() {}
 
@@ -63,7 +66,9 @@ public final class Restore {
             throw refused(
                     index,
                     "cannot restore index [" + index.getName()
-                            + "] because an open index with same name already exists in the cluster. Either close or delete the existing index or restore the index under a different name by providing a rename pattern and replacement name");
+                            + "] because an open index with same name already exists in the cluster. "
+                            + "Either close or delete the existing index or restore the index under a different name "
+                            + "by providing a rename pattern and replacement name");
         }
         if (Snapshots.isRemote(index)) {
             throw refused(index, "a remote snapshot cannot replace the closed index [" + index.getName() + "]");

@@ -1,4 +1,7 @@
-/** Decides changes of repositories, the order of the operations on them, and restores. Masters have no access to repositories. */
+/**
+ * Decides changes of repositories, the order of the operations on them, and restores. Masters have no access to
+ * repositories.
+ */
 @NullMarked
 package io.diagon.master.snapshot;
 

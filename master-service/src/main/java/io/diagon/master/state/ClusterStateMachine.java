@@ -41,7 +41,10 @@ import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the cluster state and the security state from the Raft log. A snapshot is a {@link ClusterStateMessage} and a {@link StoredSecurityState} in one file. Thread-safe. */
+/**
+ * Builds the cluster state and the security state from the Raft log. A snapshot is a {@link ClusterStateMessage} and a
+ * {@link StoredSecurityState} in one file. Thread-safe.
+ */
 public final class ClusterStateMachine {
     private volatile SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final ReentrantLock lock = new ReentrantLock();
@@ -73,7 +76,10 @@ public final class ClusterStateMachine {
         return current;
     }
 
-    /** Waits until the state is newer than the given one or belongs to another cluster, at most {@code waitMillis}. Returns the current state. */
+    /**
+     * Waits until the state is newer than the given one or belongs to another cluster, at most {@code waitMillis}.
+     * Returns the current state.
+     */
     public ClusterState await(String clusterUuid, long term, long version, long waitMillis)
             throws InterruptedException {
         long remaining = TimeUnit.MILLISECONDS.toNanos(waitMillis);
@@ -88,7 +94,10 @@ public final class ClusterStateMachine {
         }
     }
 
-    /** Ends all calls of {@link #await}, now and from now on. Clients of a master that shuts down then watch another master. */
+    /**
+     * Ends all calls of {@link #await}, now and from now on. Clients of a master that shuts down then watch another
+     * master.
+     */
     public void stopWaiting() {
         lock.lock();
         try {

@@ -26,8 +26,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Executes cluster commands one at a time on a single thread: decide on the current state, replicate the records, answer. So no command decides on a
- * state that another command is about to change.
+ * Executes cluster commands one at a time on a single thread: decide on the current state, replicate the records,
+ * answer. So no command decides on a state that another command is about to change.
  */
 public final class CommandQueue implements AutoCloseable {
     private static final int CAPACITY = 1000;

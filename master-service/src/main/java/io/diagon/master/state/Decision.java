@@ -30,8 +30,8 @@ public record Decision(List<ClusterRecord> records, boolean isDivisible) {
     public static final Decision NOTHING = new Decision(List.of());
 
     /**
-     * Decides what a command changes. A decider is a pure function of the state. It runs on the leader only, one at a time, and throws {@link
-     * io.diagon.error.SearchException} if the command cannot be done.
+     * Decides what a command changes. A decider is a pure function of the state. It runs on the leader only, one at a
+     * time, and throws {@link io.diagon.error.SearchException} if the command cannot be done.
      */
     @FunctionalInterface
     public interface Decider {
@@ -59,8 +59,8 @@ public record Decision(List<ClusterRecord> records, boolean isDivisible) {
     }
 
     /**
-     * The entries for the Raft log; at most one unless the decision is divisible. A change of shards is recorded without the definition of the index. So
-     * the loss of a node costs the same with large mappings as with small ones.
+     * The entries for the Raft log; at most one unless the decision is divisible. A change of shards is recorded
+     * without the definition of the index. So the loss of a node costs the same with large mappings as with small ones.
      */
     public List<RecordBatch> toBatches(ClusterState state) {
         List<RecordBatch> batches = new ArrayList<>();

@@ -24,11 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a master with an empty volume may take part in elections. Two such masters are a majority of three, and their new log would
- * replace the one that the third still has. So an empty master waits for a leader to send it the log, unless no master has one.
+ * Decides whether a master with an empty volume may take part in elections. Two such masters are a majority of three,
+ * and their new log would replace the one that the third still has. So an empty master waits for a leader to send it
+ * the log, unless no master has one.
  *
- * @param patience after this time, a majority of empty masters founds the cluster without those that do not answer. A longer time protects a log
- *     whose master is down for longer, but delays a new cluster that lacks a master.
+ * @param patience after this time, a majority of empty masters founds the cluster without those that do not answer. A
+ *     longer time protects a log whose master is down for longer, but delays a new cluster that lacks a master.
  */
 record Founding(
         RaftPeers peers, RaftGroupId group, RaftProperties properties, Parameters parameters, Duration patience) {
@@ -47,7 +48,10 @@ record Founding(
         }
     }
 
-    /** Asks the other masters until this one may found the cluster, and returns true. Returns false if it need not or must not. */
+    /**
+     * Asks the other masters until this one may found the cluster, and returns true. Returns false if it need not or
+     * must not.
+     */
     boolean awaitEmptyPeers(BooleanSupplier isWaiting) throws IOException, InterruptedException {
         long end = System.nanoTime() + patience.toNanos();
         List<RaftPeers.Peer> others = peers.peers().stream()
@@ -72,7 +76,8 @@ record Founding(
                         if (log.getLastEntry().getTerm() > 0
                                 || log.getLastSnapshot().getTerm() > 0) {
                             LOG.info(
-                                    "master [{}] has a cluster: this empty master votes only after a leader has sent it the log",
+                                    "master [{}] has a cluster: this empty master votes only after a leader has "
+                                            + "sent it the log",
                                     peer.id());
                             replaceStaleLeader(client, others, isWaiting);
                             return false;
@@ -95,8 +100,9 @@ record Founding(
     }
 
     /**
-     * A leader of Ratis does not send entries again that this master confirmed before it lost its volume. So this asks such a leader to hand
-     * over to another master. It returns when a leader of a later term exists, or the leader has no confirmation from this master.
+     * A leader of Ratis does not send entries again that this master confirmed before it lost its volume. So this asks
+     * such a leader to hand over to another master. It returns when a leader of a later term exists, or the leader has
+     * no confirmation from this master.
      */
     private void replaceStaleLeader(RaftClient client, List<RaftPeers.Peer> others, BooleanSupplier isWaiting)
             throws InterruptedException {

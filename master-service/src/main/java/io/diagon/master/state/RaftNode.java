@@ -36,7 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This master as a member of the Raft group. It replicates records; {@link ClusterStateMachine} applies them when a majority has them.
+ * This master as a member of the Raft group. It replicates records; {@link ClusterStateMachine} applies them when a
+ * majority has them.
  */
 public final class RaftNode implements ReplicatedLog, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
@@ -258,9 +259,9 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     }
 
     /**
-     * Transfers leadership to another master before this one stops, so that the cluster does not wait for an election timeout. Does nothing if
-     * this master is not the leader or no other master answers. Commands that arrive meanwhile fail with NOT_MASTER. Takes at most a few
-     * seconds.
+     * Transfers leadership to another master before this one stops, so that the cluster does not wait for an election
+     * timeout. Does nothing if this master is not the leader or no other master answers. Commands that arrive meanwhile
+     * fail with NOT_MASTER. Takes at most a few seconds.
      */
     public void transferLeadership() {
         List<RaftPeers.Peer> successors = followers(TRANSFER_TIMEOUT);

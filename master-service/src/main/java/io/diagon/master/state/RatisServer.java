@@ -28,7 +28,10 @@ import org.apache.ratis.util.TimeDuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The server of Ratis in this master. Ratis cannot start a server twice, so this class replaces a server that has stopped. Thread-safe. */
+/**
+ * The server of Ratis in this master. Ratis cannot start a server twice, so this class replaces a server that has
+ * stopped. Thread-safe.
+ */
 final class RatisServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RatisServer.class);
     /** All clusters use the same group id. Masters find each other by the configured addresses. */
@@ -52,9 +55,14 @@ final class RatisServer implements AutoCloseable {
     private volatile boolean hasFailed;
     /** Written under {@link #lifecycle}. */
     private volatile boolean isClosed;
-    /** Whether this master has not voted yet, and must not until {@link Founding} allows it or a leader sends it the log. */
+    /**
+     * Whether this master has not voted yet, and must not until {@link Founding} allows it or a leader sends it the
+     * log.
+     */
     private volatile boolean isEmpty;
-    /** When the server last voted or was outside the group, by {@link System#nanoTime}. Guarded by {@link #lifecycle}. */
+    /**
+     * When the server last voted or was outside the group, by {@link System#nanoTime}. Guarded by {@link #lifecycle}.
+     */
     private long lastInOrder = System.nanoTime();
 
     RatisServer(
@@ -162,12 +170,15 @@ final class RatisServer implements AutoCloseable {
     }
 
     /**
-     * Replaces the server if it takes no part in the group any more, and returns whether it did. Ratis leaves a server in three such states:
+     * Replaces the server if it takes no part in the group any more, and returns whether it did. Ratis leaves a server
+     * in three such states:
      *
      * <ul>
      *   <li>It has given up after a failed write to its log.
-     *   <li>It has closed itself: after a long pause, or because an election timeout came before the entry that makes it a member.
-     *   <li>It has become a member, but the leader still treats it as a new one. It then follows the leader, but never votes.
+     *   <li>It has closed itself: after a long pause, or because an election timeout came before the entry that makes
+     *       it a member.
+     *   <li>It has become a member, but the leader still treats it as a new one. It then follows the leader, but never
+     *       votes.
      * </ul>
      *
      * @throws SearchException DISK_FULL or IO while the log cannot be opened

@@ -12,8 +12,8 @@ public interface ReplicatedLog {
     void restartIfStopped();
 
     /**
-     * Starts the next step towards the wanted group: adds one master, or removes one. Ratis counts a new master only when it has caught up. Does
-     * not wait. For one thread.
+     * Starts the next step towards the wanted group: adds one master, or removes one. Ratis counts a new master only
+     * when it has caught up. Does not wait. For one thread.
      *
      * @param maxSilence a master that has not answered for longer counts as lost
      * @throws SearchException ILLEGAL_STATE if the last step has failed, or the next one would lose the majority
@@ -38,8 +38,9 @@ public interface ReplicatedLog {
     Optional<RaftPeers.Peer> leader();
 
     /**
-     * Whether a node with this cluster state should ask another master for newer ones. A master without a leader learns of no changes, and the
-     * others may go on without it, as after its restart. It still hands out the state that it has.
+     * Whether a node with this cluster state should ask another master for newer ones. A master without a leader learns
+     * of no changes, and the others may go on without it, as after its restart. It still hands out the state that it
+     * has.
      */
     boolean hasNoNewsFor(String clusterUuid, long term, long version);
 

@@ -1,4 +1,6 @@
-/** The replicated cluster state: a command becomes records, Raft replicates them, and the state machine applies them. */
+/**
+ * The replicated cluster state: a command becomes records, Raft replicates them, and the state machine applies them.
+ */
 @NullMarked
 package io.diagon.master.state;
 

@@ -34,7 +34,10 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tests how replicas are allocated, promoted and replaced. The file has over 400 lines because all tests drive the same small cluster. */
+/**
+ * Tests how replicas are allocated, promoted and replaced. The file has over 400 lines because all tests drive the same
+ * small cluster.
+ */
 class ReplicaAllocationTest {
     private static final String INDEX = "uuid-films";
 

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Compares two responses to a search. Each tolerance has the name of an entry in the list of known differences of {@code testing/comparison}. Hits that
- * rank equally may have any order, so hits at both ends of a page may differ if they rank equally, and the page lacks some matches.
+ * Compares two responses to a search. Each tolerance has the name of an entry in the list of known differences of
+ * {@code testing/comparison}. Hits that rank equally may have any order, so hits at both ends of a page may differ if
+ * they rank equally, and the page lacks some matches.
  */
 public final class AnswerComparison {
     /** For exact values: floating-point sums depend on the order of their parts. */
@@ -94,8 +95,8 @@ public final class AnswerComparison {
     }
 
     /**
-     * OpenSearch does not run the rest of a search on a shard whose query matches nothing, if it knows that another shard answers. So a sort or a
-     * rescore that is wrong for this shard fails in Diagon only.
+     * OpenSearch does not run the rest of a search on a shard whose query matches nothing, if it knows that another
+     * shard answers. So a sort or a rescore that is wrong for this shard fails in Diagon only.
      */
     private boolean sameFailures(JsonNode theirs, JsonNode ours) {
         int more = ours.path("failed").asInt(0) - theirs.path("failed").asInt(0);

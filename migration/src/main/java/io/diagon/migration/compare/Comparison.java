@@ -30,7 +30,9 @@ public final class Comparison {
 
     private record Timed(Response response, long nanos) {}
 
-    /** @param confirmationDelay the time until a request with a difference is sent again. Diagon may lag behind writes */
+    /**
+     * @param confirmationDelay the time until a request with a difference is sent again. Diagon may lag behind writes
+     */
     public Comparison(RemoteCluster old, RemoteCluster diagon, Duration confirmationDelay) {
         this.old = old.withoutRetries();
         this.diagon = diagon.withoutRetries();

@@ -23,7 +23,10 @@ record Outcome(Verdict verdict, String detail) {
     /** From good to bad. */
     enum Verdict {
         EQUAL,
-        /** Only scores and ranks differ, and a cluster has deleted documents. These count in the statistics of terms until a merge. */
+        /**
+         * Only scores and ranks differ, and a cluster has deleted documents. These count in the statistics of terms
+         * until a merge.
+         */
         EQUAL_BUT_SCORES,
         FAILED_IN_BOTH,
         DIFFERENT,
@@ -47,8 +50,9 @@ record Outcome(Verdict verdict, String detail) {
             "phase_took");
 
     /** Finds the name of an approximate aggregation. */
-    private static final Pattern APPROXIMATE = Pattern.compile(
-            "\"([^\"]++)\":\\{(?:\"meta\":\\{[^}]*+},)?\"(?:cardinality|percentiles|percentile_ranks|median_absolute_deviation)\"");
+    private static final Pattern APPROXIMATE =
+            Pattern.compile("\"([^\"]++)\":\\{(?:\"meta\":\\{[^}]*+},)?\"(?:cardinality|percentiles|percentile_ranks|"
+                    + "median_absolute_deviation)\"");
 
     Outcome {
         detail = detail.length() > MAX_DETAIL ? detail.substring(0, MAX_DETAIL) + "…" : detail;

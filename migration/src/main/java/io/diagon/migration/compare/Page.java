@@ -78,7 +78,8 @@ public final class Page {
 
     /** One sentence with all counts. */
     public String summary() {
-        return "%,d requests of %,d shapes: %,d equal, %,d different, %,d refused by Diagon, %,d failed in both. Not compared: %,d writes and other requests%s."
+        return ("%,d requests of %,d shapes: %,d equal, %,d different, %,d refused by Diagon, %,d failed in both. "
+                        + "Not compared: %,d writes and other requests%s.")
                 .formatted(
                         count(Outcome.Verdict.values()),
                         shapes.size(),
@@ -156,7 +157,8 @@ public final class Page {
         return """
                 <tr><td><span class="verdict %s">%s</span></td>
                 <td><details><summary><code>%s</code></summary><pre>%s</pre></details>%s</td>
-                <td>%,d</td><td>%,d%s</td><td>%,d</td><td>%,d</td><td>%s</td><td>%s</td><td><div class="plot">%s%s</div></td></tr>
+                <td>%,d</td><td>%,d%s</td><td>%,d</td><td>%,d</td><td>%s</td><td>%s</td><td><div \
+                class="plot">%s%s</div></td></tr>
                 """.formatted(
                 shape.count(Outcome.Verdict.DIFFERENT, Outcome.Verdict.REFUSED) > 0
                         ? "bad"
@@ -218,18 +220,19 @@ public final class Page {
                 .orElse(0);
         return oldIndices.propertyNames().stream()
                 .sorted(Comparator.comparingLong(name -> -bytes(oldIndices, name)))
-                .map(name ->
-                        "<tr><td><code>%s</code></td><td>%s</td><td>%s</td><td>%s</td><td><div class=\"bars\"><i class=\"old\" style=\"width:%d%%\"></i><i class=\"diagon\" style=\"width:%d%%\"></i></div></td></tr>\n"
-                                .formatted(
-                                        escape(name),
-                                        size(bytes(oldIndices, name)),
-                                        diagonIndices.has(name) ? size(bytes(diagonIndices, name)) : "not there",
-                                        times(
-                                                diagonIndices.has(name)
-                                                        ? (double) bytes(diagonIndices, name) / bytes(oldIndices, name)
-                                                        : Double.NaN),
-                                        Math.min(100, 100 * bytes(oldIndices, name) / Math.max(1, largest)),
-                                        100 * bytes(diagonIndices, name) / Math.max(1, largest)))
+                .map(name -> ("<tr><td><code>%s</code></td><td>%s</td><td>%s</td><td>%s</td><td><div class=\"bars\"><i "
+                                + "class=\"old\" style=\"width:%d%%\"></i><i class=\"diagon\" "
+                                + "style=\"width:%d%%\"></i></div></td></tr>\n")
+                        .formatted(
+                                escape(name),
+                                size(bytes(oldIndices, name)),
+                                diagonIndices.has(name) ? size(bytes(diagonIndices, name)) : "not there",
+                                times(
+                                        diagonIndices.has(name)
+                                                ? (double) bytes(diagonIndices, name) / bytes(oldIndices, name)
+                                                : Double.NaN),
+                                Math.min(100, 100 * bytes(oldIndices, name) / Math.max(1, largest)),
+                                100 * bytes(diagonIndices, name) / Math.max(1, largest)))
                 .collect(Collectors.joining());
     }
 

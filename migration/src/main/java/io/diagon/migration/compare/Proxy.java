@@ -29,8 +29,8 @@ import java.util.function.BiConsumer;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Passes every request to the old cluster, and its response to the client. Reads then wait in a queue for the {@link Comparison}, so Diagon never delays
- * a client. The proxy adds no login: a client has only its own rights.
+ * Passes every request to the old cluster, and its response to the client. Reads then wait in a queue for the
+ * {@link Comparison}, so Diagon never delays a client. The proxy adds no login: a client has only its own rights.
  */
 public final class Proxy implements RequestSource {
     private static final int MAX_COMPARED_BYTES = 1 << 20;

@@ -23,8 +23,8 @@ import tools.jackson.databind.node.ObjectNode;
 public record Request(String method, String path, List<JsonNode> lines, String login) {
     /** Statistics and lists of nodes would always differ. Scrolls and points in time exist in only one cluster. */
     private static final Pattern SEARCH = Pattern.compile(
-            "(/[^/_][^/]*|/_all)?/(_m?search(/template)?|_count|_mget|_field_caps|_analyze|_validate/query|_explain/[^/]+)/?"
-                    + "|/_(plugins|opendistro)/_(sql|ppl)/?");
+            "(/[^/_][^/]*|/_all)?/(_m?search(/template)?|_count|_mget|_field_caps|_analyze|_validate/query|"
+                    + "_explain/[^/]+)/?" + "|/_(plugins|opendistro)/_(sql|ppl)/?");
 
     private static final Pattern GET = Pattern.compile("/[^/_][^/]*/(_doc|_source)/[^/]+");
     private static final Pattern NOW = Pattern.compile("now([-+/].*)?");

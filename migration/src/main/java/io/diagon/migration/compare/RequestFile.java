@@ -12,7 +12,9 @@ import java.util.Optional;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** Reads requests from a file. Each line is an object with {@code path}, and optionally {@code method} and {@code body}. */
+/**
+ * Reads requests from a file. Each line is an object with {@code path}, and optionally {@code method} and {@code body}.
+ */
 public final class RequestFile implements RequestSource {
     private final Path file;
     private final Comparison comparison;

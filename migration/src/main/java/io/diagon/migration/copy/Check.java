@@ -54,7 +54,10 @@ public final class Check {
         return target != null && new Installer(target).exists(definition.kind(), definition.name()) ? kept : finding;
     }
 
-    /** A stored script does not name its context, and is compiled only at its use. So it works if it compiles in any context. */
+    /**
+     * A stored script does not name its context, and is compiled only at its use. So it works if it compiles in any
+     * context.
+     */
     private Optional<Finding> findCompileError(Definition script) {
         if (!script.body().at("/script/lang").asString("").equals("painless")) {
             return Optional.empty();

@@ -22,7 +22,10 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** Copies the definitions, then the documents, and then reads all documents back from Diagon. A second run goes on where the first has stopped. */
+/**
+ * Copies the definitions, then the documents, and then reads all documents back from Diagon. A second run goes on where
+ * the first has stopped.
+ */
 public record Copy(Source source, Target target, Workers workers) {
     /** The key of an index whose documents are copied. */
     public static final String DONE = "copied";
@@ -184,7 +187,8 @@ public record Copy(Source source, Target target, Workers workers) {
                 index.name(),
                 difference.isEmpty() ? found : difference,
                 hasChanged
-                        ? ". The old index has changed meanwhile, so documents are missing until diagon migrate follow has run"
+                        ? ". The old index has changed meanwhile, so documents are missing until diagon migrate "
+                                + "follow has run"
                         : "");
     }
 

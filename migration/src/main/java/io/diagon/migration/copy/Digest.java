@@ -9,8 +9,8 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
 /**
- * The number and the checksum of some documents. The checksum covers ids, routings, versions and sources. It is a sum, so it depends neither on the
- * order of the documents nor on their shards. It finds accidents, and not attacks.
+ * The number and the checksum of some documents. The checksum covers ids, routings, versions and sources. It is a sum,
+ * so it depends neither on the order of the documents nor on their shards. It finds accidents, and not attacks.
  */
 record Digest(long documents, long checksum) {
     static final Digest EMPTY = new Digest(0, 0);

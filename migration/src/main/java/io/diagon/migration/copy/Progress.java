@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
-/** Prints how far a phase is, with its rate and the time that is left: each second on a terminal, and else every five. Thread-safe. */
+/**
+ * Prints how far a phase is, with its rate and the time that is left: each second on a terminal, and else every five.
+ * Thread-safe.
+ */
 final class Progress implements AutoCloseable {
     private static final boolean IS_TERMINAL =
             Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();

@@ -21,8 +21,8 @@ import tools.jackson.core.io.JsonStringEncoder;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Writes documents to one index of Diagon, with their ids, routings and versions. A repeated write has no effect. The operations between two flushes
- * are for different documents. One thread uses it.
+ * Writes documents to one index of Diagon, with their ids, routings and versions. A repeated write has no effect. The
+ * operations between two flushes are for different documents. One thread uses it.
  */
 public final class BulkWriter {
     private static final int MAX_BYTES = 4 << 20;

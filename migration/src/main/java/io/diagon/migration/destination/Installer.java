@@ -67,7 +67,10 @@ public record Installer(RemoteCluster diagon) {
         }
     }
 
-    /** Creates or replaces the thing. An index setting that Diagon refuses by name is dropped, unless answers depend on it. */
+    /**
+     * Creates or replaces the thing. An index setting that Diagon refuses by name is dropped, unless answers depend on
+     * it.
+     */
     public Finding put(Definition definition) {
         Kind kind = definition.kind();
         ObjectNode body = definition.body().deepCopy();

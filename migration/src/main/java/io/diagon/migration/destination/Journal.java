@@ -18,8 +18,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /**
- * The progress of a migration, as a map in a file. Each change is a line of JSON, and is durable when its call returns. A lock keeps a second process out.
- * Thread-safe.
+ * The progress of a migration, as a map in a file. Each change is a line of JSON, and is durable when its call returns.
+ * A lock keeps a second process out. Thread-safe.
  */
 public final class Journal implements AutoCloseable {
     private static final int SPARE_LINES = 10_000;

@@ -26,8 +26,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** One index of a migration in Diagon. All its state is in the journal, so a new process can go on after each step. */
 public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
     /**
-     * The settings that writes of the migration need. The documents have been through their pipelines. A document that was created again has a lower
-     * version than its deletion. The journal must not be ahead of the disks.
+     * The settings that writes of the migration need. The documents have been through their pipelines. A document that
+     * was created again has a lower version than its deletion. The journal must not be ahead of the disks.
      */
     public static final Map<String, Object> FOR_WRITES =
             Map.of("index.final_pipeline", "_none", "index.gc_deletes", "0s", "index.translog.durability", "request");
@@ -128,7 +128,10 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
         }
     }
 
-    /** Judges an index of this name that Diagon has already; empty if it has none. An empty index is the user's own definition. */
+    /**
+     * Judges an index of this name that Diagon has already; empty if it has none. An empty index is the user's own
+     * definition.
+     */
     public static Optional<Finding> findExisting(RemoteCluster diagon, String name) {
         if (!new Installer(diagon).exists(Kind.INDEX, name)) {
             return Optional.empty();

@@ -17,10 +17,12 @@ import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Brings one index up to the checkpoints of the old cluster. The journal gets the new positions last, so an interrupted round is repeated.
+ * Brings one index up to the checkpoints of the old cluster. The journal gets the new positions last, so an interrupted
+ * round is repeated.
  *
- * <p>Each operation takes one sequence number. If a round finds a new document for each number, the old cluster has deleted nothing. An index that only
- * grows needs no {@link Ledger}. Any other index gets its entries in the first round with an update or a deletion.
+ * <p>Each operation takes one sequence number. If a round finds a new document for each number, the old cluster has
+ * deleted nothing. An index that only grows needs no {@link Ledger}. Any other index gets its entries in the first
+ * round with an update or a deletion.
  */
 final class IndexRound {
     private static final String POSITIONS = "positions";
@@ -156,8 +158,8 @@ final class IndexRound {
     }
 
     /**
-     * Deletes the documents that were gone before the ledger began. It reads all ids of Diagon. A document that was updated meanwhile has no entry yet, so
-     * the next rounds sweep too, until the numbers agree.
+     * Deletes the documents that were gone before the ledger began. It reads all ids of Diagon. A document that was
+     * updated meanwhile has no entry yet, so the next rounds sweep too, until the numbers agree.
      */
     private void sweep(Workers workers) {
         LiveIndex ours = copy.reader();

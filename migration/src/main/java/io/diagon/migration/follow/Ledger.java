@@ -18,11 +18,13 @@ import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 
 /**
- * Finds the documents that the old cluster has deleted. No API lists them, and reading all ids would take minutes at the switch.
+ * Finds the documents that the old cluster has deleted. No API lists them, and reading all ids would take minutes at
+ * the switch.
  *
- * <p>The ledger is a hidden index in Diagon. It has an entry for each document, with its sequence number in the old cluster. A histogram of these numbers
- * differs from that of the old shard only where documents have gone. Histograms with ever narrower buckets then lead to them. So the number of requests
- * depends on the number of deletions, and not on the size of the shard. Thread-safe.
+ * <p>The ledger is a hidden index in Diagon. It has an entry for each document, with its sequence number in the old
+ * cluster. A histogram of these numbers differs from that of the old shard only where documents have gone. Histograms
+ * with ever narrower buckets then lead to them. So the number of requests depends on the number of deletions, and not
+ * on the size of the shard. Thread-safe.
  */
 record Ledger(Target target, String name) {
     private static final int BUCKETS_PER_RANGE = 64;
@@ -53,8 +55,10 @@ record Ledger(Target target, String name) {
     String open() {
         if (!new Installer(target.diagon()).exists(Kind.INDEX, name)) {
             String definition = """
-                    {"settings": {"index.hidden": true, "index.auto_expand_replicas": "0-1", "index.refresh_interval": "-1"},
-                     "mappings": {"dynamic": false, "properties": {"shard": {"type": "keyword"}, "seq": {"type": "long"}}}}""";
+                    {"settings": {"index.hidden": true, "index.auto_expand_replicas": "0-1",
+                      "index.refresh_interval": "-1"},
+                     "mappings": {"dynamic": false,
+                      "properties": {"shard": {"type": "keyword"}, "seq": {"type": "long"}}}}""";
             target.diagon().call("PUT", Kind.INDEX.path(name), definition.getBytes(StandardCharsets.UTF_8));
         }
         return target.diagon()
@@ -114,7 +118,8 @@ record Ledger(Target target, String name) {
     }
 
     /**
-     * Finds the documents of the ledger that have lost their sequence number in the old shard. They are deleted, or were updated a moment ago.
+     * Finds the documents of the ledger that have lost their sequence number in the old shard. They are deleted, or
+     * were updated a moment ago.
      *
      * @param last the ledger has all documents of the old shard up to this number
      * @param sink gets the documents in batches, without sources

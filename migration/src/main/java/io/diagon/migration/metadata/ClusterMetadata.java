@@ -11,7 +11,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Reads the metadata of a cluster. {@code _cluster/state/metadata} and the blobs of a snapshot have nearly the same form.
+ * Reads the metadata of a cluster. {@code _cluster/state/metadata} and the blobs of a snapshot have nearly the same
+ * form.
  *
  * @param global the scripts, pipelines, templates and data streams
  */

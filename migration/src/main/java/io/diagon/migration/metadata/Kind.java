@@ -3,7 +3,10 @@ package io.diagon.migration.metadata;
 import io.diagon.client.RemoteCluster;
 import java.util.Locale;
 
-/** The kinds of things in a cluster, in the order of their creation. Indices come before templates, because a template would change them. */
+/**
+ * The kinds of things in a cluster, in the order of their creation. Indices come before templates, because a template
+ * would change them.
+ */
 public enum Kind {
     SCRIPT("/_scripts/"),
     PIPELINE("/_ingest/pipeline/"),

@@ -9,8 +9,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Prepares the index settings of the old cluster for Diagon. It drops only those that Diagon would accept with a bad result. Diagon's own validation
- * decides about all others.
+ * Prepares the index settings of the old cluster for Diagon. It drops only those that Diagon would accept with a bad
+ * result. Diagon's own validation decides about all others.
  */
 public final class OldSettings {
     /** They apply after the documents have arrived. */

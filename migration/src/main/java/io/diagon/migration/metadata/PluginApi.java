@@ -12,7 +12,8 @@ import tools.jackson.databind.node.MissingNode;
 /** Reads the APIs of plugins. A cluster may lack one, or have it under the older name {@code _opendistro}. */
 record PluginApi(RemoteCluster cluster, List<Finding> findings) {
     /**
-     * Returns a missing node if there is no such API. A refusal becomes a finding, because things would stay behind without a word.
+     * Returns a missing node if there is no such API. A refusal becomes a finding, because things would stay behind
+     * without a word.
      *
      * @param kind of the things that the API lists
      */

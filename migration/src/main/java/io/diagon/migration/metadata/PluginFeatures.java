@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/** Finds the features that the old cluster uses and Diagon lacks, and the configuration that a migration leaves to the operator. */
+/**
+ * Finds the features that the old cluster uses and Diagon lacks, and the configuration that a migration leaves to the
+ * operator.
+ */
 public final class PluginFeatures {
     /**
      * @param path of the API that lists the uses; empty: none

@@ -14,10 +14,15 @@ import java.util.regex.Pattern;
  * @param usersFile the absolute path of {@code internal_users.yml}; empty: none
  */
 public record Selection(List<String> indices, List<String> excluded, List<String> partial, String usersFile) {
-    /** Plugins keep their own state under these names, and Diagon has no use for it. OpenSearch Dashboards does need {@code .kibana}. */
+    /**
+     * Plugins keep their own state under these names, and Diagon has no use for it. OpenSearch Dashboards does need
+     * {@code .kibana}.
+     */
     private static final Pattern OF_PLUGINS = Pattern.compile(
-            "(\\.ds-)?(\\.(opendistro|opensearch(?!_dashboards)|plugins|ql-|tasks$|security|async-search|geoip|geospatial|ml-|monitoring"
-                    + "|watch|triggered_watches|slm-|transform-|apm-|fleet|ltrstore|replication-|query_execution|logs-deprecation)"
+            "(\\.ds-)?(\\.(opendistro|opensearch(?!_dashboards)|plugins|ql-|tasks$|security|async-search|geoip|"
+                    + "geospatial|ml-|monitoring"
+                    + "|watch|triggered_watches|slm-|transform-|apm-|fleet|ltrstore|replication-|query_execution|"
+                    + "logs-deprecation)"
                     + "|ilm-history|top_queries-).*");
 
     /** Returns why a thing does not move; empty if it moves. */

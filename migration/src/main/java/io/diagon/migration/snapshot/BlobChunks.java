@@ -6,7 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.LinkedHashMap;
 
-/** Reads one file of a snapshot by ranges, and keeps the last few. A large file consists of the blobs {@code NAME.part0} and so on. Not thread-safe. */
+/**
+ * Reads one file of a snapshot by ranges, and keeps the last few. A large file consists of the blobs {@code NAME.part0}
+ * and so on. Not thread-safe.
+ */
 final class BlobChunks {
     /** A larger chunk needs fewer requests to a bucket, but wastes more on the small parts of a compound file. */
     static final int CHUNK_BYTES = 2 << 20;

@@ -103,7 +103,10 @@ public record Repository(BlobStore store, String basePath) implements AutoClosea
         }
     }
 
-    /** A blob of metadata has Lucene's header, Smile and Lucene's footer. After the bytes {@code DFL\0}, the Smile is deflated. */
+    /**
+     * A blob of metadata has Lucene's header, Smile and Lucene's footer. After the bytes {@code DFL\0}, the Smile is
+     * deflated.
+     */
     JsonNode readMetadata(String blob) throws IOException {
         byte[] bytes = read(blob);
         IndexInput input = new ByteBuffersIndexInput(new ByteBuffersDataInput(List.of(ByteBuffer.wrap(bytes))), blob);

@@ -23,8 +23,8 @@ import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents of one Lucene segment. It opens only field infos, live docs, doc values and stored fields. A {@code DirectoryReader} would also need the
- * formats of postings and vectors, which plugins add. One thread uses it.
+ * The documents of one Lucene segment. It opens only field infos, live docs, doc values and stored fields. A
+ * {@code DirectoryReader} would also need the formats of postings and vectors, which plugins add. One thread uses it.
  */
 final class SegmentDocuments implements AutoCloseable {
     private static final String SOFT_DELETES = "__soft_deletes";
@@ -76,7 +76,10 @@ final class SegmentDocuments implements AutoCloseable {
         return producer.getNumeric(field);
     }
 
-    /** Compares the checksums of all files that {@link #read} uses. That reads them twice, but no damaged document reaches Diagon. */
+    /**
+     * Compares the checksums of all files that {@link #read} uses. That reads them twice, but no damaged document
+     * reaches Diagon.
+     */
     void verify() throws IOException {
         storedFields.checkIntegrity();
         numbers(SOFT_DELETES);
@@ -105,7 +108,10 @@ final class SegmentDocuments implements AutoCloseable {
         return live;
     }
 
-    /** Reads the live documents in [from, to). Nested documents have no stored id, and are part of their parent's source. */
+    /**
+     * Reads the live documents in [from, to). Nested documents have no stored id, and are part of their parent's
+     * source.
+     */
     void read(String index, int from, int to, Consumer<Document> sink) throws IOException {
         FixedBitSet live = liveDocs();
         NumericDocValues versions = numbers("_version");

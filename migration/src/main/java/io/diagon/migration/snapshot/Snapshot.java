@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/** One snapshot of a repository. The names of the blobs are those of OpenSearch's {@code BlobStoreRepository}. Not thread-safe. */
+/**
+ * One snapshot of a repository. The names of the blobs are those of OpenSearch's {@code BlobStoreRepository}. Not
+ * thread-safe.
+ */
 public final class Snapshot {
     private static final int FIXED_PATHS = 0;
 

@@ -15,7 +15,10 @@ import org.apache.lucene.index.SegmentCommitInfo;
 import org.apache.lucene.index.SegmentInfos;
 import org.apache.lucene.store.Directory;
 
-/** The Lucene commit of one shard in a snapshot. It keeps only numbers, so thousands of shards fit into memory. Thread-safe. */
+/**
+ * The Lucene commit of one shard in a snapshot. It keeps only numbers, so thousands of shards fit into memory.
+ * Thread-safe.
+ */
 public final class SnapshotShard {
     /** Elasticsearch 7 has Lucene 8, and may keep indices that Lucene 7 has created. */
     private static final int OLDEST_LUCENE = 7;

@@ -42,7 +42,10 @@ final class StoredDocument extends StoredFieldVisitor {
         }
     }
 
-    /** The first byte selects the encoding, as in OpenSearch's {@code Uid}. Digits are nibbles, and an odd number of them ends with {@code f}. */
+    /**
+     * The first byte selects the encoding, as in OpenSearch's {@code Uid}. Digits are nibbles, and an odd number of
+     * them ends with {@code f}.
+     */
     private static String decodeId(byte[] bytes) {
         Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
         return switch (Byte.toUnsignedInt(bytes[0])) {

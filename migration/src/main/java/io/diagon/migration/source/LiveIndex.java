@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Reads an index of a running cluster by ranges of sequence numbers. Unlike a scroll, such a read has no state in the server: it can be repeated, and
- * can go on after a restart. It is no point in time: a document that changes meanwhile leaves its range. Thread-safe.
+ * Reads an index of a running cluster by ranges of sequence numbers. Unlike a scroll, such a read has no state in the
+ * server: it can be repeated, and can go on after a restart. It is no point in time: a document that changes meanwhile
+ * leaves its range. Thread-safe.
  *
  * @param prefersPrimary whether replicas may lag behind a refresh. Elasticsearch 7 does not know this preference
  * @param hasSearchPipeline whether the index has a default pipeline, which could change the hits
@@ -72,8 +73,8 @@ public record LiveIndex(
     }
 
     /**
-     * Reads the documents with a sequence number in (after, last], in their order. Each search covers a range of about one page, so the work does not
-     * grow with the rest of the shard.
+     * Reads the documents with a sequence number in (after, last], in their order. Each search covers a range of about
+     * one page, so the work does not grow with the rest of the shard.
      */
     public void read(int shard, long after, long last, boolean withSource, Consumer<Document> sink) {
         int maxSize = Math.min(MAX_PAGE, resultWindow);

@@ -22,9 +22,9 @@ public record ShardPosition(long checkpoint, long maxSeqNo, long documents) {
      */
     public static Map<String, Map<Integer, ShardPosition>> read(RemoteCluster cluster, String indices) {
         Map<String, Map<Integer, ShardPosition>> positions = new HashMap<>();
-        JsonNode stats = cluster.get(
-                "/" + RemoteCluster.escape(indices)
-                        + "/_stats/docs?level=shards&expand_wildcards=open,hidden&filter_path=**.uuid,**.seq_no,**.primary,**.count");
+        JsonNode stats = cluster.get("/" + RemoteCluster.escape(indices)
+                + "/_stats/docs?level=shards&expand_wildcards=open,hidden&filter_path=**.uuid,**.seq_no,"
+                + "**.primary,**.count");
         for (JsonNode index : stats.path("indices")) {
             Map<Integer, ShardPosition> shards = new TreeMap<>();
             index.path("shards")

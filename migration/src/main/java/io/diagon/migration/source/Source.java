@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The old cluster, its snapshot, or both. With both, the cluster gives the definitions and the snapshot the documents that it has whole.
+ * The old cluster, its snapshot, or both. With both, the cluster gives the definitions and the snapshot the documents
+ * that it has whole.
  *
  * @param catalog the things that the user has selected
  * @param documents by the name of the index; an unreadable index is missing

@@ -16,8 +16,8 @@ public final class Sources {
     private Sources() {}
 
     /**
-     * Returns a source as one line of JSON, for a bulk request. Such a line keeps its bytes. Any other source keeps its values and the digits of its
-     * numbers: OpenSearch also stores JSON with line breaks, Smile, CBOR and YAML.
+     * Returns a source as one line of JSON, for a bulk request. Such a line keeps its bytes. Any other source keeps its
+     * values and the digits of its numbers: OpenSearch also stores JSON with line breaks, Smile, CBOR and YAML.
      */
     public static byte[] toLine(byte[] source) {
         int last = source.length - 1;
@@ -37,7 +37,10 @@ public final class Sources {
         return rewrite(format, source, false);
     }
 
-    /** Rounds the numbers in arrays to floats. Diagon returns a vector as its floats, and not with the digits that were sent. */
+    /**
+     * Rounds the numbers in arrays to floats. Diagon returns a vector as its floats, and not with the digits that were
+     * sent.
+     */
     public static byte[] withFloats(byte[] line) {
         return rewrite(Response.JSON, line, true);
     }

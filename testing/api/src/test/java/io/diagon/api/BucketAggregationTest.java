@@ -7,7 +7,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Bucket aggregations whose keys are combinations or depend on the data. The expected answers are those of OpenSearch 3.8.0. */
+/**
+ * Bucket aggregations whose keys are combinations or depend on the data. The expected answers are those of OpenSearch
+ * 3.8.0.
+ */
 class BucketAggregationTest extends SharedClusterTest {
     @BeforeAll
     static void index() throws Exception {

@@ -7,7 +7,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** The options of {@code _reindex}, {@code _update_by_query} and {@code _delete_by_query} that limit what they write. */
+/**
+ * The options of {@code _reindex}, {@code _update_by_query} and {@code _delete_by_query} that limit what they write.
+ */
 class ByQueryTest extends SharedClusterTest {
     @BeforeAll
     static void fillSource() throws Exception {

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Document-level security, field-level security and field masking. Everything that the user may not see contains the word "secret". The comparison
- * of random roles and searches is {@code RandomRolesTest}.
+ * Document-level security, field-level security and field masking. Everything that the user may not see contains the
+ * word "secret". The comparison of random roles and searches is {@code RandomRolesTest}.
  */
 class DocumentAndFieldRulesTest extends SecureClusterTest {
     private static Client reader;

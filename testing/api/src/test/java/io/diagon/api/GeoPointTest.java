@@ -10,7 +10,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Points in all notations, and the queries, sorts and aggregations on them. The expected answers are those of OpenSearch 3.8.0. */
+/**
+ * Points in all notations, and the queries, sorts and aggregations on them. The expected answers are those of
+ * OpenSearch 3.8.0.
+ */
 class GeoPointTest extends SharedClusterTest {
     private static final List<String> POINTS = List.of(
             "{\"lat\": 40.7128, \"lon\": -74.0060}",

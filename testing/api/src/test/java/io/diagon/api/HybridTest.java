@@ -10,8 +10,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The {@code hybrid} query on three shards. Its first query scores the documents 0 to 3 with 4, 3, 2 and 1. Its second one scores the documents 2 to 4
- * with 1, 0.5 and 0.2. The expected scores are computed by hand from the formulas of OpenSearch.
+ * The {@code hybrid} query on three shards. Its first query scores the documents 0 to 3 with 4, 3, 2 and 1. Its second
+ * one scores the documents 2 to 4 with 1, 0.5 and 0.2. The expected scores are computed by hand from the formulas of
+ * OpenSearch.
  */
 class HybridTest extends SharedClusterTest {
     @BeforeAll

@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Templates, aliases, field capabilities and operations by query, as clients use them. The file has over 400 lines because each test is a whole session
- * of requests.
+ * Templates, aliases, field capabilities and operations by query, as clients use them. The file has over 400 lines
+ * because each test is a whole session of requests.
  */
 class IndexApisTest extends SharedClusterTest {
     private static String get(String path) throws Exception {
@@ -367,7 +367,9 @@ class IndexApisTest extends SharedClusterTest {
         assertThat(get("/_cat/health?ts=false")).doesNotContain(":");
     }
 
-    /** Shards send documents with the hits that are probably on the page. With routing most pages are not as expected. */
+    /**
+     * Shards send documents with the hits that are probably on the page. With routing most pages are not as expected.
+     */
     @Test
     void pagesOfSeveralShardsHaveAllDocuments() throws Exception {
         for (String routing : List.of("", ",\"routing\":\"one\"")) {

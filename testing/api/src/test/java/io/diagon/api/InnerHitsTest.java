@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Hits within hits and buckets, collapsed hits, and sorts by nested documents. The expected answers are those of OpenSearch 3.8.0. */
+/**
+ * Hits within hits and buckets, collapsed hits, and sorts by nested documents. The expected answers are those of
+ * OpenSearch 3.8.0.
+ */
 class InnerHitsTest extends SharedClusterTest {
     @BeforeAll
     static void index() throws Exception {

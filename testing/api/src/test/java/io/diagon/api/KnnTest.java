@@ -10,7 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/** {@code knn_vector} fields and their queries. The expected hits are those of OpenSearch 3.5.0 with its k-NN plugin. */
+/**
+ * {@code knn_vector} fields and their queries. The expected hits are those of OpenSearch 3.5.0 with its k-NN plugin.
+ */
 class KnnTest extends SharedClusterTest {
     private static void create(String index, String field, String... vectors) throws Exception {
         send(

@@ -104,7 +104,10 @@ class LargeTermsTest extends SharedClusterTest {
                 {"persistent": {"search.max_buckets": null}}""");
     }
 
-    /** The data node chooses the first terms by its own estimates, and the coordinator writes those of its merged sketches. */
+    /**
+     * The data node chooses the first terms by its own estimates, and the coordinator writes those of its merged
+     * sketches.
+     */
     @Test
     void theFirstTermsAreThoseWithTheHighestReportedValues() throws Exception {
         Random random = new Random(42);

@@ -168,7 +168,9 @@ class LdapTest extends SecureClusterTest {
         assertThat(Client.basic(name, password).status("GET", WHO, "")).isEqualTo(401);
     }
 
-    /** The certificate lacks the name {@code localhost}. The library accepts a loopback address with every certificate. */
+    /**
+     * The certificate lacks the name {@code localhost}. The library accepts a loopback address with every certificate.
+     */
     @ParameterizedTest
     @CsvSource({"enable_start_tls,0", "enable_ssl,1"})
     void tlsChecksTheAuthorityAndTheNameOfTheServer(String flag, int port) {

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With {@code diagon.engine=memory} a cluster answers as with the native engine, and keeps its documents over a restart. */
+/**
+ * With {@code diagon.engine=memory} a cluster answers as with the native engine, and keeps its documents over a
+ * restart.
+ */
 @Tag("full")
 class MemoryEngineTest {
     private static final Pattern DECIMAL = Pattern.compile("-?\\d+\\.\\d+(E-?\\d+)?");

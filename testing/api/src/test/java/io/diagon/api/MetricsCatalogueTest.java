@@ -160,7 +160,10 @@ class MetricsCatalogueTest {
             return catalogue;
         }
 
-        /** @param cells the first and the last are empty. The tables of OpenSearch metrics have no type column, since all are gauges. */
+        /**
+         * @param cells the first and the last are empty. The tables of OpenSearch metrics have no type column, since
+         *     all are gauges.
+         */
         private static Entry entry(List<String> cells) {
             boolean typed = cells.size() == 6;
             Set<String> labels = words(cells.get(typed ? 3 : 2));

@@ -197,7 +197,9 @@ final class RandomSql {
                         : value.toString();
     }
 
-    /** The rows of a response, with twelve digits of each decimal number. They are sorted unless the query has an order. */
+    /**
+     * The rows of a response, with twelve digits of each decimal number. They are sorted unless the query has an order.
+     */
     static List<String> rows(String query, JsonNode response) {
         if (!response.has("datarows")) {
             throw new AssertionError(query + " " + response);
@@ -212,7 +214,10 @@ final class RandomSql {
         return (query.contains("ORDER BY") ? rows : rows.sorted()).toList();
     }
 
-    /** Whether two results of {@link #rows} are equal. A sum depends on the order of its terms, so its last digit may round the other way. */
+    /**
+     * Whether two results of {@link #rows} are equal. A sum depends on the order of its terms, so its last digit may
+     * round the other way.
+     */
     static boolean areEqual(List<String> one, List<String> other) {
         String[] a = String.join(" | ", one).split(" ", -1);
         String[] b = String.join(" | ", other).split(" ", -1);

@@ -21,7 +21,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Opens the data directories that {@code testing/api/record-release} has kept. Their files never change, so a failure here breaks the upgrade of users. */
+/**
+ * Opens the data directories that {@code testing/api/record-release} has kept. Their files never change, so a failure
+ * here breaks the upgrade of users.
+ */
 class ReleasedDataTest {
     static List<Path> releases() {
         return Repository.files(Path.of("src/test/resources/releases"), ".tar.gz");

@@ -147,7 +147,10 @@ class RouteAuthorizationTest extends SecureClusterTest {
                         permissions.map(name -> '"' + name + '"').collect(Collectors.joining(",", "[", "]")), indices));
     }
 
-    /** Only the user who has opened a scroll or a point in time may read it, so that user gets all permissions for a moment. */
+    /**
+     * Only the user who has opened a scroll or a point in time may read it, so that user gets all permissions for a
+     * moment.
+     */
     private void restore(String fixture) {
         boolean isOwned = fixture.equals("scroll") || fixture.equals("pit");
         if (isOwned) {

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Queries that take values from documents, the options of searches that change scores, and explanations. The expected answers are those of OpenSearch 3.8.0. */
+/**
+ * Queries that take values from documents, the options of searches that change scores, and explanations. The expected
+ * answers are those of OpenSearch 3.8.0.
+ */
 class ScoringTest extends SharedClusterTest {
     @BeforeAll
     static void index() throws Exception {

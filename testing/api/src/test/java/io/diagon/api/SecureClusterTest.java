@@ -24,7 +24,10 @@ import org.junit.jupiter.api.BeforeAll;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Base of tests that share a cluster with security. A class finds it without indices, and with the built-in users and roles. */
+/**
+ * Base of tests that share a cluster with security. A class finds it without indices, and with the built-in users and
+ * roles.
+ */
 abstract class SecureClusterTest {
     static final String API = "/_plugins/_security/api/";
     static final String PASSWORD = "correct horse";

@@ -9,7 +9,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** {@code semantic} fields, {@code neural} queries and the {@code text_embedding} processor, with the built-in model. */
+/**
+ * {@code semantic} fields, {@code neural} queries and the {@code text_embedding} processor, with the built-in model.
+ */
 class SemanticTest extends SharedClusterTest {
     private static final String SHARK = "A huge shark attacks swimmers at a beach resort.";
     private static final String SPACE = "Astronauts are stranded in orbit after their shuttle is destroyed.";

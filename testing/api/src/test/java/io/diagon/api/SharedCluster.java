@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * The standalone cluster that test classes use one after the other. It starts with its first user and ends with the JVM. Further data nodes run
- * in this JVM too, and the other nodes reach them through sockets.
+ * The standalone cluster that test classes use one after the other. It starts with its first user and ends with the
+ * JVM. Further data nodes run in this JVM too, and the other nodes reach them through sockets.
  */
 final class SharedCluster {
     private static final StandaloneCluster ADDRESSES = StandaloneCluster.untilExit();

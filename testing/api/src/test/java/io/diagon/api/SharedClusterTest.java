@@ -70,7 +70,10 @@ public abstract class SharedClusterTest {
         });
     }
 
-    /** Indexes documents with the ids {@code from} to {@code to - 1}, whose texts do not compress, and refreshes the index. */
+    /**
+     * Indexes documents with the ids {@code from} to {@code to - 1}, whose texts do not compress, and refreshes the
+     * index.
+     */
     static void fill(String index, int from, int to) throws Exception {
         StringBuilder bulk = new StringBuilder();
         for (int id = from; id < to; id++) {
@@ -84,7 +87,9 @@ public abstract class SharedClusterTest {
                 .contains("\"errors\":false");
     }
 
-    /** Returns the count, the statistics and one page of the documents of {@link #fill}. Tests compare indices by it. */
+    /**
+     * Returns the count, the statistics and one page of the documents of {@link #fill}. Tests compare indices by it.
+     */
     static String contents(String index) throws Exception {
         JsonNode response = json(
                 "POST",

@@ -46,7 +46,10 @@ class SqlPushdownTest extends SharedClusterTest {
         assertSameRows(queries);
     }
 
-    /** A small limit of memory makes partitions and pages of these rows. The frequent values of {@code routed} are each in one shard. */
+    /**
+     * A small limit of memory makes partitions and pages of these rows. The frequent values of {@code routed} are each
+     * in one shard.
+     */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void largeResultsAndTopGroupsAreExact(int shards) throws Exception {

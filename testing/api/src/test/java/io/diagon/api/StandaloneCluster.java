@@ -81,7 +81,10 @@ record StandaloneCluster(List<Integer> ports, Path directory) {
         return "http://127.0.0.1:" + ports.get(4);
     }
 
-    /** Ports below those of outgoing connections and of {@code bin/local-cluster}, so that other tests cannot take them before they are bound. */
+    /**
+     * Ports below those of outgoing connections and of {@code bin/local-cluster}, so that other tests cannot take them
+     * before they are bound.
+     */
     static List<Integer> freePorts(int count) {
         return Stream.generate(NEXT_PORT::getAndIncrement)
                 .filter(StandaloneCluster::isFree)

@@ -9,7 +9,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fields that are stored outside of {@code _source}, and metadata fields. The expected answers are those of OpenSearch 3.8.0. */
+/**
+ * Fields that are stored outside of {@code _source}, and metadata fields. The expected answers are those of OpenSearch
+ * 3.8.0.
+ */
 class StoredFieldsTest extends SharedClusterTest {
     private static final String PROPERTIES = """
             "text": {"type": "text", "store": true}, "tags": {"type": "keyword", "store": true}, "other": {"type": "text"},

@@ -7,7 +7,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Completion fields, their suggester, and text fields with fielddata. The expected answers are those of OpenSearch 3.8.0. */
+/**
+ * Completion fields, their suggester, and text fields with fielddata. The expected answers are those of OpenSearch
+ * 3.8.0.
+ */
 class SuggestTest extends SharedClusterTest {
     @BeforeAll
     static void index() throws Exception {

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the {@code sh} blocks of the tutorial with {@code bin/diagon}. Their output has to contain its {@code text} blocks. */
+/**
+ * Runs the {@code sh} blocks of the tutorial with {@code bin/diagon}. Their output has to contain its {@code text}
+ * blocks.
+ */
 @Tag("full")
 class TutorialTest {
     private static final String PAGE = Repository.read(Repository.ROOT.resolve("docs/start/first-hour.md"));

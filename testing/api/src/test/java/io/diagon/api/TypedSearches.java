@@ -19,9 +19,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Runs a search of each kind of query and aggregation through the types of opensearch-java, which reject responses without a member that they require.
- * The totals in {@code searches.json} are those of OpenSearch. The client can not read the searches marked as {@code untyped}, or their responses,
- * whoever answers.
+ * Runs a search of each kind of query and aggregation through the types of opensearch-java, which reject responses
+ * without a member that they require. The totals in {@code searches.json} are those of OpenSearch. The client can not
+ * read the searches marked as {@code untyped}, or their responses, whoever answers.
  */
 final class TypedSearches {
     static final String FILE = "/io/diagon/api/client/searches.json";

@@ -4,7 +4,10 @@ import java.util.Locale;
 import java.util.OptionalDouble;
 import org.HdrHistogram.Histogram;
 
-/** Reads percentiles of latencies. A percentile needs ten samples above it: 20 samples for the median, 1,000 for the 99th. */
+/**
+ * Reads percentiles of latencies. A percentile needs ten samples above it: 20 samples for the median, 1,000 for the
+ * 99th.
+ */
 public final class Percentiles {
     private static final int SAMPLES_ABOVE = 10;
 

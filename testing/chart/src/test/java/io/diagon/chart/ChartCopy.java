@@ -13,7 +13,10 @@ import org.yaml.snakeyaml.Yaml;
 
 /** Modified copies of the chart, for what the Helm library has no option for. */
 final class ChartCopy {
-    /** The chart with its hooks as ordinary objects. Rendering omits hooks, but the tests and the plain manifests need them. */
+    /**
+     * The chart with its hooks as ordinary objects. Rendering omits hooks, but the tests and the plain manifests need
+     * them.
+     */
     static final Path WITHOUT_HOOKS = copy(
             "without-hooks",
             (file, text) -> file.startsWith("templates/") ? text.replace("helm.sh/hook", "was/hook") : text);

@@ -76,8 +76,8 @@ class ChartRenderTest {
     }
 
     /**
-     * Compares all values files on the newest Kubernetes version, and the default values also on the oldest. {@link KubernetesVersionTest} tests the
-     * differences.
+     * Compares all values files on the newest Kubernetes version, and the default values also on the oldest.
+     * {@link KubernetesVersionTest} tests the differences.
      */
     @ParameterizedTest
     @MethodSource("renders")

@@ -62,8 +62,8 @@ class ValuesTableTest {
     }
 
     /**
-     * The values with a comment that starts with {@code # --}, as a Markdown table. Nested keys belong to the value above them unless they have such
-     * a comment too.
+     * The values with a comment that starts with {@code # --}, as a Markdown table. Nested keys belong to the value
+     * above them unless they have such a comment too.
      */
     private record ValuesTable(List<Row> rows, List<String> withoutDescription) {
 

@@ -12,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Sends each request to OpenSearch and to Diagon at the same time. One node of OpenSearch serves all tests, until this JVM ends. */
+/**
+ * Sends each request to OpenSearch and to Diagon at the same time. One node of OpenSearch serves all tests, until this
+ * JVM ends.
+ */
 record BothServers(RestClient openSearch, RestClient diagon) {
     private static @Nullable RestClient running;
 

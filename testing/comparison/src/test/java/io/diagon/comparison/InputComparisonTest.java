@@ -24,7 +24,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Diagon and OpenSearch agree on what applications and people send, also if it is odd or wrong. {@code -Ddiagon.searches=n} sets the volume. */
+/**
+ * Diagon and OpenSearch agree on what applications and people send, also if it is odd or wrong.
+ * {@code -Ddiagon.searches=n} sets the volume.
+ */
 @UsesCluster(dataNodes = 1)
 class InputComparisonTest {
 

@@ -15,7 +15,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Sends the request of each known difference to both servers. A difference that is gone has to leave the list, and so the generators draw it again. */
+/**
+ * Sends the request of each known difference to both servers. A difference that is gone has to leave the list, and so
+ * the generators draw it again.
+ */
 @UsesCluster(dataNodes = 1)
 class KnownDifferencesTest {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;

@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Writes random documents of all the kinds that a migration could get wrong: with every encoding of ids, routings, nested objects, updates and deletions. */
+/**
+ * Writes random documents of all the kinds that a migration could get wrong: with every encoding of ids, routings,
+ * nested objects, updates and deletions.
+ */
 final class OddDocuments {
     private static final String MAPPINGS = """
         {"properties": {"n": {"type": "long"}, "text": {"type": "text"}, "tag": {"type": "keyword"}, "suggest": {"type": "completion"},

@@ -31,8 +31,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.core.JacksonException;
 
 /**
- * Sends hostile requests to a cluster. Every response must have a 2xx or 4xx status, no process may crash, and every index must open again after
- * {@code kill -9}. {@code make test-full} also checks for memory leaks. {@code -Ddiagon.requests=n} sets the number of requests.
+ * Sends hostile requests to a cluster. Every response must have a 2xx or 4xx status, no process may crash, and every
+ * index must open again after {@code kill -9}. {@code make test-full} also checks for memory leaks.
+ * {@code -Ddiagon.requests=n} sets the number of requests.
  */
 @UsesCluster(dataNodes = 1)
 class RandomRequestsTest {
@@ -46,7 +47,10 @@ class RandomRequestsTest {
     private static final Map<String, String> ENVIRONMENT =
             Suite.isFull() ? Map.of("JDK_JAVA_OPTIONS", "-XX:+AlwaysPreTouch") : Map.of();
 
-    /** Errors for which OpenSearch also returns a 5xx status: too many buckets, and timeouts of searches that do not allow partial results. */
+    /**
+     * Errors for which OpenSearch also returns a 5xx status: too many buckets, and timeouts of searches that do not
+     * allow partial results.
+     */
     private static final Pattern ASKED_FOR = Pattern.compile("too_many_buckets_exception|shard did not answer in time");
 
     @BeforeAll
@@ -178,7 +182,10 @@ class RandomRequestsTest {
         }
     }
 
-    /** Restarts all data nodes with kill -9 and waits for green. Sets the number of replicas to 0, because there may be too few nodes for them. */
+    /**
+     * Restarts all data nodes with kill -9 and waits for green. Sets the number of replicas to 0, because there may be
+     * too few nodes for them.
+     */
     private static void restart(LocalCluster cluster, int dataNodes) {
         String[] nodes = names(dataNodes);
         Stream.of(nodes).forEach(cluster::killNode);

@@ -36,8 +36,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A user with random document-level and field-level rules gets the responses of an index that has only the visible documents and fields. That index is in
- * a second cluster, so that it can have the same name.
+ * A user with random document-level and field-level rules gets the responses of an index that has only the visible
+ * documents and fields. That index is in a second cluster, so that it can have the same name.
  */
 @UsesCluster(dataNodes = 1)
 @Tag("full")
@@ -153,7 +153,10 @@ class RandomRolesTest {
         verify(name, ROLES / 4 * SEARCHES_PER_ROLE);
     }
 
-    /** Creates both indices and the roles of the user. The reference gets the hidden documents too and deletes them, so that sequence numbers are equal. */
+    /**
+     * Creates both indices and the roles of the user. The reference gets the hidden documents too and deletes them, so
+     * that sequence numbers are equal.
+     */
     private Rules prepare(String definition, String bulk, Supplier<Object> queries, List<String> hiddenFields) {
         create(secure.rest(), definition, bulk);
         Rules rules = new Rules(new ArrayList<>(), hiddenFields);
@@ -194,7 +197,10 @@ class RandomRolesTest {
         cluster.ok("POST", INDEX + "/_refresh", "");
     }
 
-    /** Returns the ids that the role shows; null if the query is not valid for a role, or if it shows very few or most documents. */
+    /**
+     * Returns the ids that the role shows; null if the query is not valid for a role, or if it shows very few or most
+     * documents.
+     */
     private static @Nullable List<String> grant(String role, Object query, List<String> hiddenFields) {
         RestClient admin = secure.rest();
         JsonNode found = JSON.readTree(admin.send(

@@ -60,7 +60,10 @@ final class SearchAnswers {
                 || response.text().contains("null_pointer_exception");
     }
 
-    /** OpenSearch skips shards on which the query matches nothing, and counts them as successful. So the search succeeds if all others fail, without its aggregations. */
+    /**
+     * OpenSearch skips shards on which the query matches nothing, and counts them as successful. So the search succeeds
+     * if all others fail, without its aggregations.
+     */
     private static boolean hasOnlyFailuresAndSkippedShards(JsonNode answer) {
         return answer.at("/_shards/failed").asInt(0) > 0
                 && answer.at("/hits/total/value").asInt(0) == 0

@@ -7,7 +7,10 @@ import tools.jackson.databind.JsonNode;
 public final class ClusterContents {
     private ClusterContents() {}
 
-    /** Deletes indices, repositories, templates, pipelines, stored code, policies, open searches and settings. Users and roles stay. */
+    /**
+     * Deletes indices, repositories, templates, pipelines, stored code, policies, open searches and settings. Users and
+     * roles stay.
+     */
     public static void delete(RestClient rest) {
         JsonNode settings = rest.get("/_cluster/settings");
         for (String scope : List.of("persistent", "transient")) {

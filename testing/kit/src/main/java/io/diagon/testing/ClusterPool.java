@@ -14,8 +14,9 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestWatcher;
 
 /**
- * Keeps the cluster of {@link UsesCluster} between test classes, until one needs another number of masters. Data nodes are added and removed, which
- * is cheaper than a new cluster. The cluster of a failed test is not lent again, so that one fault fails one class.
+ * Keeps the cluster of {@link UsesCluster} between test classes, until one needs another number of masters. Data nodes
+ * are added and removed, which is cheaper than a new cluster. The cluster of a failed test is not lent again, so that
+ * one fault fails one class.
  */
 final class ClusterPool implements BeforeAllCallback, AfterAllCallback, ParameterResolver, TestWatcher {
     private static @Nullable LocalCluster idle;

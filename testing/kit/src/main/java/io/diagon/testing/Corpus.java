@@ -4,12 +4,17 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.Random;
 
-/** Random sales documents with every field type, skewed values, and missing and multiple values. The same seed gives the same documents. */
+/**
+ * Random sales documents with every field type, skewed values, and missing and multiple values. The same seed gives the
+ * same documents.
+ */
 public final class Corpus {
     public static final String MAPPING = """
             {"properties": {
-              "text": {"type": "text"}, "category": {"type": "keyword"}, "tags": {"type": "keyword"}, "user": {"type": "keyword"},
-              "price": {"type": "double"}, "quantity": {"type": "integer"}, "rating": {"type": "half_float"}, "serial": {"type": "long"},
+              "text": {"type": "text"}, "category": {"type": "keyword"}, "tags": {"type": "keyword"},
+              "user": {"type": "keyword"},
+              "price": {"type": "double"}, "quantity": {"type": "integer"}, "rating": {"type": "half_float"},
+              "serial": {"type": "long"},
               "sold": {"type": "date"}, "paid": {"type": "boolean"}, "address": {"type": "ip"}}}""";
 
     private final Random random;
@@ -18,7 +23,10 @@ public final class Corpus {
         random = new Random(seed);
     }
 
-    /** The bulk request body for the documents {@code first} to {@code first + count - 1}. The id of a document is its number. */
+    /**
+     * The bulk request body for the documents {@code first} to {@code first + count - 1}. The id of a document is its
+     * number.
+     */
     public String bulk(int first, int count) {
         StringBuilder out = new StringBuilder();
         for (int i = first; i < first + count; i++) {

@@ -7,8 +7,9 @@ import org.junit.jupiter.api.ClassOrderer;
 import org.junit.jupiter.api.ClassOrdererContext;
 
 /**
- * Orders test classes so that the cluster of {@link UsesCluster} starts each node once, because a start costs seconds and a stop does not. Classes
- * with their own cluster come first, then those with their own data nodes, and then the others from the largest cluster to the smallest.
+ * Orders test classes so that the cluster of {@link UsesCluster} starts each node once, because a start costs seconds
+ * and a stop does not. Classes with their own cluster come first, then those with their own data nodes, and then the
+ * others from the largest cluster to the smallest.
  */
 public final class FewestNodeStarts implements ClassOrderer {
     @Override

@@ -15,13 +15,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * A cluster of separate JVMs that {@code bin/local-cluster} runs in a temporary directory. A node that starts again gets the configuration of the
- * first start. Several threads may stop and start different nodes. The end of this JVM closes the cluster.
+ * A cluster of separate JVMs that {@code bin/local-cluster} runs in a temporary directory. A node that starts again
+ * gets the configuration of the first start. Several threads may stop and start different nodes. The end of this JVM
+ * closes the cluster.
  */
 public final class LocalCluster implements AutoCloseable {
     /**
-     * The JVMs of tests run only briefly, many at a time on two CPUs. With the C1 compiler alone, they respond faster and more evenly. Huge pages,
-     * compiling only what runs often, and a fixed address of the ahead-of-time cache save about a third of the CPU time of a start.
+     * The JVMs of tests run only briefly, many at a time on two CPUs. With the C1 compiler alone, they respond faster
+     * and more evenly. Huge pages, compiling only what runs often, and a fixed address of the ahead-of-time cache save
+     * about a third of the CPU time of a start.
      */
     private static final String QUICK_START = " -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4"
             + " -XX:+UseTransparentHugePages -XX:-UsePerfData -Dspring.backgroundpreinitializer.ignore=true"
@@ -114,7 +116,10 @@ public final class LocalCluster implements AutoCloseable {
         return startForMeasurement(Repository.ROOT, dataNodes, options);
     }
 
-    /** A secure cluster whose nodes have the heaps, and the memory for the engine, that the chart's default limits give them. */
+    /**
+     * A secure cluster whose nodes have the heaps, and the memory for the engine, that the chart's default limits give
+     * them.
+     */
     public static LocalCluster startLikeTheChart() {
         return new LocalCluster(
                 Directories.create(),
@@ -168,7 +173,10 @@ public final class LocalCluster implements AutoCloseable {
                 Repository.read(certificates().resolve("admin-password")).strip());
     }
 
-    /** Starts the nodes that do not run, also new ones, and waits until they are ready. Masters are ready only when a majority runs. */
+    /**
+     * Starts the nodes that do not run, also new ones, and waits until they are ready. Masters are ready only when a
+     * majority runs.
+     */
     public void startNodes(String... names) {
         startNodes(Map.of(), names);
     }
@@ -276,7 +284,10 @@ public final class LocalCluster implements AutoCloseable {
         return processes;
     }
 
-    /** The resident memory of each running node without its mapped files, in MiB. A container is killed when this exceeds its limit. */
+    /**
+     * The resident memory of each running node without its mapped files, in MiB. A container is killed when this
+     * exceeds its limit.
+     */
     public Map<String, Long> anonymousMemory() {
         Map<String, Long> mebibytes = new TreeMap<>();
         processes()
@@ -342,7 +353,10 @@ public final class LocalCluster implements AutoCloseable {
         nodes().forEach(name -> System.out.println("The log of " + name + ":\n" + log(name)));
     }
 
-    /** Kills all nodes, because an orderly shutdown of the last data node waits for its timeout, and deletes the directory. */
+    /**
+     * Kills all nodes, because an orderly shutdown of the last data node waits for its timeout, and deletes the
+     * directory.
+     */
     @Override
     public synchronized void close() {
         if (Files.exists(directory)) {

@@ -3,8 +3,9 @@ package io.diagon.testing;
 import java.util.Objects;
 
 /**
- * The differences between {@code make test} and {@code make test-full}. The first is short and repeatable. The second has more volume and a new
- * seed, and also runs the tests with {@code @Tag("full")}. The engine's tests read the same environment variables.
+ * The differences between {@code make test} and {@code make test-full}. The first is short and repeatable. The second
+ * has more volume and a new seed, and also runs the tests with {@code @Tag("full")}. The engine's tests read the same
+ * environment variables.
  */
 public final class Suite {
     private static final boolean IS_FULL = "full".equals(System.getenv("DIAGON_SUITE"));
@@ -17,7 +18,10 @@ public final class Suite {
 
     private Suite() {}
 
-    /** Whether {@code make test-full} runs. It runs one test at a time, so only there may a test check a documented time limit. */
+    /**
+     * Whether {@code make test-full} runs. It runs one test at a time, so only there may a test check a documented time
+     * limit.
+     */
     public static boolean isFull() {
         return IS_FULL;
     }

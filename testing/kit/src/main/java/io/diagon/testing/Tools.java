@@ -19,7 +19,8 @@ public final class Tools {
     /**
      * Skips the test if a tool is missing.
      *
-     * @throws AssertionError instead, with {@code CI=true} and in {@code make test-full}, where a skipped test would go unnoticed
+     * @throws AssertionError instead, with {@code CI=true} and in {@code make test-full}, where a skipped test would go
+     *     unnoticed
      */
     public static void require(String name, boolean isPresent) {
         if (isPresent) {

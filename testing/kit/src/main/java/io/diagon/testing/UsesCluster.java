@@ -8,11 +8,12 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Lends a running cluster of separate processes to a test class. Its tests and its {@code BeforeAll} method get it as a parameter of the type
- * {@link LocalCluster}.
+ * Lends a running cluster of separate processes to a test class. Its tests and its {@code BeforeAll} method get it as a
+ * parameter of the type {@link LocalCluster}.
  *
- * <p>The cluster has no indices and no settings. The class may stop, kill and add nodes, and fails if another node dies. A class that configures
- * data nodes asks for none and starts them. One that configures other nodes, or gets requests blocked, starts its own {@link LocalCluster}.
+ * <p>The cluster has no indices and no settings. The class may stop, kill and add nodes, and fails if another node
+ * dies. A class that configures data nodes asks for none and starts them. One that configures other nodes, or gets
+ * requests blocked, starts its own {@link LocalCluster}.
  */
 @Target(ElementType.TYPE)
 @Inherited

@@ -20,23 +20,30 @@ import java.util.stream.Stream;
 /** Texts for tests of analysis: real ones in 40 languages, HTML, and odd sequences of characters. */
 public final class WorldTexts {
     private static final List<String> LANGUAGES = List.of(
-            "ar bg bn ca cs da de el es et eu fa fi fr ga gl he hi hu hy id it ja km ko lt lv nb nl pl pt ro ru sr sv ta th tr uk zh"
+            ("ar bg bn ca cs da de el es et eu fa fi fr ga gl he hi hu hy id it ja km ko lt lv nb nl pl pt ro ru sr "
+                            + "sv ta th tr uk zh")
                     .split(" ", -1));
     /** The characters that the rules of words and emoji tell apart, and pieces that filters look for. */
-    private static final List<String> PIECES = List.of(
-            ("a|B|z|y|s|'s|0|7|_|.|,|:|;|'|\"|-|/|#|*|@| | |\n|\t|\u00a0|\u202f|ä|İ|ß|\u0301|\u00ad|\u200d|\u200d|\ufe0f|\ufe0f|\ufe0e|\u20e3|’|·|\u05d0|\u05d1|我|々|カ|ー|ひ|한|"
-                            + "ไ|\u0e31|\u0661|１|Ｗ|😀|👍|🏽|❤|©|ℹ|🇫|🇷|🏴|\udb40\udc67|\udb40\udc7f|𝒳|the|of|Wi-Fi|PowerShot500|l'avion|a@b.org|http://x.org/a?b|3.5|key~7")
-                    .split("\\|", -1));
+    private static final List<String> PIECES = List.of(("a|B|z|y|s|'s|0|7|_|.|,|:|;|'|\"|-|/|#|*|@| | "
+                    + "|\n|\t|\u00a0|\u202f|ä|İ|ß|\u0301|\u00ad|\u200d|\u200d|\ufe0f|\ufe0f|\ufe0e|\u20e3|’|·|\u05d0|"
+                    + "\u05d1|我|々|カ|ー|ひ|한|"
+                    + "ไ|\u0e31|\u0661|１|Ｗ|😀|👍|🏽|❤|©|ℹ|🇫|🇷|🏴|\udb40\udc67|\udb40\udc7f|𝒳|the|of|Wi-Fi|"
+                    + "PowerShot500|l'avion|a@b.org|http://x.org/a?b|3.5|key~7")
+            .split("\\|", -1));
 
-    private static final List<String> MARKUP = List.of(
-            "<p>|</p>|<b class='x'>|</b>|<br/>|&eacute;|&amp;|&#x41;|&nbsp;|&x|<script>var a</script>|<!-- c -->|<![CDATA[d]]>|< "
+    private static final List<String> MARKUP =
+            List.of(("<p>|</p>|<b class='x'>|</b>|<br/>|&eacute;|&amp;|&#x41;|&nbsp;|&x|<script>var a</script>|<!-- c "
+                            + "-->|<![CDATA[d]]>|< ")
                     .split("\\|", -1));
-    private static final List<String> STEMS = List.of(
-            "a ab as ge bio psych semb vers pos trans form re un tech no rel at y by fl ex oper or st on ch i trek é hop fizz"
+    private static final List<String> STEMS =
+            List.of(("a ab as ge bio psych semb vers pos trans form re un tech no rel at y by fl ex oper or st on ch i "
+                            + "trek é hop fizz")
                     .split(" ", -1));
     private static final List<String> SUFFIXES = List.of(
-            ("s es ies ss sses ed eed ing king ping y ying ied ational tional enci anci izer bli bly ably ibly blies alli ally ently eli ously ization "
-                            + "ation ator alism iveness fulness ousness ality ivity bility logi logy logies icate ative alize icity ical ful ness al ance "
+            ("s es ies ss sses ed eed ing king ping y ying ied ational tional enci anci izer bli bly ably ibly blies "
+                            + "alli ally ently eli ously ization "
+                            + "ation ator alism iveness fulness ousness ality ivity bility logi logy logies icate "
+                            + "ative alize icity ical ful ness al ance "
                             + "ence er ic able ible ant ement ment ent ion sion tion ou ism ate iti ous ive ize e ll")
                     .split(" ", -1));
 
@@ -66,7 +73,10 @@ public final class WorldTexts {
                 + joined(random, PIECES, 8);
     }
 
-    /** The code points from {@code first} on, without surrogates. Each of them replaces the {@code ?} in a copy of the context. */
+    /**
+     * The code points from {@code first} on, without surrogates. Each of them replaces the {@code ?} in a copy of the
+     * context.
+     */
     public static String codePoints(int first, int count, String context) {
         return IntStream.range(first, first + count)
                 .filter(c -> Character.isValidCodePoint(c) && Character.getType(c) != Character.SURROGATE)
@@ -86,7 +96,9 @@ public final class WorldTexts {
                 .collect(Collectors.joining());
     }
 
-    /** The names that the JDK knows in the language, and the translations of Debian's programs if the machine has them. */
+    /**
+     * The names that the JDK knows in the language, and the translations of Debian's programs if the machine has them.
+     */
     private static List<String> sentences(String language) {
         Locale locale = Locale.of(language);
         List<String> sentences = new ArrayList<>();

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Evaluates all dashboards and alerts in a real Prometheus, on a cluster under load that loses a data node and gets it back. Draws the panels into
- * {@code target/monitoring-report.html}.
+ * Evaluates all dashboards and alerts in a real Prometheus, on a cluster under load that loses a data node and gets it
+ * back. Draws the panels into {@code target/monitoring-report.html}.
  */
 @Tag("full")
 class LiveMonitoringTest {
@@ -41,7 +41,10 @@ class LiveMonitoringTest {
             "jvm_gc_pause_seconds_sum", "after the first collection",
             "ALERTS", "while an alert is pending or fires");
 
-    /** Alerts that may be pending in this test, because a node was down a minute ago and the machine may be slow or its disk nearly full. */
+    /**
+     * Alerts that may be pending in this test, because a node was down a minute ago and the machine may be slow or its
+     * disk nearly full.
+     */
     private static final Set<String> EXPECTED = Set.of(
             "DiagonSearchesPartial",
             "DiagonBreakerOpen",

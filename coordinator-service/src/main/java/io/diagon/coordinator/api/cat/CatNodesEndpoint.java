@@ -33,7 +33,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** {@code _cat/nodes}, {@code _cat/fielddata}, {@code _cat/thread_pool} and {@code _cat/nodeattrs}. Shard allocation awareness and filtering use the node attributes. */
+/**
+ * {@code _cat/nodes}, {@code _cat/fielddata}, {@code _cat/thread_pool} and {@code _cat/nodeattrs}. Shard allocation
+ * awareness and filtering use the node attributes.
+ */
 @Component
 final class CatNodesEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> FULL_ID = Parameter.flag("full_id");

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Locale;
 import tools.jackson.core.JsonGenerator;
 
-/** Renders a table as aligned text, or as JSON and its like, by the URL parameters that all {@code _cat} requests have. */
+/**
+ * Renders a table as aligned text, or as JSON and its like, by the URL parameters that all {@code _cat} requests have.
+ */
 final class CatResponse {
     private static final Parameter<Boolean> HELP = Parameter.flag("help");
     private static final Parameter<Boolean> HEADERS = Parameter.flag("v");

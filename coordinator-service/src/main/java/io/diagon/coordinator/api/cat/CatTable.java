@@ -161,7 +161,10 @@ final class CatTable {
         return selected;
     }
 
-    /** @param keys column names, with {@code :desc} for descending order. Later keys order rows that are equal by the earlier ones. */
+    /**
+     * @param keys column names, with {@code :desc} for descending order. Later keys order rows that are equal by the
+     *     earlier ones.
+     */
     List<List<Cell>> sortedRows(List<String> keys) {
         Comparator<List<Cell>> order = null;
         for (String key : keys) {

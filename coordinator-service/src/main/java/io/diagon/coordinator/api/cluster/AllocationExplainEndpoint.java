@@ -163,7 +163,8 @@ final class AllocationExplainEndpoint implements RestEndpoint {
         }
         throw new SearchException(
                 ErrorCode.ILLEGAL_ARGUMENT,
-                "unable to find any unassigned shards to explain [ClusterAllocationExplainRequest[useAnyUnassignedShard=true]]");
+                "unable to find any unassigned shards to explain "
+                        + "[ClusterAllocationExplainRequest[useAnyUnassignedShard=true]]");
     }
 
     private static void write(

@@ -93,7 +93,10 @@ final class ClusterStateEndpoint implements RestEndpoint {
         });
     }
 
-    /** The metadata has no version of its own, so this waits for the version of the whole state. Returns false if the timeout passes first. */
+    /**
+     * The metadata has no version of its own, so this waits for the version of the whole state. Returns false if the
+     * timeout passes first.
+     */
     private boolean awaitVersion(RestRequest request) {
         long version = request.get(WAIT_FOR_METADATA_VERSION, 0L);
         if (version < 1) {

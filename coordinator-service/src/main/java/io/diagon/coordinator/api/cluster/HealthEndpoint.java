@@ -37,8 +37,8 @@ import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * {@code _cluster/health}, which can wait until the cluster fulfils the {@code wait_for} parameters. Also the pending tasks of the master, and
- * the list of remote clusters, which is always empty.
+ * {@code _cluster/health}, which can wait until the cluster fulfils the {@code wait_for} parameters. Also the pending
+ * tasks of the master, and the list of remote clusters, which is always empty.
  */
 @Component
 final class HealthEndpoint implements RestEndpoint {
@@ -153,7 +153,8 @@ final class HealthEndpoint implements RestEndpoint {
         if (request.has(WAIT_FOR_RELOCATING_SHARDS)) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
-                    "wait_for_relocating_shards has been removed, use wait_for_no_relocating_shards [true/false] instead");
+                    "wait_for_relocating_shards has been removed, use wait_for_no_relocating_shards "
+                            + "[true/false] instead");
         }
         Predicate<ClusterState> condition = ClusterState::known;
         if (request.hasVariable("index")) {

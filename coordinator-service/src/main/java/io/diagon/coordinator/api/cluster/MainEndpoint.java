@@ -13,7 +13,10 @@ import org.apache.lucene.util.Version;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
 
-/** {@code /}: the name and the version of the cluster. Clients check the distribution and the version before their first request. */
+/**
+ * {@code /}: the name and the version of the cluster. Clients check the distribution and the version before their first
+ * request.
+ */
 @Component
 final class MainEndpoint implements RestEndpoint {
     private final ClusterStateWatcher watcher;

@@ -12,7 +12,10 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.stereotype.Component;
 
-/** {@code _prometheus/metrics}, the path of the Prometheus exporter plugin for OpenSearch. The port of the metrics has the same as {@code /actuator/opensearch}, without a login. */
+/**
+ * {@code _prometheus/metrics}, the path of the Prometheus exporter plugin for OpenSearch. The port of the metrics has
+ * the same as {@code /actuator/opensearch}, without a login.
+ */
 @Component
 @WebEndpoint(id = "opensearch")
 final class PrometheusEndpoint implements RestEndpoint {

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Writes queries without the short forms of term-level and {@code bool} queries, as OpenSearch returns them. Other queries stay as the user wrote them. */
+/**
+ * Writes queries without the short forms of term-level and {@code bool} queries, as OpenSearch returns them. Other
+ * queries stay as the user wrote them.
+ */
 final class QueryNormalizer {
     private static final Set<String> TERM_LEVEL = Set.of("term", "prefix", "wildcard", "regexp", "fuzzy");
     private static final Set<String> CLAUSES = Set.of("must", "filter", "should", "must_not");

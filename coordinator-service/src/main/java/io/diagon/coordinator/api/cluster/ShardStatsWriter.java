@@ -24,7 +24,9 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 
-/** Writes the sums of shard statistics, grouped into the metrics of OpenSearch such as {@code docs} and {@code store}. */
+/**
+ * Writes the sums of shard statistics, grouped into the metrics of OpenSearch such as {@code docs} and {@code store}.
+ */
 final class ShardStatsWriter {
     private static final Parameter<List<String>> GROUPS = Parameter.list("groups");
     private static final Parameter<List<String>> FIELDDATA_FIELDS = Parameter.list("fielddata_fields");

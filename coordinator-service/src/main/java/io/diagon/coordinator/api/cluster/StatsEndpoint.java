@@ -121,7 +121,10 @@ final class StatsEndpoint implements RestEndpoint {
         json.writeEndObject();
     }
 
-    /** Writes the copies of an index by the number of their shard. {@code content} writes what follows the routing of a copy. */
+    /**
+     * Writes the copies of an index by the number of their shard. {@code content} writes what follows the routing of a
+     * copy.
+     */
     private static void writeCopies(
             ClusterState state,
             IndexMetadata index,

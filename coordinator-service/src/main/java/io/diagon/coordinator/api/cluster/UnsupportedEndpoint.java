@@ -11,7 +11,10 @@ import io.diagon.error.SearchException;
 import java.util.List;
 import org.springframework.stereotype.Component;
 
-/** Rejects the parts of the OpenSearch API that are not implemented. Without it, their paths would be read as index names. */
+/**
+ * Rejects the parts of the OpenSearch API that are not implemented. Without it, their paths would be read as index
+ * names.
+ */
 @Component
 final class UnsupportedEndpoint implements RestEndpoint {
     private static final List<String> APIS = List.of("_plugins", "_security", "_wlm", "_insights", "_list");

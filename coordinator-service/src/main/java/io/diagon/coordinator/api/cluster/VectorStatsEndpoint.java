@@ -29,7 +29,10 @@ import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code _plugins/_knn/stats} with the vectors of the data nodes, and {@code _plugins/_ml/stats} with the embeddings of this coordinator. */
+/**
+ * {@code _plugins/_knn/stats} with the vectors of the data nodes, and {@code _plugins/_ml/stats} with the embeddings of
+ * this coordinator.
+ */
 @Component
 final class VectorStatsEndpoint implements RestEndpoint {
     private static final String INDICES = "indices_in_cache";

@@ -29,7 +29,10 @@ public final class BulkParser {
             JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
     private static final byte NEWLINE = '\n';
     private static final long ONES = 0x0101010101010101L;
-    /** The heap of an item until its response is written, without its source: the operation, its route, its result or failure. */
+    /**
+     * The heap of an item until its response is written, without its source: the operation, its route, its result or
+     * failure.
+     */
     private static final int ITEM_BYTES = 1024;
     /** Items are charged in groups, because each charge contends for the breaker. */
     private static final int ITEMS_PER_CHARGE = 64;

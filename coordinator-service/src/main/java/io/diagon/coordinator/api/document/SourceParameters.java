@@ -70,7 +70,10 @@ record SourceParameters(@Nullable SourceFilter filter, List<String> storedFields
         return filter != null;
     }
 
-    /** Whether the data node has to send the source. Stored fields are read from it, because a new document has no other copy of them. */
+    /**
+     * Whether the data node has to send the source. Stored fields are read from it, because a new document has no other
+     * copy of them.
+     */
     boolean needsSource() {
         return isRequested() || !storedFields.isEmpty();
     }

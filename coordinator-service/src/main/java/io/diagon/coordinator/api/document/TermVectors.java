@@ -38,7 +38,10 @@ import java.util.stream.Collectors;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** Finds the terms of a document by analyzing its source again: term vectors are not stored. Their statistics are those of the document's shard. */
+/**
+ * Finds the terms of a document by analyzing its source again: term vectors are not stored. Their statistics are those
+ * of the document's shard.
+ */
 @Component
 final class TermVectors {
     private final ClusterStateWatcher watcher;
@@ -147,7 +150,8 @@ final class TermVectors {
      * Returns the terms by field.
      *
      * @param routing of the document; empty: any shard
-     * @param isGiven whether the request contains the document. Then all its fields are read unless the request names some.
+     * @param isGiven whether the request contains the document. Then all its fields are read unless the request names
+     *     some.
      */
     Map<String, FieldTerms> read(
             String indexName,

@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code _termvectors} and {@code _mtermvectors}: the terms of a document that is stored, or that the request contains. */
+/**
+ * {@code _termvectors} and {@code _mtermvectors}: the terms of a document that is stored, or that the request contains.
+ */
 @Component
 final class TermVectorsEndpoint implements RestEndpoint {
     private static final Parameter<List<String>> IDS = Parameter.list("ids");

@@ -32,7 +32,10 @@ public final class UpdateParser {
 
     private UpdateParser() {}
 
-    /** @param returned the fields of the new document that the response returns if the body has no {@code _source}; null: none */
+    /**
+     * @param returned the fields of the new document that the response returns if the body has no {@code _source};
+     *     null: none
+     */
     public static Update.Builder parse(ByteString body, @Nullable SourceFilter returned, MemoryAccount memory) {
         Update.Builder update = Update.newBuilder();
         setReturned(returned, update);

@@ -55,7 +55,10 @@ final class WriteParameters {
         };
     }
 
-    /** Some clients send -3 for any version, and -4 for a document that must not exist, which {@code _create} checks anyway. */
+    /**
+     * Some clients send -3 for any version, and -4 for a document that must not exist, which {@code _create} checks
+     * anyway.
+     */
     static void setVersion(RestRequest request, LongConsumer setter) {
         long version = request.get(VERSION, ANY_VERSION);
         if (version != ANY_VERSION && version != DELETED_VERSION) {

@@ -34,7 +34,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.springframework.stereotype.Component;
 
-/** {@code _dangling}: lists, imports and deletes the indices that data nodes have brought from an earlier cluster. With {@code repository}, it does so with uploaded indices. */
+/**
+ * {@code _dangling}: lists, imports and deletes the indices that data nodes have brought from an earlier cluster. With
+ * {@code repository}, it does so with uploaded indices.
+ */
 @Component
 final class DanglingIndicesEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> ACCEPT_DATA_LOSS = Parameter.flag("accept_data_loss");

@@ -310,7 +310,10 @@ final class IndexEndpoint implements RestEndpoint {
         return indices;
     }
 
-    /** The shards of a closed index stay on their nodes, so only a request with {@code wait_for_active_shards} waits for them. */
+    /**
+     * The shards of a closed index stay on their nodes, so only a request with {@code wait_for_active_shards} waits for
+     * them.
+     */
     private boolean awaitCopies(List<IndexMetadata> indices, int copies, Duration timeout) {
         return commands.await(
                 state -> indices.stream()

@@ -30,7 +30,10 @@ import java.util.function.Function;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** The maintenance of shards: {@code _refresh}, {@code _flush}, {@code _forcemerge}, {@code _upgrade}, {@code _cache/clear}, {@code _refresh_search_analyzers}, and {@code warmup} and {@code clear_cache} of vectors. */
+/**
+ * The maintenance of shards: {@code _refresh}, {@code _flush}, {@code _forcemerge}, {@code _upgrade},
+ * {@code _cache/clear}, {@code _refresh_search_analyzers}, and {@code warmup} and {@code clear_cache} of vectors.
+ */
 @Component
 final class MaintenanceEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> FORCE = Parameter.flag("force");

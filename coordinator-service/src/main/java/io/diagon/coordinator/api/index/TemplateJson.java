@@ -19,7 +19,10 @@ import tools.jackson.core.JsonGenerator;
 
 /** Parses and writes the JSON definitions of templates. */
 public final class TemplateJson {
-    /** Each pattern is compared with each pattern of the other templates, and each component is merged with those before it. */
+    /**
+     * Each pattern is compared with each pattern of the other templates, and each component is merged with those before
+     * it.
+     */
     private static final int MAX_NAMES = 1000;
 
     private static final int MAX_PATTERN_LENGTH = 1000;

@@ -11,7 +11,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The most expensive searches by one metric, in windows of fixed length. Thread-safe. Without groups, a search that is too cheap takes no lock.
+ * The most expensive searches by one metric, in windows of fixed length. Thread-safe. Without groups, a search that is
+ * too cheap takes no lock.
  *
  * @param <Q> describes a search
  */

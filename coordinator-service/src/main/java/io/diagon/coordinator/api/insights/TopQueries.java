@@ -15,7 +15,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Ranks the searches of this coordinator by each enabled {@link Metric}. The rankings are only in its memory. Thread-safe. */
+/**
+ * Ranks the searches of this coordinator by each enabled {@link Metric}. The rankings are only in its memory.
+ * Thread-safe.
+ */
 public final class TopQueries implements Searches.Listener {
     private record Settings(
             Map<Metric, Ranking<RecordedSearch>> enabled,

@@ -7,7 +7,10 @@ import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.protocol.cluster.IndexMetadata;
 
-/** An action of an {@link IndexPolicy}. It runs again until it is done, also on another coordinator, so a repetition must do no harm. */
+/**
+ * An action of an {@link IndexPolicy}. It runs again until it is done, also on another coordinator, so a repetition
+ * must do no harm.
+ */
 @FunctionalInterface
 public interface IndexAction {
     /** Returns whether the action is done. Throws if it has failed. */

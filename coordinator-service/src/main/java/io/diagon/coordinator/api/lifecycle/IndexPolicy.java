@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A policy of index state management. An index does the actions of its state one after the other, and then takes the first transition that is due.
+ * A policy of index state management. An index does the actions of its state one after the other, and then takes the
+ * first transition that is due.
  *
  * @param templates attach the policy to new indices
  */
@@ -134,7 +135,10 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
         return parsed;
     }
 
-    /** Fails unless the user may do all actions to the index. The policy runs without a user, so it must not lend the rights of its author. */
+    /**
+     * Fails unless the user may do all actions to the index. The policy runs without a user, so it must not lend the
+     * rights of its author.
+     */
     void authorize(IndexMetadata index, Access access) {
         states.values()
                 .forEach(state ->

@@ -28,7 +28,10 @@ final class ListParameters {
 
     private ListParameters() {}
 
-    /** @param orders by the name of a field, without its object and without {@code .keyword}; the default is the order of the names */
+    /**
+     * @param orders by the name of a field, without its object and without {@code .keyword}; the default is the order
+     *     of the names
+     */
     static <T> List<T> select(
             RestRequest request, List<T> all, Function<T, String> name, Map<String, Comparator<T>> orders) {
         String field =

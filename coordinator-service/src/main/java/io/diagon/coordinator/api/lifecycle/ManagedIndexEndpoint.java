@@ -96,7 +96,10 @@ final class ManagedIndexEndpoint implements RestEndpoint {
         });
     }
 
-    /** The new policy applies at once if it has the current state with the same actions, and otherwise when the actions of the state are done. */
+    /**
+     * The new policy applies at once if it has the current state with the same actions, and otherwise when the actions
+     * of the state are done.
+     */
     private RestResponse change(RestRequest request) {
         Json body = request.json();
         body.allowOnly("change_policy", "policy_id", "state", "include");

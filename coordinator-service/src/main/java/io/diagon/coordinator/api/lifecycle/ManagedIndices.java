@@ -18,7 +18,9 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
-/** Moves indices through their policies. Each step is stored in the cluster state before the next begins. Thread-safe. */
+/**
+ * Moves indices through their policies. Each step is stored in the cluster state before the next begins. Thread-safe.
+ */
 public final class ManagedIndices {
     /** Ends a run in a policy whose transitions form a cycle. */
     private static final int MAX_STEPS = 50;

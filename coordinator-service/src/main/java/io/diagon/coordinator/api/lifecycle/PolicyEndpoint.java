@@ -20,7 +20,10 @@ import java.util.Map;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** The policies of {@code _plugins/_ism} and {@code _plugins/_sm}. Responses have the members of a document, because OpenSearch stores policies in an index. */
+/**
+ * The policies of {@code _plugins/_ism} and {@code _plugins/_sm}. Responses have the members of a document, because
+ * OpenSearch stores policies in an index.
+ */
 @Component
 final class PolicyEndpoint implements RestEndpoint {
     private static final Parameter<Long> IF_SEQ_NO = Parameter.number("if_seq_no");

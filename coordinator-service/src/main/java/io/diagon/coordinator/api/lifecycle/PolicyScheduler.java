@@ -20,7 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Starts the work of all policies when it is due. Only the oldest coordinator does so; the next one continues when it leaves. */
+/**
+ * Starts the work of all policies when it is due. Only the oldest coordinator does so; the next one continues when it
+ * leaves.
+ */
 public final class PolicyScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyScheduler.class);
 
@@ -42,12 +45,14 @@ public final class PolicyScheduler implements AutoCloseable {
         this.nodeId = nodeId;
         this.ages = MultiGauge.builder("diagon.snapshot.policy.age")
                 .baseUnit("seconds")
-                .description(
-                        "time since the last successful snapshot of an enabled policy began, or since the policy was stored")
+                .description("time since the last successful snapshot of an enabled policy began, "
+                        + "or since the policy was stored")
                 .register(meters);
     }
 
-    /** @param configure stores the repository and the policy of this node's configuration; repeated until it succeeds */
+    /**
+     * @param configure stores the repository and the policy of this node's configuration; repeated until it succeeds
+     */
     public void start(Runnable configure) {
         AtomicBoolean isConfigured = new AtomicBoolean();
         var _ = timer.scheduleWithFixedDelay(() -> inBackground("schedule", this::tick), 1, 1, TimeUnit.SECONDS);

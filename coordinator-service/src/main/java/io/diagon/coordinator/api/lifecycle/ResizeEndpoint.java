@@ -40,7 +40,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 
-/** {@code _shrink}, {@code _split} and {@code _clone}. A split without a target replaces the shards of the index while it is written to. */
+/**
+ * {@code _shrink}, {@code _split} and {@code _clone}. A split without a target replaces the shards of the index while
+ * it is written to.
+ */
 @Component
 final class ResizeEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> COPY_SETTINGS = Parameter.flag("copy_settings");

@@ -81,7 +81,8 @@ public final class Rollovers {
         if (DataStreams.isOf(old, target)) {
             if (!newName.isEmpty() || !definition.members().isEmpty()) {
                 throw invalid(
-                        "a new index name, aliases, mappings, and index settings may not be specified when rolling over a data stream");
+                        "a new index name, aliases, mappings, and index settings may not be specified when rolling "
+                                + "over a data stream");
             }
             name = DataStreams.indexName(target, old.getBacking().getGeneration() + 1);
         } else {
@@ -103,7 +104,10 @@ public final class Rollovers {
         return new Plan(command.build(), old, name, met);
     }
 
-    /** The name that a rollover without a target would create now; empty for a data stream, and for a name without a number. */
+    /**
+     * The name that a rollover without a target would create now; empty for a data stream, and for a name without a
+     * number.
+     */
     static Optional<String> successor(IndexMetadata index) {
         return Optional.of(providedName(index))
                 .filter(name -> !index.hasBacking() && NUMBERED.matcher(name).matches())

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the jobs of snapshot policies. The start of a job is stored first, so another coordinator can finish it. Thread-safe. */
+/**
+ * Runs the jobs of snapshot policies. The start of a job is stored first, so another coordinator can finish it.
+ * Thread-safe.
+ */
 final class SnapshotJobs {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotJobs.class);
     /** How long a job is repeated while no master or data node answers. */

@@ -44,7 +44,10 @@ public record SnapshotPolicy(
         }
     }
 
-    /** Only successful snapshots count towards the minimum. So a series of partial snapshots never displaces the last whole one. */
+    /**
+     * Only successful snapshots count towards the minimum. So a series of partial snapshots never displaces the last
+     * whole one.
+     */
     public record Retention(int minCount, int maxCount, long maxAgeMillis) {
         /** @param snapshots oldest first */
         List<Snapshot> expired(List<Snapshot> snapshots, long nowMillis) {

@@ -47,7 +47,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 
-/** {@code _delete_by_query}, {@code _update_by_query} and {@code _reindex}. They run until all documents are written, or as tasks in the background. */
+/**
+ * {@code _delete_by_query}, {@code _update_by_query} and {@code _reindex}. They run until all documents are written, or
+ * as tasks in the background.
+ */
 @Component
 final class ByQueryEndpoint implements RestEndpoint {
     private static final Parameter<Long> SIZE = Parameter.number("size");

@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One delete by query, update by query or reindex: scrolls through the matching documents and writes an operation for each. The documents are those
- * at the start. If one has changed since, the write fails with a version conflict. Slices of the documents are written in parallel. Other threads may
- * read how far the run is.
+ * One delete by query, update by query or reindex: scrolls through the matching documents and writes an operation for
+ * each. The documents are those at the start. If one has changed since, the write fails with a version conflict. Slices
+ * of the documents are written in parallel. Other threads may read how far the run is.
  */
 final class ByQueryRun {
     private static final Logger LOG = LoggerFactory.getLogger(ByQueryRun.class);
@@ -106,8 +106,8 @@ final class ByQueryRun {
     }
 
     /**
-     * A part of the documents, written by one thread. If the node with the scroll is lost, a new scroll starts on the other copies, and the documents that
-     * were written already are skipped.
+     * A part of the documents, written by one thread. If the node with the scroll is lost, a new scroll starts on the
+     * other copies, and the documents that were written already are skipped.
      */
     private final class Slice {
         private final long limit;

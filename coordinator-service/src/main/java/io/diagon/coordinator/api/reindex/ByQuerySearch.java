@@ -22,7 +22,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The search that finds the documents of a run, with their versions, in the order of the index unless the request sorts them.
+ * The search that finds the documents of a run, with their versions, in the order of the index unless the request sorts
+ * them.
  *
  * @param members of the body: the query, its order, its slice, the fields to write and the size of a page
  * @param withSource whether the documents are written again

@@ -13,13 +13,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 
-/** The member {@code source.remote} of {@code _reindex}. No error quotes one of its values, because any may have a password. */
+/**
+ * The member {@code source.remote} of {@code _reindex}. No error quotes one of its values, because any may have a
+ * password.
+ */
 final class RemoteHost {
     private static final Pattern URL =
             Pattern.compile("https?://([\\w.-]{1,255}:\\d{1,5}|\\[[\\p{XDigit}:.]{2,45}]:\\d{1,5})(/[\\w.~%/-]*)?");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** The other cluster has this long to come back. Its scrolls do not survive a restart, so a longer time would not help. */
+    /**
+     * The other cluster has this long to come back. Its scrolls do not survive a restart, so a longer time would not
+     * help.
+     */
     private static final Duration RETRY_TIME = Duration.ofSeconds(30);
 
     private final String url;

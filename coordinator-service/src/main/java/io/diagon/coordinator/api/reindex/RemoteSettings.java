@@ -15,8 +15,8 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * The clusters that {@code _reindex} may read. The settings have OpenSearch's names. Only the operator of a coordinator sets them, because each allowed
- * host gets requests from inside the network of the cluster.
+ * The clusters that {@code _reindex} may read. The settings have OpenSearch's names. Only the operator of a coordinator
+ * sets them, because each allowed host gets requests from inside the network of the cluster.
  *
  * @param allowlist patterns of {@code host:port}
  * @param authorities files in PEM; none: those of the Java runtime

@@ -6,7 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The counts of one slice of a {@link ByQueryRun}. The thread of the slice writes them, and any thread may read them. */
+/**
+ * The counts of one slice of a {@link ByQueryRun}. The thread of the slice writes them, and any thread may read them.
+ */
 final class SliceProgress {
     final AtomicLong total = new AtomicLong();
     final AtomicLong conflicts = new AtomicLong();

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sequence numbers of the documents that a slice has written, by shard. They are the same in all copies. It has no documents of other clusters,
- * because a remote scroll never starts again.
+ * The sequence numbers of the documents that a slice has written, by shard. They are the same in all copies. It has no
+ * documents of other clusters, because a remote scroll never starts again.
  */
 final class WrittenDocuments {
     private static final int CHUNK_BITS = 20;

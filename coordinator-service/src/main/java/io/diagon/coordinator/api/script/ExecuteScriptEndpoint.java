@@ -33,7 +33,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.springframework.stereotype.Component;
 
-/** {@code _scripts/painless/_execute}. A script that needs a document runs on a shard, which indexes the document in memory. */
+/**
+ * {@code _scripts/painless/_execute}. A script that needs a document runs on a shard, which indexes the document in
+ * memory.
+ */
 @Component
 final class ExecuteScriptEndpoint implements RestEndpoint {
     private static final String RESULT = "..result";

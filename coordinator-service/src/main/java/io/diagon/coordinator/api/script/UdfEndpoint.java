@@ -86,7 +86,10 @@ final class UdfEndpoint implements RestEndpoint {
         });
     }
 
-    /** The body is JSON with the module in Base64, or the module itself, which begins with a zero byte. URL parameters may give the definition. */
+    /**
+     * The body is JSON with the module in Base64, or the module itself, which begins with a zero byte. URL parameters
+     * may give the definition.
+     */
     private static StoredCode parse(RestRequest request) {
         Map<String, @Nullable Object> definition = new LinkedHashMap<>();
         ByteString module = request.body();

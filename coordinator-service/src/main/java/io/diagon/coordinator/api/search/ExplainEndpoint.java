@@ -27,7 +27,9 @@ import java.util.List;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code _explain}: how a query scores one document. Searches for the document, and lets the fetch explain the query. */
+/**
+ * {@code _explain}: how a query scores one document. Searches for the document, and lets the fetch explain the query.
+ */
 @Component
 final class ExplainEndpoint implements RestEndpoint {
     private static final ParameterSet PARAMETERS = ParameterSet.of(

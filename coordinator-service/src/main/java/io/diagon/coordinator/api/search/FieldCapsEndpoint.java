@@ -148,7 +148,10 @@ final class FieldCapsEndpoint implements RestEndpoint {
         });
     }
 
-    /** Whether the index has a document that the filter matches. An index whose shards can not run the filter stays, as in OpenSearch. */
+    /**
+     * Whether the index has a document that the filter matches. An index whose shards can not run the filter stays, as
+     * in OpenSearch.
+     */
     private boolean hasMatch(IndexMetadata index, Json filter, RestRequest request) {
         try {
             SearchResponse response = searches.search(

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * A measure of how well the hits of a search agree with ratings by people. The definitions are those of Manning, Raghavan and Schütze, Introduction to
- * Information Retrieval, chapter 8, and of Chapelle and others, Expected Reciprocal Rank for Graded Relevance (2009).
+ * A measure of how well the hits of a search agree with ratings by people. The definitions are those of Manning,
+ * Raghavan and Schütze, Introduction to Information Retrieval, chapter 8, and of Chapelle and others, Expected
+ * Reciprocal Rank for Graded Relevance (2009).
  */
 record RankMetric(String name, Json options) {
 

@@ -56,7 +56,10 @@ final class ShardFailureWriter {
                 json);
     }
 
-    /** The coordinator finds some errors, such as a malformed query string, that clients of OpenSearch expect from the shards. Empty: another error. */
+    /**
+     * The coordinator finds some errors, such as a malformed query string, that clients of OpenSearch expect from the
+     * shards. Empty: another error.
+     */
     static Optional<SearchPhaseException> ofAllShards(SearchException error) {
         ShardFailure failure = new ShardFailure(ShardId.getDefaultInstance(), "", error.toFailure());
         return error.code() == ErrorCode.QUERY_SHARD

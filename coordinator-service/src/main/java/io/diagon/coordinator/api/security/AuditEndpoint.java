@@ -20,15 +20,22 @@ import org.springframework.stereotype.Component;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code api/audit}: which events the audit log leaves out. The other options of OpenSearch are read-only, and describe what the log does. */
+/**
+ * {@code api/audit}: which events the audit log leaves out. The other options of OpenSearch are read-only, and describe
+ * what the log does.
+ */
 @Component
 @ConditionalOnBooleanProperty(NetworkSettings.SECURITY)
 final class AuditEndpoint implements RestEndpoint {
     private static final JsonNode READ_ONLY = ResourceKind.JSON.readTree("""
-        {"audit": {"enable_transport": false, "disabled_transport_categories": [], "resolve_bulk_requests": false, "log_request_body": false,
-                   "resolve_indices": true, "exclude_sensitive_headers": true, "ignore_headers": [], "ignore_url_params": []},
-         "compliance": {"enabled": false, "internal_config": false, "external_config": false, "read_metadata_only": true, "read_watched_fields": {},
-                        "read_ignore_users": [], "write_metadata_only": true, "write_log_diffs": false, "write_watched_indices": [],
+        {"audit": {"enable_transport": false, "disabled_transport_categories": [], "resolve_bulk_requests": false,
+          "log_request_body": false,
+                   "resolve_indices": true, "exclude_sensitive_headers": true, "ignore_headers": [],
+                   "ignore_url_params": []},
+         "compliance": {"enabled": false, "internal_config": false, "external_config": false,
+          "read_metadata_only": true, "read_watched_fields": {},
+                        "read_ignore_users": [], "write_metadata_only": true, "write_log_diffs": false,
+                        "write_watched_indices": [],
                         "write_ignore_users": []}}""");
 
     /** Those that OpenSearch knows for REST requests. The log has events of only some. */

@@ -35,7 +35,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Finds the user of an {@code Authorization} header. Never blocks; the result is complete at once if the credentials were checked before. Thread-safe. */
+/**
+ * Finds the user of an {@code Authorization} header. Never blocks; the result is complete at once if the credentials
+ * were checked before. Thread-safe.
+ */
 public final class Authenticator implements AutoCloseable {
     private static final int CACHED = 10_000;
     private static final int MAX_DIRECTORY_LOGINS = 128;
@@ -264,7 +267,10 @@ public final class Authenticator implements AutoCloseable {
         throw unauthorized();
     }
 
-    /** The header with which a coordinator asks another one about its tasks or statistics. It is valid for this URI and for a minute. */
+    /**
+     * The header with which a coordinator asks another one about its tasks or statistics. It is valid for this URI and
+     * for a minute.
+     */
     public String sign(String uri) {
         return signature(Long.toString(clock.getAsLong() + NODE_SIGNATURE_LIFETIME.toMillis()), uri);
     }

@@ -16,7 +16,10 @@ import java.util.TreeMap;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.stereotype.Component;
 
-/** {@code ssl/certs} and {@code reloadcerts}, for the coordinator that answers. All nodes also reload their certificates on their own. */
+/**
+ * {@code ssl/certs} and {@code reloadcerts}, for the coordinator that answers. All nodes also reload their certificates
+ * on their own.
+ */
 @Component
 @ConditionalOnBooleanProperty(NetworkSettings.SECURITY)
 final class CertificateEndpoint implements RestEndpoint {

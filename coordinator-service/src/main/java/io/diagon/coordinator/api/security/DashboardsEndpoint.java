@@ -25,7 +25,9 @@ import org.springframework.stereotype.Component;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What the security plugin of OpenSearch Dashboards asks at its start, at each login and on its pages about tenants. */
+/**
+ * What the security plugin of OpenSearch Dashboards asks at its start, at each login and on its pages about tenants.
+ */
 @Component
 @ConditionalOnBooleanProperty(NetworkSettings.SECURITY)
 final class DashboardsEndpoint implements RestEndpoint {

@@ -48,7 +48,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Verifies the JSON Web Tokens of one issuer, and reads their users. May block while it fetches keys. Used by one thread. */
+/**
+ * Verifies the JSON Web Tokens of one issuer, and reads their users. May block while it fetches keys. Used by one
+ * thread.
+ */
 public final class JwtVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(JwtVerifier.class);
     private static final DefaultResourceRetriever HTTP = new DefaultResourceRetriever(3000, 3000, 1 << 20);

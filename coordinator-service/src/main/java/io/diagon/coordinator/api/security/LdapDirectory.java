@@ -35,7 +35,10 @@ import org.springframework.boot.ssl.pem.PemContent;
 import org.springframework.boot.ssl.pem.PemSslStore;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 
-/** The servers of one LDAP backend. Each login opens its own connection, because logins are cached and rare. Thread-safe. */
+/**
+ * The servers of one LDAP backend. Each login opens its own connection, because logins are cached and rare.
+ * Thread-safe.
+ */
 final class LdapDirectory {
     static final int MAX_ENTRIES = 5000;
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\d)}");

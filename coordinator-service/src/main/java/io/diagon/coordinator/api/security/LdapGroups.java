@@ -17,7 +17,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the groups of users in a directory: those that name the user, and those that the user's entry names. Thread-safe. */
+/**
+ * Finds the groups of users in a directory: those that name the user, and those that the user's entry names.
+ * Thread-safe.
+ */
 final class LdapGroups {
     private final LdapDirectory directory;
     private final LdapSettings settings;

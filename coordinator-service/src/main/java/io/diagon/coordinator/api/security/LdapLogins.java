@@ -42,7 +42,10 @@ final class LdapLogins {
         this.groups = config.groups().stream().map(LdapGroups::new).toList();
     }
 
-    /** @throws SearchException UNAUTHENTICATED; LOGIN_UNAVAILABLE if no directory accepts the password and one has failed */
+    /**
+     * @throws SearchException UNAUTHENTICATED; LOGIN_UNAVAILABLE if no directory accepts the password and one has
+     *     failed
+     */
     Identity login(String name, String password, SecuritySnapshot resources) {
         SearchException refusal = Authenticator.unauthorized();
         // A bind without a password is anonymous, and succeeds (RFC 4513, section 5.1.2). Some servers end a password
@@ -98,7 +101,10 @@ final class LdapLogins {
                 resources);
     }
 
-    /** From the entry. Otherwise a user could leave {@code skip_users}, or a group with {@code memberUid}, by another spelling or by a mail address. */
+    /**
+     * From the entry. Otherwise a user could leave {@code skip_users}, or a group with {@code memberUid}, by another
+     * spelling or by a mail address.
+     */
     private static String accountName(Entry user, String name) {
         return Stream.of("sAMAccountName", "uid")
                 .filter(user::hasAttribute)
@@ -114,7 +120,10 @@ final class LdapLogins {
                 .toLowerCase(Locale.ROOT);
     }
 
-    /** @throws SearchException LOGIN_UNAVAILABLE. A user never gets only some roles, because the missing one may restrict documents. */
+    /**
+     * @throws SearchException LOGIN_UNAVAILABLE. A user never gets only some roles, because the missing one may
+     *     restrict documents.
+     */
     List<String> withGroups(List<String> own, String name, String account, String dn) {
         Set<String> roles = new LinkedHashSet<>(own);
         try {

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
- * Checks passwords. bcrypt takes about 60 ms, so results are cached, and one thread does all checks. Addresses with failed logins get a second thread
- * that mostly sleeps: guessing then takes a twentieth of a core. The first attempts for a name never wait there, because many users may share
- * an address. Thread-safe.
+ * Checks passwords. bcrypt takes about 60 ms, so results are cached, and one thread does all checks. Addresses with
+ * failed logins get a second thread that mostly sleeps: guessing then takes a twentieth of a core. The first attempts
+ * for a name never wait there, because many users may share an address. Thread-safe.
  */
 public final class Passwords implements AutoCloseable {
     private static final int COST = 10;

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /** Authenticates and authorizes each request, and reports it to the audit log. */
 public final class RequestLogins implements RestSecurity {
     /**
-     * Wrong credentials are answered this long after their arrival. So a client that tries again at once makes few requests, and does not see how long the
-     * check took.
+     * Wrong credentials are answered this long after their arrival. So a client that tries again at once makes few
+     * requests, and does not see how long the check took.
      */
     private static final long FAILURE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 

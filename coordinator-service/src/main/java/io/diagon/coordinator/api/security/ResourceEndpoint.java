@@ -27,7 +27,10 @@ import org.springframework.stereotype.Component;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code internalusers}, {@code roles}, {@code rolesmapping}, {@code actiongroups}, {@code tenants} and {@code securityconfig}: gets, puts, patches and deletes them. */
+/**
+ * {@code internalusers}, {@code roles}, {@code rolesmapping}, {@code actiongroups}, {@code tenants} and
+ * {@code securityconfig}: gets, puts, patches and deletes them.
+ */
 @Component
 @ConditionalOnBooleanProperty(NetworkSettings.SECURITY)
 final class ResourceEndpoint implements RestEndpoint {

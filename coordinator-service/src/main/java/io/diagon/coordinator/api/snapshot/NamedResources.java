@@ -19,9 +19,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Selects what a restore takes from a snapshot besides indices: the whole global state, or resources by their kind and name. */
+/**
+ * Selects what a restore takes from a snapshot besides indices: the whole global state, or resources by their kind and
+ * name.
+ */
 final class NamedResources {
-    /** By the path of the kind in the security API. API tokens and the authentication of one cluster do not fit another. */
+    /**
+     * By the path of the kind in the security API. API tokens and the authentication of one cluster do not fit another.
+     */
     static final Map<String, Action> SECURITY = Map.of(
             "internalusers",
             Action.MANAGE_USERS,
@@ -81,7 +86,10 @@ final class NamedResources {
                 .forEach(kind -> access.require(Objects.requireNonNull(GLOBAL.getOrDefault(kind, SECURITY.get(kind)))));
     }
 
-    /** The selected part of the metadata, without indices. Fails if a resource is missing, or if the user may not change it. */
+    /**
+     * The selected part of the metadata, without indices. Fails if a resource is missing, or if the user may not change
+     * it.
+     */
     static SnapshotMetadata select(SnapshotMetadata all, Json body, Access access) {
         return new NamedResources(body, access).select(all);
     }

@@ -140,7 +140,9 @@ public final class Restores {
         }
     }
 
-    /** The indices that the body names. Those that it names without their data stream are no backing indices any more. */
+    /**
+     * The indices that the body names. Those that it names without their data stream are no backing indices any more.
+     */
     static List<IndexMetadata> select(SnapshotMetadata metadata, Json body) {
         // As in OpenSearch, an exclusion applies wherever it stands.
         String expression = Stream.of(SnapshotOptions.indices(body).split(",", -1))

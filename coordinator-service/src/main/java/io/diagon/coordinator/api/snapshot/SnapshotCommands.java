@@ -25,7 +25,9 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Starts operations on repositories and waits for them. An operation goes on if this coordinator fails. Thread-safe. */
+/**
+ * Starts operations on repositories and waits for them. An operation goes on if this coordinator fails. Thread-safe.
+ */
 public final class SnapshotCommands {
     private static final Duration LONGEST_WAIT = Duration.ofDays(1);
 
@@ -85,7 +87,10 @@ public final class SnapshotCommands {
         await(start(RepositoryOperation.newBuilder().setRepository(repository).setClone(clone), timeout));
     }
 
-    /** Starts to delete the snapshots and all unused blobs, and returns the id of the operation. Running snapshots are aborted. */
+    /**
+     * Starts to delete the snapshots and all unused blobs, and returns the id of the operation. Running snapshots are
+     * aborted.
+     */
     public String delete(String repository, List<Snapshot> snapshots, Duration timeout) {
         return start(
                 RepositoryOperation.newBuilder()
@@ -146,7 +151,8 @@ public final class SnapshotCommands {
             throw new SearchException(
                     ErrorCode.INVALID_SNAPSHOT_NAME,
                     "[" + repository + ":" + name + "] Invalid snapshot name [" + name
-                            + "], must be lowercase, must not start with '_', and must not contain spaces or any of [\\/*?\"<>|,#]");
+                            + "], must be lowercase, must not start with '_', and must not contain spaces or any of "
+                            + "[\\/*?\"<>|,#]");
         }
     }
 

@@ -1,4 +1,7 @@
-/** Repositories, snapshots and restores. Data nodes read and write the repositories, and the master orders their operations. */
+/**
+ * Repositories, snapshots and restores. Data nodes read and write the repositories, and the master orders their
+ * operations.
+ */
 @NullMarked
 package io.diagon.coordinator.api.snapshot;
 

@@ -28,7 +28,10 @@ import io.diagon.sql.run.Cluster;
 import java.time.Duration;
 import java.util.List;
 
-/** Gives one query its searches, with the rights of its user. Each search is a part of the query's task. One thread uses it. */
+/**
+ * Gives one query its searches, with the rights of its user. Each search is a part of the query's task. One thread uses
+ * it.
+ */
 final class UserCluster implements Cluster, AutoCloseable {
     private static final long KEEP_ALIVE_MILLIS = Duration.ofMinutes(1).toMillis();
     private static final SearchOptions OPTIONS =

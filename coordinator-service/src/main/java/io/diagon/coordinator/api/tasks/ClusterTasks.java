@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * The tasks of all nodes. Each coordinator knows its own and asks the others over HTTP. The tasks of data nodes are their recoveries. Tasks are
- * described as {@code _tasks} returns them.
+ * The tasks of all nodes. Each coordinator knows its own and asks the others over HTTP. The tasks of data nodes are
+ * their recoveries. Tasks are described as {@code _tasks} returns them.
  */
 @Component
 public final class ClusterTasks {
@@ -59,7 +59,8 @@ public final class ClusterTasks {
     }
 
     /**
-     * Returns the tasks that the request selects, by node and id. Without a selection of actions, also nodes without tasks are listed.
+     * Returns the tasks that the request selects, by node and id. Without a selection of actions, also nodes without
+     * tasks are listed.
      *
      * @param cancels whether to cancel them
      */

@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Authorizes the parts of one request. It travels with the request, which changes threads. A method that is given a cluster state needs the whole one.
+ * Authorizes the parts of one request. It travels with the request, which changes threads. A method that is given a
+ * cluster state needs the whole one.
  *
  * @param tenant the header {@code securitytenant}; empty: the global tenant
  * @param action what the request does to its indices
@@ -40,7 +41,10 @@ public record Access(Identity user, String tenant, Action action, Consumer<Strin
         return user.privileges().isUnrestricted(action);
     }
 
-    /** The expression itself, unless it is just the index of OpenSearch Dashboards: then the alias of the requested tenant. */
+    /**
+     * The expression itself, unless it is just the index of OpenSearch Dashboards: then the alias of the requested
+     * tenant.
+     */
     public String inTenant(String expression) {
         if (tenant.isEmpty()
                 || !expression.equals(user.privileges().tenants().tenancy().index())) {
@@ -61,12 +65,18 @@ public record Access(Identity user, String tenant, Action action, Consumer<Strin
         }
     }
 
-    /** The state with only the permitted indices and their visible fields. Patterns and aliases that are resolved in it find nothing else. */
+    /**
+     * The state with only the permitted indices and their visible fields. Patterns and aliases that are resolved in it
+     * find nothing else.
+     */
     public ClusterState view(ClusterState state) {
         return user.privileges().view(state, action);
     }
 
-    /** Checks the names of an index expression. Its patterns need no check, because they are resolved in the {@link #view}. */
+    /**
+     * Checks the names of an index expression. Its patterns need no check, because they are resolved in the
+     * {@link #view}.
+     */
     public void checkExpression(ClusterState state, String expression) {
         if (isUnrestricted()) {
             return;
@@ -102,8 +112,8 @@ public record Access(Identity user, String tenant, Action action, Consumer<Strin
     }
 
     /**
-     * Checks an alias that is added to an index or removed from it. Permissions on an alias apply to its indices, so the alias must not give the user
-     * any that the index does not.
+     * Checks an alias that is added to an index or removed from it. Permissions on an alias apply to its indices, so
+     * the alias must not give the user any that the index does not.
      */
     public void checkAlias(String alias, IndexMetadata index) {
         Privileges privileges = user.privileges();
@@ -117,7 +127,10 @@ public record Access(Identity user, String tenant, Action action, Consumer<Strin
         }
     }
 
-    /** Checks a resize. The copy has none of the rules of its source, so the user must be allowed to read all of the source. */
+    /**
+     * Checks a resize. The copy has none of the rules of its source, so the user must be allowed to read all of the
+     * source.
+     */
     public void checkCopy(IndexMetadata source, String target) {
         Privileges privileges = user.privileges();
         if (!privileges.permits(Action.SEARCH, source)
@@ -130,8 +143,9 @@ public record Access(Identity user, String tenant, Action action, Consumer<Strin
     }
 
     /**
-     * Checks a restore. Today's aliases decide who may read the source, because those in the snapshot may have been removed or added since. A deleted
-     * index has no aliases that could tell its rules, so only users without any rules may restore it.
+     * Checks a restore. Today's aliases decide who may read the source, because those in the snapshot may have been
+     * removed or added since. A deleted index has no aliases that could tell its rules, so only users without any rules
+     * may restore it.
      *
      * @param saved the index as the snapshot has it, with its data stream
      */

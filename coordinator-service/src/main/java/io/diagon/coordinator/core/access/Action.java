@@ -168,7 +168,10 @@ public enum Action {
     public enum Scope {
         INDEX,
         CLUSTER,
-        /** In cluster permissions that begin with {@code restapi:}. As in OpenSearch, {@code *} does not make a user an administrator of users. */
+        /**
+         * In cluster permissions that begin with {@code restapi:}. As in OpenSearch, {@code *} does not make a user an
+         * administrator of users.
+         */
         SECURITY,
         /** Needs no role. */
         ANY_USER
@@ -205,7 +208,10 @@ public enum Action {
         };
     }
 
-    /** Whether the action could reveal or overwrite hidden data: by a script, a {@code copy_to}, a default pipeline, an alias or a copy of the index. */
+    /**
+     * Whether the action could reveal or overwrite hidden data: by a script, a {@code copy_to}, a default pipeline, an
+     * alias or a copy of the index.
+     */
     boolean needsWholeIndex() {
         return switch (this) {
             case UPDATE, UPDATE_BY_QUERY, PUT_MAPPING, PUT_SETTINGS, CHANGE_ALIASES, RESIZE, ROLLOVER, MANAGE_INDEX ->

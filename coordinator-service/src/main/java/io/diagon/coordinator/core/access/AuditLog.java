@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Writes who did what from where, one JSON object per line, with the field names of OpenSearch's audit log. It has no bodies, parameters or credentials.
- * A thread of its own writes the lines. If it falls behind, events are dropped and counted: requests never wait for the log. Thread-safe.
+ * Writes who did what from where, one JSON object per line, with the field names of OpenSearch's audit log. It has no
+ * bodies, parameters or credentials. A thread of its own writes the lines. If it falls behind, events are dropped and
+ * counted: requests never wait for the log. Thread-safe.
  */
 public final class AuditLog implements AutoCloseable {
     private static final int QUEUE = 10_000;
@@ -88,7 +89,8 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /**
-     * @param indices those that the path of the request matched. They are logged in full, because a long path is shortened
+     * @param indices those that the path of the request matched. They are logged in full, because a long path is
+     *     shortened
      * @param denials the parts of the request that were refused
      */
     public void answered(

@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The document-level and field-level rules of a user for one index. As in OpenSearch, a role without rules does not lift those of another role.
+ * The document-level and field-level rules of a user for one index. As in OpenSearch, a role without rules does not
+ * lift those of another role.
  *
  * @param queries as JSON; a visible document matches one of them; empty: all documents
  * @param fields a visible field passes all of them

@@ -35,7 +35,8 @@ public final class Privileges {
             List.of("indices:data/write/*", "indices:admin/auto_create", "indices:admin/refresh");
 
     /**
-     * One entry of {@code index_permissions}, or one tenant. It applies to an index if a pattern matches its name, one of its aliases or its data stream.
+     * One entry of {@code index_permissions}, or one tenant. It applies to an index if a pattern matches its name, one
+     * of its aliases or its data stream.
      *
      * @param guarded the names of the indices that it only lets the user monitor
      */

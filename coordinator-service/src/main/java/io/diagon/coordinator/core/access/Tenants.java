@@ -15,7 +15,8 @@ import java.util.function.Predicate;
 /**
  * The tenants of one user.
  *
- * @param isServer whether the user is the Dashboards server, whose permissions on indices also apply to those of tenants
+ * @param isServer whether the user is the Dashboards server, whose permissions on indices also apply to those of
+ *     tenants
  * @param mayWrite by the name of each tenant that the user may read; without the private one
  * @param privateAlias the alias of the private tenant; empty unless the user owns it
  */
@@ -62,7 +63,10 @@ public record Tenants(Tenancy tenancy, boolean isServer, SortedMap<String, Boole
         return tenancy.hasPrivateTenants() && !mayWrite.isEmpty();
     }
 
-    /** The alias that a request with this {@code securitytenant} header means by the index of Dashboards; empty: it is not replaced. */
+    /**
+     * The alias that a request with this {@code securitytenant} header means by the index of Dashboards; empty: it is
+     * not replaced.
+     */
     String aliasFor(String header, String user) {
         String alias = tenancy.aliasOf(header.equals(Tenancy.PRIVATE) ? user : header);
         return !tenancy.isEnabled() || isServer || alias.equals(tenancy.index()) ? "" : alias;

@@ -16,8 +16,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Removes the fields from a mapping that a user may not see. These are the fields that the rules hide, and all that contain their values:
- * multi-fields, aliases, targets of {@code copy_to}, completion contexts, and fields that index a whole object.
+ * Removes the fields from a mapping that a user may not see. These are the fields that the rules hide, and all that
+ * contain their values: multi-fields, aliases, targets of {@code copy_to}, completion contexts, and fields that index a
+ * whole object.
  */
 final class VisibleFields {
     /** A hash is not a value of any other type, so other masked fields are unmapped. */

@@ -15,7 +15,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** The cluster's metrics under the names of OpenSearch's Prometheus exporter, for dashboards that were made for OpenSearch. */
+/**
+ * The cluster's metrics under the names of OpenSearch's Prometheus exporter, for dashboards that were made for
+ * OpenSearch.
+ */
 public final class ClusterMetrics {
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
@@ -81,8 +84,8 @@ public final class ClusterMetrics {
     }
 
     /**
-     * Metrics by index. The largest indices have time series of their own, the others are summed up under one name. So sums over all indices are
-     * correct, and the number of time series is bounded.
+     * Metrics by index. The largest indices have time series of their own, the others are summed up under one name. So
+     * sums over all indices are correct, and the number of time series is bounded.
      */
     static final class IndexMetrics {
         private static final String PREFIX = "opensearch_index_";

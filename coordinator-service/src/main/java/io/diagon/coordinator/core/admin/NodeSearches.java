@@ -30,7 +30,9 @@ public final class NodeSearches {
         this.ownId = ownId;
     }
 
-    /** Returns the statistics of this node and of data nodes, by ascending id. Nodes that do not answer are left out. */
+    /**
+     * Returns the statistics of this node and of data nodes, by ascending id. Nodes that do not answer are left out.
+     */
     public Map<Node, SearchStats> collect(Collection<Node> nodes) {
         Map<Node, SearchStats> collected = new TreeMap<>(Comparator.comparing(Node::getId));
         Map<Node, SearchStatsRequest> requests = new LinkedHashMap<>();

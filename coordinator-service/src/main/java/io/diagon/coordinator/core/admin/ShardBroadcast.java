@@ -31,8 +31,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a request to every copy of every shard of some indices, such as a refresh, with one call to each node. If copies move or start
- * meanwhile, it sends the request to the new copies too. Copies that no longer exist do not count as failures.
+ * Sends a request to every copy of every shard of some indices, such as a refresh, with one call to each node. If
+ * copies move or start meanwhile, it sends the request to the new copies too. Copies that no longer exist do not count
+ * as failures.
  */
 public final class ShardBroadcast {
     private static final int MAX_ROUNDS = 4;
@@ -123,8 +124,8 @@ public final class ShardBroadcast {
     }
 
     /**
-     * Waits until the active copies of the indices have the mappings and analyzers of this state, so that the next write uses them. Returns false if
-     * a copy is late.
+     * Waits until the active copies of the indices have the mappings and analyzers of this state, so that the next
+     * write uses them. Returns false if a copy is late.
      */
     public boolean awaitMappings(ClusterState state, List<IndexMetadata> indices) {
         Map<String, Long> versions = new HashMap<>();

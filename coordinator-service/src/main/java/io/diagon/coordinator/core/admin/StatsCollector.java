@@ -71,7 +71,8 @@ public final class StatsCollector {
     /**
      * The recovery of one shard copy.
      *
-     * @param source the node that sent the documents; null if the copy recovered from its own disk, or if the node has left
+     * @param source the node that sent the documents; null if the copy recovered from its own disk, or if the node has
+     *     left
      */
     public record Recovery(
             IndexMetadata index,
@@ -168,8 +169,8 @@ public final class StatsCollector {
     }
 
     /**
-     * Collects the statistics of all shards for metrics. They may be a second old, so that they never wait for writes. Nodes that do not
-     * answer within two seconds are left out.
+     * Collects the statistics of all shards for metrics. They may be a second old, so that they never wait for writes.
+     * Nodes that do not answer within two seconds are left out.
      */
     public Collected recent(ClusterState state) {
         return collect(

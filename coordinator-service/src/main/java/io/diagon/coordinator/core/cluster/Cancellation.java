@@ -3,7 +3,10 @@ package io.diagon.coordinator.core.cluster;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Ends a request early, with its calls to other nodes. Counts what these have cost so far, to find the requests worth ending. Thread-safe. */
+/**
+ * Ends a request early, with its calls to other nodes. Counts what these have cost so far, to find the requests worth
+ * ending. Thread-safe.
+ */
 public final class Cancellation {
     private final Set<Runnable> inFlight = ConcurrentHashMap.newKeySet();
     private final RequestCost cost = new RequestCost();

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the newest known cluster state. One thread polls a master; other threads call {@link #refresh} when a node rejects a request because the
- * routing is stale. Thread-safe.
+ * Keeps the newest known cluster state. One thread polls a master; other threads call {@link #refresh} when a node
+ * rejects a request because the routing is stale. Thread-safe.
  */
 public final class ClusterStateWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterStateWatcher.class);
@@ -90,8 +90,8 @@ public final class ClusterStateWatcher implements AutoCloseable {
     }
 
     /**
-     * Asks a master for its current state and returns the newest known one. If no master responds, that is the old state. Threads that call this
-     * while a refresh runs share the next refresh.
+     * Asks a master for its current state and returns the newest known one. If no master responds, that is the old
+     * state. Threads that call this while a refresh runs share the next refresh.
      */
     public ClusterState refresh() {
         long asked = System.nanoTime();
@@ -128,7 +128,10 @@ public final class ClusterStateWatcher implements AutoCloseable {
         return awaitState(condition, limit).isPresent();
     }
 
-    /** Like {@link #await}, and returns the state that satisfied the condition. A later {@link #current} may not satisfy it. */
+    /**
+     * Like {@link #await}, and returns the state that satisfied the condition. A later {@link #current} may not satisfy
+     * it.
+     */
     public Optional<ClusterState> awaitState(Predicate<ClusterState> condition, Duration limit) {
         long remaining = limit.toNanos();
         lock.lock();

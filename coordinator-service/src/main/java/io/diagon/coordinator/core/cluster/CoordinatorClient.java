@@ -50,7 +50,8 @@ public final class CoordinatorClient {
     }
 
     /**
-     * Returns the entry of {@code _nodes/stats} of each other coordinator among the nodes; it is empty if that does not answer. Blocks.
+     * Returns the entry of {@code _nodes/stats} of each other coordinator among the nodes; it is empty if that does not
+     * answer. Blocks.
      *
      * @param metrics empty: all
      */

@@ -21,9 +21,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers requests that were in flight on a data node when its process died. Most of them did not cause the crash, so each may be sent to one other
- * node, and a response clears it. After a second crash the request is rejected for a while, so that it does not crash one copy of a shard after the
- * other. Every coordinator knows its own requests only. Thread-safe.
+ * Remembers requests that were in flight on a data node when its process died. Most of them did not cause the crash, so
+ * each may be sent to one other node, and a response clears it. After a second crash the request is rejected for a
+ * while, so that it does not crash one copy of a shard after the other. Every coordinator knows its own requests only.
+ * Thread-safe.
  */
 public final class CrashingRequests {
     private static final int MAX_KEYS = 10_000;
@@ -32,7 +33,10 @@ public final class CrashingRequests {
     /** Each crash after the second doubles the block time, up to this many times. */
     private static final int MAX_DOUBLINGS = 3;
 
-    /** Longer than a process needs to write its crash report. Until then its connections stay open, and it only seems to be slow. */
+    /**
+     * Longer than a process needs to write its crash report. Until then its connections stay open, and it only seems to
+     * be slow.
+     */
     public static final Duration CRASH_REPORT_TIME = Duration.ofSeconds(3);
 
     private final LongSupplier nanoTime;
@@ -43,8 +47,9 @@ public final class CrashingRequests {
     private final Set<String> harmless = new LinkedHashSet<>();
 
     /**
-     * The keys of the repeated requests that each process has not answered, in the order of their calls, by ephemeral node id. The first suspect
-     * among them is the cause of a crash. The later ones reached a process that was dying already.
+     * The keys of the repeated requests that each process has not answered, in the order of their calls, by ephemeral
+     * node id. The first suspect among them is the cause of a crash. The later ones reached a process that was dying
+     * already.
      */
     private final Map<String, List<String>> unanswered = new LinkedHashMap<>();
 
@@ -136,8 +141,8 @@ public final class CrashingRequests {
     /**
      * Records a failed call. Returns why the request must not be sent to another node; null if it may be.
      *
-     * @param isRepeated whether a node has crashed on this very request before. Only then does a second crash count, because a search that many users
-     *     send is in flight on every node that dies
+     * @param isRepeated whether a node has crashed on this very request before. Only then does a second crash count,
+     *     because a search that many users send is in flight on every node that dies
      */
     public @Nullable SearchException onFailure(
             Supplier<RequestFingerprint> request, Node node, Throwable failure, boolean isRepeated) {
@@ -167,8 +172,8 @@ public final class CrashingRequests {
     }
 
     /**
-     * Waits for a limited time until no other suspect is in flight, so that the next crash is attributed to the request that causes it. The caller
-     * has to end the turn.
+     * Waits for a limited time until no other suspect is in flight, so that the next crash is attributed to the request
+     * that causes it. The caller has to end the turn.
      */
     public Turn awaitTurn(Supplier<RequestFingerprint> request, Node node) {
         boolean isAlone = false;

@@ -6,9 +6,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /**
- * The threads that serve the connections of clients and those to data nodes. Most searches and gets run on one of them from start to end: the event
- * loop that reads the request sends it to data nodes on its own connections, reads their responses and writes the client's. That avoids waking
- * another thread. Code on an event loop must not block or compute for long.
+ * The threads that serve the connections of clients and those to data nodes. Most searches and gets run on one of them
+ * from start to end: the event loop that reads the request sends it to data nodes on its own connections, reads their
+ * responses and writes the client's. That avoids waking another thread. Code on an event loop must not block or compute
+ * for long.
  */
 public record EventLoops(List<EventLoop> loops) {
     /** This many bytes take about a millisecond to process. */

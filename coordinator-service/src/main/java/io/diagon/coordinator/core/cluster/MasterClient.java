@@ -34,7 +34,10 @@ public final class MasterClient implements AutoCloseable {
     /** The heap of a value in a parsed command, on average. */
     private static final long VALUE_BYTES = 96;
 
-    /** The heap that the commands of this coordinator take on the master, which has to parse a command before it can refuse it. */
+    /**
+     * The heap that the commands of this coordinator take on the master, which has to parse a command before it can
+     * refuse it.
+     */
     private final RequestBreaker commandMemory = new RequestBreaker(() -> 32 << 20);
 
     private final ClusterStateWatcher watcher;
@@ -79,7 +82,10 @@ public final class MasterClient implements AutoCloseable {
         return Stream.concat(known, configured.current().stream()).distinct().toList();
     }
 
-    /** Executes the command and waits until the new state is known here, so that the next request to this coordinator sees the change. */
+    /**
+     * Executes the command and waits until the new state is known here, so that the next request to this coordinator
+     * sees the change.
+     */
     public CommandResponse execute(ClusterCommand command, Duration limit) {
         long end = System.nanoTime() + limit.toNanos();
         CommandResponse answer;

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Fetches the cluster state from the masters by HTTP long poll. Stays with the master that responded last, and tries the others in turn when it
- * fails.
+ * Fetches the cluster state from the masters by HTTP long poll. Stays with the master that responded last, and tries
+ * the others in turn when it fails.
  */
 public final class MasterHttpSource implements ClusterStateWatcher.Source {
     private static final Logger LOG = LoggerFactory.getLogger(MasterHttpSource.class);
@@ -106,7 +106,8 @@ public final class MasterHttpSource implements ClusterStateWatcher.Source {
     }
 
     /**
-     * The URLs of all masters. One configured host name can stand for several masters, so each URL is expanded to the current addresses of its host.
+     * The URLs of all masters. One configured host name can stand for several masters, so each URL is expanded to the
+     * current addresses of its host.
      */
     static final class MasterEndpoints {
         private static final int HTTP_PORT = 80;

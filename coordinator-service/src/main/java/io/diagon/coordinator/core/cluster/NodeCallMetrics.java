@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Metrics of the search calls to each data node. The meters of a node that leaves the cluster are removed, because clusters with changing node names
- * would collect them for ever.
+ * Metrics of the search calls to each data node. The meters of a node that leaves the cluster are removed, because
+ * clusters with changing node names would collect them for ever.
  */
 public final class NodeCallMetrics {
     private final MeterRegistry registry;

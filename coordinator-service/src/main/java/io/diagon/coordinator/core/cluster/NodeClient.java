@@ -33,13 +33,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** Calls data nodes. Each node has a circuit breaker and limits on concurrent calls, see {@link NodeGuard}. Thread-safe. */
+/**
+ * Calls data nodes. Each node has a circuit breaker and limits on concurrent calls, see {@link NodeGuard}. Thread-safe.
+ */
 public final class NodeClient {
     /**
      * Limits that keep one slow or failing data node from affecting requests to the others.
      *
      * @param callTimeout timeout of a search call; a node that exceeds it has failed
-     * @param unresponsiveAfter a node that responds to no call for this long counts as unresponsive, even if the searches have shorter timeouts
+     * @param unresponsiveAfter a node that responds to no call for this long counts as unresponsive, even if the
+     *     searches have shorter timeouts
      * @param concurrentCalls searches in flight to one node; more are rejected
      * @param concurrentWrites writes in flight to one node; more are rejected
      * @param window number of last calls that the circuit breaker considers
@@ -90,7 +93,10 @@ public final class NodeClient {
         limits = next;
     }
 
-    /** How long the scripts of a call may take. They have to fail before the call does, or slow scripts would open the circuit breaker for all requests. */
+    /**
+     * How long the scripts of a call may take. They have to fail before the call does, or slow scripts would open the
+     * circuit breaker for all requests.
+     */
     public long scriptMillis() {
         return limits.callTimeout().toMillis() * 4 / 5;
     }
@@ -124,7 +130,10 @@ public final class NodeClient {
 
     public record Failed<R>(SearchException failure) implements Outcome<R> {}
 
-    /** Sends one write or maintenance request to each node and waits for all of them. The outcomes are in the order of the requests. */
+    /**
+     * Sends one write or maintenance request to each node and waits for all of them. The outcomes are in the order of
+     * the requests.
+     */
     public <Q, R> Map<Node, Outcome<R>> callAll(Map<Node, Q> requests, MethodDescriptor<Q, R> method, Duration limit) {
         Map<Node, NodeCall<R>> calls = new LinkedHashMap<>();
         requests.forEach((node, request) ->

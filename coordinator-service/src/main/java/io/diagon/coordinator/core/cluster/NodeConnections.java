@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gRPC channels to data nodes, one for each event loop and node. A channel opens at first use and closes when the node leaves the cluster or
- * restarts. Thread-safe.
+ * The gRPC channels to data nodes, one for each event loop and node. A channel opens at first use and closes when the
+ * node leaves the cluster or restarts. Thread-safe.
  */
 public final class NodeConnections implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeConnections.class);
@@ -111,8 +111,8 @@ public final class NodeConnections implements AutoCloseable {
         }
 
         /**
-         * Closes the channel after a delay. Calls in flight can finish in this time, and threads that have just got the channel can still use it.
-         * Afterwards, calls to a node that hangs fail.
+         * Closes the channel after a delay. Calls in flight can finish in this time, and threads that have just got the
+         * channel can still use it. Afterwards, calls to a node that hangs fail.
          */
         void close() {
             Thread.ofVirtual().name("channel-closing").start(() -> {

@@ -21,8 +21,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The circuit breaker and the bulkheads of one data node. Searches and writes have separate bulkheads, so that neither can take all the capacity;
- * they share the circuit breaker. Every call fails with a {@link SearchException}. Thread-safe.
+ * The circuit breaker and the bulkheads of one data node. Searches and writes have separate bulkheads, so that neither
+ * can take all the capacity; they share the circuit breaker. Every call fails with a {@link SearchException}.
+ * Thread-safe.
  */
 final class NodeGuard {
     private final Node node;
@@ -102,8 +103,8 @@ final class NodeGuard {
     }
 
     /**
-     * Runs a write or maintenance call. Such a call can take long on a healthy node, so its duration does not count as the node's response time. It
-     * also does not use one of the few test calls of a half-open circuit breaker.
+     * Runs a write or maintenance call. Such a call can take long on a healthy node, so its duration does not count as
+     * the node's response time. It also does not use one of the few test calls of a half-open circuit breaker.
      */
     <R> NodeCall<R> write(Supplier<NodeCall<R>> call) {
         if (breaker.getState() == CircuitBreaker.State.OPEN) {
@@ -178,7 +179,8 @@ final class NodeGuard {
     }
 
     /**
-     * A timeout does not count against a node that has answered other calls meanwhile. Otherwise the slow requests of one user would shut out all.
+     * A timeout does not count against a node that has answered other calls meanwhile. Otherwise the slow requests of
+     * one user would shut out all.
      *
      * @param responses how many the node had sent before the call
      */
@@ -207,7 +209,10 @@ final class NodeGuard {
         };
     }
 
-    /** Detects a node that responds to no call at all. A node that is merely slower than the timeout of some searches is not unresponsive. */
+    /**
+     * Detects a node that responds to no call at all. A node that is merely slower than the timeout of some searches is
+     * not unresponsive.
+     */
     private static final class UnresponsiveNodeDetector {
         /** The node has responded since the last call was sent. */
         private static final long NONE = Long.MIN_VALUE;

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Estimates the load of each data node for adaptive replica selection, after C3 (Suresh et al., NSDI 2015). The rank of a node is {@code R - T +
- * q³T}: R is its response time, T its service time and q the estimated number of searches in its queue. The cube makes a short queue win over a fast
- * node before that node is overloaded. Thread-safe.
+ * Estimates the load of each data node for adaptive replica selection, after C3 (Suresh et al., NSDI 2015). The rank of
+ * a node is {@code R - T + q³T}: R is its response time, T its service time and q the estimated number of searches in
+ * its queue. The cube makes a short queue win over a fast node before that node is overloaded. Thread-safe.
  */
 public final class NodeLoad {
     /** Smaller differences between service times are noise. Nodes without a measured service time get this one. */
@@ -38,8 +38,8 @@ public final class NodeLoad {
     public record Report(long serviceNanos, int queueSize) {}
 
     /**
-     * Counts a call to the node as in flight, until {@link #recordResponse}, {@link #recordCompletion}, {@link #recordAbandoned} or {@link
-     * #recordFailure} is called.
+     * Counts a call to the node as in flight, until {@link #recordResponse}, {@link #recordCompletion},
+     * {@link #recordAbandoned} or {@link #recordFailure} is called.
      */
     public void recordSent(String nodeId) {
         nodes.computeIfAbsent(nodeId, id -> new NodeEstimate()).sent();
@@ -109,8 +109,8 @@ public final class NodeLoad {
     }
 
     /**
-     * Moving averages for one node. They decay while the node gets no requests, so that a slow node is tried again. Calls without a response count as
-     * queued on the node until it responds, and decay faster.
+     * Moving averages for one node. They decay while the node gets no requests, so that a slow node is tried again.
+     * Calls without a response count as queued on the node until it responds, and decay faster.
      */
     private static final class NodeEstimate {
         private static final double ALPHA = 0.3;

@@ -5,8 +5,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A result that waits for responses of other nodes, in one step or several. Usually all nodes respond without failures. Then the event loop that
- * receives the last response takes the next step itself, which saves waking another thread. Retries, hedging and long work need a thread that may block.
+ * A result that waits for responses of other nodes, in one step or several. Usually all nodes respond without failures.
+ * Then the event loop that receives the last response takes the next step itself, which saves waking another thread.
+ * Retries, hedging and long work need a thread that may block.
  *
  * <p>Each step is taken once, by one thread. A function that is chained to a finished result runs at once.
  */
@@ -16,7 +17,10 @@ public final class PendingResult<T> {
         /** Returned by {@link #wakeAt} if there is nothing to do before a response arrives. */
         long NEVER = Long.MAX_VALUE;
 
-        /** Runs the action once, in any thread, when all calls have responded or one has failed. Runs it now if that is already so. */
+        /**
+         * Runs the action once, in any thread, when all calls have responded or one has failed. Runs it now if that is
+         * already so.
+         */
         void whenReady(Runnable action);
 
         /** When there is something to do even if no response arrives before, as {@link System#nanoTime}. */
@@ -57,7 +61,10 @@ public final class PendingResult<T> {
         this.value = value;
     }
 
-    /** @param work blocks until the responses are there, and not longer if {@link Responses#tryComplete} has returned true */
+    /**
+     * @param work blocks until the responses are there, and not longer if {@link Responses#tryComplete} has returned
+     *     true
+     */
     public static <T> PendingResult<T> after(Responses responses, Supplier<T> work) {
         return new PendingResult<>(responses, () -> done(work.get()), true, null);
     }

@@ -44,7 +44,9 @@ public record Preference(Set<Integer> shardNumbers, Kind kind, List<String> node
 
     public static final Preference ANY = of(Set.of(), Kind.ANY);
 
-    /** Uses the primary while there is one. It has all acknowledged writes, and no write that may still be rolled back. */
+    /**
+     * Uses the primary while there is one. It has all acknowledged writes, and no write that may still be rolled back.
+     */
     public static final Preference PRIMARY_FIRST = of(Set.of(), Kind.PRIMARY_FIRST);
 
     public static Preference parse(String text) {

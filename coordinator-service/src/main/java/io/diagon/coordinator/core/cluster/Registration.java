@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this coordinator in the cluster. A coordinator has a new node id with every start, because it holds no data. It serves requests even while no
- * master responds.
+ * Keeps this coordinator in the cluster. A coordinator has a new node id with every start, because it holds no data. It
+ * serves requests even while no master responds.
  */
 public final class Registration implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
@@ -57,7 +57,10 @@ public final class Registration implements AutoCloseable {
         membership = started;
     }
 
-    /** Leaves the cluster, so that the master does not have to wait for the heartbeat timeout. Call it after the last request is answered. */
+    /**
+     * Leaves the cluster, so that the master does not have to wait for the heartbeat timeout. Call it after the last
+     * request is answered.
+     */
     @Override
     public void close() {
         Membership started = membership;

@@ -28,8 +28,8 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders the copies of a shard for reading. Copies that match the preference come first, then those on nodes that do not shut down, then those on the
- * least loaded nodes ({@link NodeLoad}).
+ * Orders the copies of a shard for reading. Copies that match the preference come first, then those on nodes that do
+ * not shut down, then those on the least loaded nodes ({@link NodeLoad}).
  */
 public final class ReplicaSelector {
     private final NodeLoad load;
@@ -47,7 +47,9 @@ public final class ReplicaSelector {
         return new Selection(state, preference, false);
     }
 
-    /** Like {@link #selection}, but an index with search replicas uses these, unless the preference names other copies. */
+    /**
+     * Like {@link #selection}, but an index with search replicas uses these, unless the preference names other copies.
+     */
     public Selection selectionForSearch(ClusterState state, Preference preference) {
         return new Selection(state, preference, true);
     }
@@ -167,7 +169,10 @@ public final class ReplicaSelector {
         }
     }
 
-    /** Whether a data node runs on the host of this coordinator. That is the meaning of {@code _local} here, because a coordinator has no shards. */
+    /**
+     * Whether a data node runs on the host of this coordinator. That is the meaning of {@code _local} here, because a
+     * coordinator has no shards.
+     */
     public static final class LocalHost implements Predicate<Node> {
         private final ConcurrentHashMap<String, Boolean> known = new ConcurrentHashMap<>();
 

@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Identifies a request when it is sent again. A search has two keys: its whole content, and its shape without values. The shape recognises a client
- * that repeats a search with another date, but also matches searches of other users, so it is blocked for a shorter time.
+ * Identifies a request when it is sent again. A search has two keys: its whole content, and its shape without values.
+ * The shape recognises a client that repeats a search with another date, but also matches searches of other users, so
+ * it is blocked for a shorter time.
  */
 public record RequestFingerprint(List<Key> keys) {
     private static final Duration SAME_REQUEST = Duration.ofMinutes(10);

@@ -62,8 +62,8 @@ public final class TrackedRequest {
     }
 
     /**
-     * Whether a late request may be sent to a second node as well, before it is clear that the first one is not crashing. It may be if one like it has
-     * been late and was answered.
+     * Whether a late request may be sent to a second node as well, before it is clear that the first one is not
+     * crashing. It may be if one like it has been late and was answered.
      */
     public boolean isHarmless() {
         wasLate = true;

@@ -7,9 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Divides a text into parts that a model reads completely. A part ends with a sentence if possible, and otherwise with a word. */
+/**
+ * Divides a text into parts that a model reads completely. A part ends with a sentence if possible, and otherwise with
+ * a word.
+ */
 public final class Chunks {
-    /** In bytes of UTF-8, which follow tokens better than characters do: about 200 tokens of English, and at most 350 of Chinese. */
+    /**
+     * In bytes of UTF-8, which follow tokens better than characters do: about 200 tokens of English, and at most 350 of
+     * Chinese.
+     */
     private static final int MAX_BYTES = 1_000;
     /** Embedding this much takes one core about ten seconds. */
     private static final int MAX_TEXT_LENGTH = 200_000;

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The settings {@code diagon.embeddings}. Only operators define models, so that no user of the API makes a coordinator load a file or call a URL.
+ * The settings {@code diagon.embeddings}. Only operators define models, so that no user of the API makes a coordinator
+ * load a file or call a URL.
  *
  * @param module the directory with the jars of {@code diagon-embeddings}; null: only models with a URL can be used
  * @param threads that embed documents in this process; 0: half of the processors

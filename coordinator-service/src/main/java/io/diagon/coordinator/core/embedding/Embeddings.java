@@ -20,8 +20,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Embeds texts on bounded thread pools. Queries have their own pool, so they never wait for documents. Documents get half of the processors by default,
- * so that searches keep the others. Thread-safe.
+ * Embeds texts on bounded thread pools. Queries have their own pool, so they never wait for documents. Documents get
+ * half of the processors by default, so that searches keep the others. Thread-safe.
  */
 public final class Embeddings implements TextEmbedder, AutoCloseable {
     private static final int BATCH = 16;
@@ -113,7 +113,10 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
         return Chunks.mean(parts, ofChunks(model, parts));
     }
 
-    /** Returns the embedding of each chunk. Blocks. A call has at most one batch for each thread in the pool, so calls take turns. */
+    /**
+     * Returns the embedding of each chunk. Blocks. A call has at most one batch for each thread in the pool, so calls
+     * take turns.
+     */
     public List<float[]> ofChunks(String model, List<String> texts) {
         EmbeddingSettings.Model settings = models.settings(model);
         FairExecutor threads = settings.url() == null ? localThreads : remoteThreads;

@@ -23,7 +23,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A model behind an HTTP endpoint with the protocol of OpenAI's {@code /v1/embeddings}, which Ollama, vLLM and others speak too. */
+/**
+ * A model behind an HTTP endpoint with the protocol of OpenAI's {@code /v1/embeddings}, which Ollama, vLLM and others
+ * speak too.
+ */
 final class RemoteModel implements EmbeddingModel {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_RESPONSE_BYTES = 16 << 20;

@@ -65,7 +65,9 @@ public final class IndexBlocks {
 
     private IndexBlocks() {}
 
-    /** @throws SearchException DISK_FULL if only the flood-stage block forbids the operation, otherwise CLUSTER_BLOCK */
+    /**
+     * @throws SearchException DISK_FULL if only the flood-stage block forbids the operation, otherwise CLUSTER_BLOCK
+     */
     public static void check(ClusterState state, IndexMetadata index, Level level) {
         if (level != Level.READ) {
             ClusterBlocks.check(state, level == Level.DELETE ? ClusterBlocks.Level.DELETE : ClusterBlocks.Level.CHANGE);

@@ -64,7 +64,10 @@ public final class IndexResolver {
         return new IndexResolver(state, options, kinds).select(expression);
     }
 
-    /** The names that the parts select, without going from aliases and data streams to their indices. Some may not exist. */
+    /**
+     * The names that the parts select, without going from aliases and data streams to their indices. Some may not
+     * exist.
+     */
     public static Set<String> resolveNames(ClusterState state, List<String> parts, IndexOptions options) {
         IndexResolver resolver = new IndexResolver(state, options, Names.ALL);
         Set<String> found = new HashSet<>();

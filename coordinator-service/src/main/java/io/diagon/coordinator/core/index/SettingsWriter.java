@@ -20,7 +20,10 @@ import tools.jackson.core.JsonGenerator;
 
 /** Writes settings in nested or flat form. A value is a text or a list of texts. */
 public final class SettingsWriter {
-    /** A value that the user wrote as an array. It stays one even with a single text, because analyzers split other texts at their commas. */
+    /**
+     * A value that the user wrote as an array. It stays one even with a single text, because analyzers split other
+     * texts at their commas.
+     */
     private static final class ArrayValue extends ArrayList<String> {
         ArrayValue(List<String> values) {
             super(values);

@@ -36,7 +36,8 @@ public record WriteTarget(IndexMetadata index, String routing) {
                         ErrorCode.ILLEGAL_ARGUMENT,
                         "no write index is defined for alias [" + name
                                 + "]. The write index may be explicitly disabled using "
-                                + "is_write_index=false or the alias points to multiple indices without one being designated as a "
+                                + "is_write_index=false or the alias points to multiple indices without one being "
+                                + "designated as a "
                                 + "write index"));
         return Optional.of(new WriteTarget(
                 open(target),

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the aggregations of shards while others still search, so that those of at most {@code batched_reduce_size} shards are in memory at once. Not
- * thread-safe: the thread that reads the responses uses it.
+ * Merges the aggregations of shards while others still search, so that those of at most {@code batched_reduce_size}
+ * shards are in memory at once. Not thread-safe: the thread that reads the responses uses it.
  */
 final class BatchedReduce {
     private final int batchSize;
@@ -57,7 +57,9 @@ final class BatchedReduce {
         return phases;
     }
 
-    /** The encoded size of the aggregations that {@link #take} has removed from results and that are still in memory. */
+    /**
+     * The encoded size of the aggregations that {@link #take} has removed from results and that are still in memory.
+     */
     long heldBytes() {
         return reduce == null
                 ? 0

@@ -15,8 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the shards that a search can skip, because no document is in the ranges that its query requires. The shards search for these ranges alone and stop
- * at the first match, which costs little where the index has the smallest and largest values of its blocks.
+ * Finds the shards that a search can skip, because no document is in the ranges that its query requires. The shards
+ * search for these ranges alone and stop at the first match, which costs little where the index has the smallest and
+ * largest values of its blocks.
  */
 final class CanMatchPhase {
     private final QueryPhase queryPhase;

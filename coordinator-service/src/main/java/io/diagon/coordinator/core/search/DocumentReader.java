@@ -38,7 +38,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads documents by id, for the get and multi-get APIs. Items of the same shard share one request; {@link ShardFanOut} retries them on other copies.
+ * Reads documents by id, for the get and multi-get APIs. Items of the same shard share one request; {@link ShardFanOut}
+ * retries them on other copies.
  */
 public final class DocumentReader {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -178,7 +179,10 @@ public final class DocumentReader {
                     copies(state, selection, id, isRetry), selection.awaitsFailover(id.getIndexUuid(), id.getNumber()));
         }
 
-        /** A replica cannot read the writes after its view, so the primary is the last choice of every read that needs them. */
+        /**
+         * A replica cannot read the writes after its view, so the primary is the last choice of every read that needs
+         * them.
+         */
         private List<Node> copies(
                 ClusterState state, ReplicaSelector.Selection selection, ShardId shard, boolean isRetry) {
             List<Node> preferred = selection.copies(shard.getIndexUuid(), shard.getNumber());
@@ -256,7 +260,10 @@ public final class DocumentReader {
                     node, shard, GetResponse.parseFrom(result.getResponse()).getDocumentsList());
         }
 
-        /** Stores the results. Items that did not fit into a response, or that another copy may still read, become the new {@link #missing}. */
+        /**
+         * Stores the results. Items that did not fit into a response, or that another copy may still read, become the
+         * new {@link #missing}.
+         */
         private void receive(ShardFanOut<ShardDocuments> fanOut) {
             List<ShardItems> requested = missing;
             missing = new ArrayList<>();

@@ -28,8 +28,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the documents of the hits on the page. Each shard is asked on the node and reader that found its hits, so there is no other copy to retry
- * on. Data nodes send large results in several responses, so that neither side holds more memory than the request has accounted for.
+ * Fetches the documents of the hits on the page. Each shard is asked on the node and reader that found its hits, so
+ * there is no other copy to retry on. Data nodes send large results in several responses, so that neither side holds
+ * more memory than the request has accounted for.
  */
 public final class FetchPhase {
     /** The objects and references that a document needs on the heap besides its bytes. */
@@ -66,7 +67,10 @@ public final class FetchPhase {
             return shard.withCopies(List.of(found.node()), false);
         }
 
-        /** Copies each document out of the response, because a large response array wastes memory while its documents are kept. */
+        /**
+         * Copies each document out of the response, because a large response array wastes memory while its documents
+         * are kept.
+         */
         ShardFetch add(ByteString response, RequestMemory memory) throws IOException {
             CodedInputStream input = response.newCodedInput();
             for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Runs the searches for the {@code inner_hits} of {@code collapse}: each of them once for each hit on the page, with the group's documents. */
+/**
+ * Runs the searches for the {@code inner_hits} of {@code collapse}: each of them once for each hit on the page, with
+ * the group's documents.
+ */
 final class GroupSearches {
     private static final int CONCURRENT_SEARCHES = 16;
 

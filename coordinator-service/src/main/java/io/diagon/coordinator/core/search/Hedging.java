@@ -5,8 +5,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Decides when a late request is hedged, that is, sent to a second copy (Dean and Barroso, The Tail at Scale, 2013). The delay is the node's 95th
- * percentile latency. Hedges are limited to a small share of all requests, so that slow nodes do not double the load of the others.
+ * Decides when a late request is hedged, that is, sent to a second copy (Dean and Barroso, The Tail at Scale, 2013).
+ * The delay is the node's 95th percentile latency. Hedges are limited to a small share of all requests, so that slow
+ * nodes do not double the load of the others.
  */
 public final class Hedging {
     /** The delay of requests that are not hedged. */

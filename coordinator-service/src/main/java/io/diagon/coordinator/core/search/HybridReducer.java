@@ -20,8 +20,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the hits that each shard has for each query of a hybrid query into one list for each shard. It normalizes the scores of a query over the hits of
- * all shards, and combines them for each document. The formulas are those of OpenSearch's neural search plugin.
+ * Turns the hits that each shard has for each query of a hybrid query into one list for each shard. It normalizes the
+ * scores of a query over the hits of all shards, and combines them for each document. The formulas are those of
+ * OpenSearch's neural search plugin.
  */
 final class HybridReducer {
     /** The normalized score of the last hit, which has to be more than that of a document without a match. */

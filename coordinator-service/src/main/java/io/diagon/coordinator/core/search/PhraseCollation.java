@@ -28,8 +28,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Runs {@code collate} of phrase suggesters after the query phase: asks each shard whether it has a match for the phrases, and removes the phrases of a
- * shard that have none, or marks them if {@code prune} is set. The coordinator has to do this because shards cannot parse a query from JSON.
+ * Runs {@code collate} of phrase suggesters after the query phase: asks each shard whether it has a match for the
+ * phrases, and removes the phrases of a shard that have none, or marks them if {@code prune} is set. The coordinator
+ * has to do this because shards cannot parse a query from JSON.
  */
 final class PhraseCollation {
     private final QueryPhase queryPhase;
@@ -56,7 +57,10 @@ final class PhraseCollation {
         return plan.body().getShard().getPhraseSuggestersList().stream().anyMatch(PhraseSuggester::hasCollate);
     }
 
-    /** Returns the results of the query phase with the phrases that are left. A shard whose queries fail has failed, as in OpenSearch. */
+    /**
+     * Returns the results of the query phase with the phrases that are left. A shard whose queries fail has failed, as
+     * in OpenSearch.
+     */
     private QueryPhase.Results collate(
             SearchPlan plan, QueryPhase.Results found, ClusterState state, Deadline deadline, TrackedRequest tracked) {
         ShardSearchRequest search = plan.body().getShard();

@@ -8,7 +8,8 @@ import java.util.List;
 /** Runs the pipelines of searches. */
 public interface PipelineRunner {
     /**
-     * Runs the processors that change the body, and returns those that change the response. Blocks if the search has a pipeline.
+     * Runs the processors that change the body, and returns those that change the response. Blocks if the search has a
+     * pipeline.
      *
      * @param indices whose default pipeline applies
      */

@@ -34,7 +34,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Opens, searches and closes points in time. The coordinator keeps no state about them: the id that the user holds contains the readers. */
+/**
+ * Opens, searches and closes points in time. The coordinator keeps no state about them: the id that the user holds
+ * contains the readers.
+ */
 public final class PointsInTime {
     private final Supplier<ClusterState> state;
     private final SearchPlanner planner;
@@ -191,7 +194,10 @@ public final class PointsInTime {
         }
     }
 
-    /** Closes the readers and returns how many of them were open. Readers on nodes that can not be reached close when their keep-alive expires. */
+    /**
+     * Closes the readers and returns how many of them were open. Readers on nodes that can not be reached close when
+     * their keep-alive expires.
+     */
     public int close(List<SearchContext> contexts) {
         ClusterState now = state.get();
         Map<Node, List<String>> readers = new HashMap<>();

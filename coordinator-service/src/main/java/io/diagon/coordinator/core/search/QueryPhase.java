@@ -45,7 +45,10 @@ public final class QueryPhase {
             return response.getFetched().getSerializedSize();
         }
 
-        /** Such documents are charged when they arrive. The others are charged once for all shards, which spares the breaker. */
+        /**
+         * Such documents are charged when they arrive. The others are charged once for all shards, which spares the
+         * breaker.
+         */
         boolean hasLargeDocuments() {
             return !EventLoops.isShortWork(documentBytes());
         }
@@ -138,8 +141,9 @@ public final class QueryPhase {
     }
 
     /**
-     * Sums up the statistics of the query's terms over all shards. With {@code dfs_query_then_fetch}, every shard then scores with the same document
-     * frequencies. Shards that fail here are left out of the sums. The query phase reports them.
+     * Sums up the statistics of the query's terms over all shards. With {@code dfs_query_then_fetch}, every shard then
+     * scores with the same document frequencies. Shards that fail here are left out of the sums. The query phase
+     * reports them.
      */
     public TermStatistics statistics(SearchPlan plan, Deadline deadline, TrackedRequest tracked) {
         List<ByteString> requests = plan.encodedRequests();

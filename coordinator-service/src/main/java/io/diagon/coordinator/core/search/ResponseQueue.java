@@ -11,8 +11,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands the responses of concurrent calls to one consumer thread, in the order in which they arrive. To wake a thread costs more than to read a
- * response, so the consumer is woken once: by the last response, or by a failure that it has to act on.
+ * Hands the responses of concurrent calls to one consumer thread, in the order in which they arrive. To wake a thread
+ * costs more than to read a response, so the consumer is woken once: by the last response, or by a failure that it has
+ * to act on.
  *
  * @param <C> identifies a call
  */
@@ -30,7 +31,10 @@ final class ResponseQueue<C, R> {
     /** Whether a call has failed, or a response needs action. */
     private volatile boolean actionNeeded;
 
-    /** @param needsAction whether the consumer has to act on a response at once; called by the threads that deliver responses */
+    /**
+     * @param needsAction whether the consumer has to act on a response at once; called by the threads that deliver
+     *     responses
+     */
     ResponseQueue(Predicate<R> needsAction) {
         this.needsAction = needsAction;
     }
@@ -48,7 +52,10 @@ final class ResponseQueue<C, R> {
         });
     }
 
-    /** Runs the action once: now if the consumer has something to do, otherwise in the thread that delivers the response that it waits for. */
+    /**
+     * Runs the action once: now if the consumer has something to do, otherwise in the thread that delivers the response
+     * that it waits for.
+     */
     void whenReady(Runnable action) {
         listener.set(action);
         if (wakeUps.availablePermits() > 0 || inFlight.get() == 0) {
@@ -68,7 +75,10 @@ final class ResponseQueue<C, R> {
         return inFlight.get() == 0 && !actionNeeded;
     }
 
-    /** From now on every response wakes the consumer. Needed once hedges are in flight, because not all calls have to respond any more. */
+    /**
+     * From now on every response wakes the consumer. Needed once hedges are in flight, because not all calls have to
+     * respond any more.
+     */
     void wakeOnEveryResponse() {
         wakeOnEveryResponse = true;
     }

@@ -13,8 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs scrolls. A scroll is a point in time that is searched page by page with {@code search_after}, in an order without ties. Its id is the same for
- * all pages, so the data node of its first reader keeps the position of the next page.
+ * Runs scrolls. A scroll is a point in time that is searched page by page with {@code search_after}, in an order
+ * without ties. Its id is the same for all pages, so the data node of its first reader keeps the position of the next
+ * page.
  */
 final class Scrolls {
     private final PointsInTime pointsInTime;

@@ -17,9 +17,9 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encodes search contexts as scroll ids and point-in-time ids. Ids are encrypted and authenticated with the cluster's secret.
- * Every coordinator of the cluster can read them. Others can neither read nor forge them. Each id has its own key, derived from the secret and the salt
- * of the id.
+ * Encodes search contexts as scroll ids and point-in-time ids. Ids are encrypted and authenticated with the cluster's
+ * secret. Every coordinator of the cluster can read them. Others can neither read nor forge them. Each id has its own
+ * key, derived from the secret and the salt of the id.
  */
 public final class SearchContexts {
     /** The API that an id belongs to. */
@@ -46,7 +46,10 @@ public final class SearchContexts {
 
     private final Supplier<ByteString> clusterSecret;
     private final SecureRandom random = new SecureRandom();
-    /** Used while a master of an older version leads, which has no cluster secret. Ids are then valid on this coordinator only. */
+    /**
+     * Used while a master of an older version leads, which has no cluster secret. Ids are then valid on this
+     * coordinator only.
+     */
     private final byte[] ownSecret = new byte[32];
 
     public SearchContexts(Supplier<ByteString> clusterSecret) {

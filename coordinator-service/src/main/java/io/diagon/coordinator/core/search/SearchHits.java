@@ -21,8 +21,8 @@ public record SearchHits(List<SearchHit> hits, long total, boolean totalIsLowerB
      *
      * @param position among the hits of its shard
      * @param score NaN: not computed
-     * @param decoder decodes the document while the response is written, because decoded field values take many times the memory of their encoding;
-     *     null: not fetched yet
+     * @param decoder decodes the document while the response is written, because decoded field values take many times
+     *     the memory of their encoding; null: not fetched yet
      * @param group the results of the search's {@link GroupSearches}
      */
     public record SearchHit(

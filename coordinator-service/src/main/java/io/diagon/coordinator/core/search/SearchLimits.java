@@ -22,7 +22,10 @@ import io.diagon.settings.Setting;
 import java.util.List;
 import java.util.Map;
 
-/** Checks whether an index allows a search: by limits in its settings, such as {@code index.max_result_window}, and by its mapping. */
+/**
+ * Checks whether an index allows a search: by limits in its settings, such as {@code index.max_result_window}, and by
+ * its mapping.
+ */
 public final class SearchLimits {
     private final SearchBody body;
     private final int nestedDepth;
@@ -87,7 +90,8 @@ public final class SearchLimits {
                 window,
                 IndexSettings.MAX_RESULT_WINDOW,
                 settings,
-                "Result window is too large, from + size must be less than or equal to: [%2$d] but was [%1$d]. See the scroll api for a more efficient way to request large data sets. This limit");
+                "Result window is too large, from + size must be less than or equal to: [%2$d] but was [%1$d]. "
+                        + "See the scroll api for a more efficient way to request large data sets. This limit");
         check(
                 body.getFusion().getPaginationDepth(),
                 IndexSettings.MAX_RESULT_WINDOW,
@@ -111,12 +115,14 @@ public final class SearchLimits {
                 body.getFetch().getScriptFieldsCount(),
                 IndexSettings.MAX_SCRIPT_FIELDS,
                 settings,
-                "Trying to retrieve too many script_fields. Must be less than or equal to: [%2$d] but was [%1$d]. This limit");
+                "Trying to retrieve too many script_fields. Must be less than or equal to: "
+                        + "[%2$d] but was [%1$d]. This limit");
         check(
                 body.getFetch().getDocvalueFieldsCount(),
                 IndexSettings.MAX_DOCVALUE_FIELDS,
                 settings,
-                "Trying to retrieve too many docvalue_fields. Must be less than or equal to: [%2$d] but was [%1$d]. This limit");
+                "Trying to retrieve too many docvalue_fields. Must be less than or equal to: "
+                        + "[%2$d] but was [%1$d]. This limit");
         check(
                 body.getShard().getRescoresList().stream()
                         .mapToInt(Rescore::getWindowSize)
@@ -124,7 +130,8 @@ public final class SearchLimits {
                         .orElse(0),
                 IndexSettings.MAX_RESCORE_WINDOW,
                 settings,
-                "Rescore window [%1$d] is too large. It must be less than [%2$d]. This prevents allocating massive heaps for storing the results to be rescored. This limit");
+                "Rescore window [%1$d] is too large. It must be less than [%2$d]. "
+                        + "This prevents allocating massive heaps for storing the results to be rescored. This limit");
         int maxTerms = IndexSettings.MAX_TERMS.in(settings);
         int maxRegex = IndexSettings.MAX_REGEX_LENGTH.in(settings);
         // Every term and every character takes at least one byte. Most requests are too short to exceed a limit, so
@@ -137,12 +144,14 @@ public final class SearchLimits {
                 maxTermCount,
                 IndexSettings.MAX_TERMS,
                 settings,
-                "The number of terms [%1$d] used in the Terms Query request has exceeded the allowed maximum of [%2$d]. This maximum");
+                "The number of terms [%1$d] used in the Terms Query request has exceeded the allowed maximum of "
+                        + "[%2$d]. This maximum");
         check(
                 maxRegexLength,
                 IndexSettings.MAX_REGEX_LENGTH,
                 settings,
-                "The length of regex [%1$d] used in the Regexp Query request has exceeded the allowed maximum of [%2$d]. This maximum");
+                "The length of regex [%1$d] used in the Regexp Query request has exceeded the allowed maximum of "
+                        + "[%2$d]. This maximum");
     }
 
     /** @param size the number of hits that a scroll returns with each page */
@@ -152,7 +161,8 @@ public final class SearchLimits {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
                     "Batch size is too large, size must be less than or equal to: [" + limit + "] but was [" + size
-                            + "]. Scroll batch sizes cost as much memory as result windows so they are controlled by the ["
+                            + "]. Scroll batch sizes cost as much memory as result windows so they are "
+                            + "controlled by the ["
                             + IndexSettings.MAX_RESULT_WINDOW.name() + "] index level setting.");
         }
     }

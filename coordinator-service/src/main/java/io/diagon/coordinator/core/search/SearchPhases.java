@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Runs a search through its phases. A phase that has nothing to do passes its input on, and a phase that blocks says so. So a short search stays on
- * its event loop. {@link Searches} is the way in.
+ * Runs a search through its phases. A phase that has nothing to do passes its input on, and a phase that blocks says
+ * so. So a short search stays on its event loop. {@link Searches} is the way in.
  */
 public final class SearchPhases {
     /** The fetch phase gets this much time even if the query phase has used up the timeout. */
@@ -158,7 +158,10 @@ public final class SearchPhases {
                 });
     }
 
-    /** Whether hits could not be fetched because their node was lost. Other copies may answer a new search. A point in time has no other copies. */
+    /**
+     * Whether hits could not be fetched because their node was lost. Other copies may answer a new search. A point in
+     * time has no other copies.
+     */
     private static boolean shouldRetry(SearchRun run, List<ShardFailure> failures) {
         return !failures.isEmpty()
                 && run.attempt() < MAX_ATTEMPTS

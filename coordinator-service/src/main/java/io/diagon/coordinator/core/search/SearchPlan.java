@@ -11,7 +11,8 @@ import java.util.Set;
  * The shards of a search and the requests that they get.
  *
  * @param shards by ordinal
- * @param requests more than one if the search uses aliases with different filters; {@link PlannedShard#variant} is the index
+ * @param requests more than one if the search uses aliases with different filters; {@link PlannedShard#variant} is the
+ *     index
  * @param skipped the number of shards that are not searched, because they have no match
  */
 public record SearchPlan(

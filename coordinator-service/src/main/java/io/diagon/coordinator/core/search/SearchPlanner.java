@@ -30,13 +30,16 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Plans a search: selects the shards of its indices, orders the copies of each, and builds the request that the shards get. */
+/**
+ * Plans a search: selects the shards of its indices, orders the copies of each, and builds the request that the shards
+ * get.
+ */
 public final class SearchPlanner {
     /** A single shard returns the documents with its query result if the page has at most this many hits. */
     private static final int MAX_INLINE_FETCH = 100;
     /**
-     * Several shards return documents with their query results if these are at most this many together. Documents that are not on the page are read
-     * in vain, but reading one costs a thirtieth of another call to the node.
+     * Several shards return documents with their query results if these are at most this many together. Documents that
+     * are not on the page are read in vain, but reading one costs a thirtieth of another call to the node.
      */
     private static final int MAX_INLINE_FETCH_OF_SHARDS = 90;
     /** The same for documents without {@code _source}, which cost much less to read. */
@@ -191,9 +194,10 @@ public final class SearchPlanner {
     }
 
     /**
-     * Lets the shards return documents with the hits, if these are few: those of all hits, or else those of the hits that are probably on the page. The
-     * fetch phase gets what is missing. The documents of an index are spread over its shards by chance, so about {@code 1 / shards} of the hits before
-     * and on the page are in each, and the page begins and ends within three standard deviations of that. Several indices may share the hits in any way.
+     * Lets the shards return documents with the hits, if these are few: those of all hits, or else those of the hits
+     * that are probably on the page. The fetch phase gets what is missing. The documents of an index are spread over
+     * its shards by chance, so about {@code 1 / shards} of the hits before and on the page are in each, and the page
+     * begins and ends within three standard deviations of that. Several indices may share the hits in any way.
      */
     private static void fetchWithQuery(SearchRequest search, int shards, ShardSearchRequest.Builder shard) {
         FetchSpec spec = search.body().getFetch();
@@ -213,8 +217,9 @@ public final class SearchPlanner {
     }
 
     /**
-     * Whether data nodes may cache the result: it has no hits or rows, no shard stops early, and the result does not depend on the current time. The last
-     * test is coarse. It looks for the word "now" anywhere in the request, and rejects {@code min_score}, because scores may depend on the time.
+     * Whether data nodes may cache the result: it has no hits or rows, no shard stops early, and the result does not
+     * depend on the current time. The last test is coarse. It looks for the word "now" anywhere in the request, and
+     * rejects {@code min_score}, because scores may depend on the time.
      */
     private static boolean isCacheable(ShardSearchRequest request) {
         return request.getSize() == 0

@@ -33,7 +33,8 @@ public record SearchRequest(
     /**
      * An index to search.
      *
-     * @param filters of the aliases that the index was addressed by; a document has to match one of them; empty: no filter
+     * @param filters of the aliases that the index was addressed by; a document has to match one of them; empty: no
+     *     filter
      * @param routing only the shards of these routing values are searched; empty: all shards
      */
     public record Target(IndexMetadata index, List<Query> filters, Set<String> routing) {}

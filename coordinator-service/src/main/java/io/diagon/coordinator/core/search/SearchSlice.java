@@ -6,8 +6,8 @@ import io.diagon.protocol.query.SliceQuery;
 import java.util.Optional;
 
 /**
- * One of {@code max} parts of the documents of a scroll or point in time. The slices divide the shards among each other, and the documents of a shard only if
- * there are more slices than shards.
+ * One of {@code max} parts of the documents of a scroll or point in time. The slices divide the shards among each
+ * other, and the documents of a shard only if there are more slices than shards.
  */
 public record SearchSlice(int id, int max, String field) {
     /** The slice that the search adds to its query as a filter. */

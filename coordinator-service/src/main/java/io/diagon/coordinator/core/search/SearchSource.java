@@ -3,7 +3,9 @@ package io.diagon.coordinator.core.search;
 import io.diagon.dsl.QueryContext;
 import io.diagon.protocol.search.SearchBody;
 
-/** The body of a search. It is written after the indices are resolved, because queries are parsed with their mappings. */
+/**
+ * The body of a search. It is written after the indices are resolved, because queries are parsed with their mappings.
+ */
 @FunctionalInterface
 public interface SearchSource {
     /** Matches all documents and returns ten. */

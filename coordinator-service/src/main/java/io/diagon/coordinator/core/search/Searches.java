@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one way into a search. It checks access, resolves index names, runs the search pipeline and lists the search as a task, so no feature can forget
- * one of them. Thread-safe.
+ * The one way into a search. It checks access, resolves index names, runs the search pipeline and lists the search as a
+ * task, so no feature can forget one of them. Thread-safe.
  *
  * <p>{@link #prepare} and {@link #start} may run on an event loop. All other methods block.
  */
@@ -74,7 +74,8 @@ public final class Searches {
      * Returns a search that has not started, for callers that check its indices or adjust its body first.
      *
      * @param indices an index expression; empty: all indices
-     * @throws BlockingRequiredException on an event loop, if the search has a pipeline or its query needs a document or an embedding
+     * @throws BlockingRequiredException on an event loop, if the search has a pipeline or its query needs a document or
+     *     an embedding
      */
     public SearchRequest prepare(Caller caller, String indices, SearchSource source, SearchOptions options) {
         return requests.build(caller, indices, source, options);

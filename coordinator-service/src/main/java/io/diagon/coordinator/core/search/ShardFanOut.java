@@ -31,25 +31,28 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one request to every shard of a search phase and collects one result for each. Shards on the same node share one call. Used by one thread at
- * a time, for one phase of one request.
+ * Sends one request to every shard of a search phase and collects one result for each. Shards on the same node share
+ * one call. Used by one thread at a time, for one phase of one request.
  *
- * <p><b>Retries.</b> When a copy fails, the shard is requested from its next copy. When the last copy fails because the shard has moved or its node
- * is gone, the copies are looked up in a newer cluster state. {@link ShardAttempts} decides this, and limits the number of lookups and the time
- * between them. A failure that the request itself causes, such as a malformed query, is not retried.
+ * <p><b>Retries.</b> When a copy fails, the shard is requested from its next copy. When the last copy fails because the
+ * shard has moved or its node is gone, the copies are looked up in a newer cluster state. {@link ShardAttempts} decides
+ * this, and limits the number of lookups and the time between them. A failure that the request itself causes, such as a
+ * malformed query, is not retried.
  *
- * <p><b>Hedging.</b> When a node is slower than its own 95th percentile, the shards that it still owes are requested from another copy as well, and
- * the first result counts. {@link Hedging} sets the delay and limits the share of such requests. A shard has at most two calls in flight. A node that
- * crashes is late as well, so requests of a kind that has never been late before are hedged only after the time that a crash takes.
+ * <p><b>Hedging.</b> When a node is slower than its own 95th percentile, the shards that it still owes are requested
+ * from another copy as well, and the first result counts. {@link Hedging} sets the delay and limits the share of such
+ * requests. A shard has at most two calls in flight. A node that crashes is late as well, so requests of a kind that
+ * has never been late before are hedged only after the time that a crash takes.
  *
  * <p><b>Shards per node.</b> With {@link #limitShardsPerNode}, further shards of a node wait until a call has ended.
  *
  * <p><b>Cancellation.</b> A call is cancelled as soon as other calls have delivered the results of all of its shards.
  *
- * <p><b>Deadline.</b> Shards without a result at the deadline fail with {@link ErrorCode#RECEIVE_TIMEOUT}. The results of the other shards are kept.
+ * <p><b>Deadline.</b> Shards without a result at the deadline fail with {@link ErrorCode#RECEIVE_TIMEOUT}. The results
+ * of the other shards are kept.
  *
- * <p><b>Requests that crash data nodes.</b> After a node has crashed during the request, the request goes to one node at a time. The other nodes get
- * it when that node has survived it; after a second crash no node gets it any more.
+ * <p><b>Requests that crash data nodes.</b> After a node has crashed during the request, the request goes to one node
+ * at a time. The other nodes get it when that node has survived it; after a second crash no node gets it any more.
  *
  * <p>The file has over 400 lines because retries, hedging and the deadline change the same state of each shard.
  *
@@ -145,7 +148,9 @@ final class ShardFanOut<R> {
         shardsPerNode = limit;
     }
 
-    /** Whether a response takes too long to process on an event loop, or has failed shards, which have to be retried. */
+    /**
+     * Whether a response takes too long to process on an event loop, or has failed shards, which have to be retried.
+     */
     private static boolean needsThread(NodeResponse response) {
         return !EventLoops.isShortWork(response.getSerializedSize())
                 || response.getResultsList().stream().anyMatch(ShardResult::hasFailure);
@@ -345,7 +350,10 @@ final class ShardFanOut<R> {
         }
     }
 
-    /** Takes the shards out of the group that exceed the limit of its node. They wait, unless they are hedges. Returns whether a shard is left. */
+    /**
+     * Takes the shards out of the group that exceed the limit of its node. They wait, unless they are hedges. Returns
+     * whether a shard is left.
+     */
     private boolean fitToLimit(NodeGroup group, boolean hedges) {
         int running = inFlight.stream()
                 .filter(each -> each.group.node().getId().equals(group.node().getId()))
@@ -416,7 +424,10 @@ final class ShardFanOut<R> {
         send(false);
     }
 
-    /** Requests the shards of late calls from another copy. A hedge that is not permitted now is tried again after the same delay. */
+    /**
+     * Requests the shards of late calls from another copy. A hedge that is not permitted now is tried again after the
+     * same delay.
+     */
     private void hedge() {
         long now = System.nanoTime();
         for (InFlightCall late : inFlight) {

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Merges the sorted hits of all shards and selects the requested page. Equal hits are ordered by the ordinal of their shard, then by their order
- * within the shard.
+ * Merges the sorted hits of all shards and selects the requested page. Equal hits are ordered by the ordinal of their
+ * shard, then by their order within the shard.
  */
 public final class TopHitsReducer {
     private TopHitsReducer() {}
@@ -64,8 +64,8 @@ public final class TopHitsReducer {
                             "fetch",
                             new SearchException(
                                     ErrorCode.ILLEGAL_ARGUMENT,
-                                    "Can't do sort across indices, as a field has [unsigned_long] type in one index, and different type "
-                                            + "in another index!"));
+                                    "Can't do sort across indices, as a field has [unsigned_long] type in one index, "
+                                            + "and different type " + "in another index!"));
                 }
             }
         }
@@ -110,8 +110,9 @@ public final class TopHitsReducer {
     }
 
     /**
-     * Moves the cursors behind the first hits of all, without merging these: of the hits that stand {@code step} places further in each
-     * shard, the best one has at most {@code step} hits of each shard up to it. So as many hits of its shard are among the first.
+     * Moves the cursors behind the first hits of all, without merging these: of the hits that stand {@code step} places
+     * further in each shard, the best one has at most {@code step} hits of each shard up to it. So as many hits of its
+     * shard are among the first.
      */
     private static void skip(List<Cursor> cursors, int count, Comparator<Cursor> order) {
         int left = count;

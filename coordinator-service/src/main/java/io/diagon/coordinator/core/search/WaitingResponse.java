@@ -6,7 +6,10 @@ import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.NodeResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Pays for a large response of a node from its arrival until a thread has decoded it. Without that, responses could arrive until the heap is full. */
+/**
+ * Pays for a large response of a node from its arrival until a thread has decoded it. Without that, responses could
+ * arrive until the heap is full.
+ */
 final class WaitingResponse {
     private final @Nullable RequestMemory request;
     private volatile @Nullable RequestMemory held;

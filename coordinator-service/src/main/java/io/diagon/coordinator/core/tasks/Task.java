@@ -105,7 +105,10 @@ public final class Task implements RunningSearch {
         return System.currentTimeMillis() - startMillis;
     }
 
-    /** The time that data nodes have worked for the operation. There is no CPU time, because Java does not measure that of virtual threads. */
+    /**
+     * The time that data nodes have worked for the operation. There is no CPU time, because Java does not measure that
+     * of virtual threads.
+     */
     @Override
     public long cpuMillis() {
         return TimeUnit.NANOSECONDS.toMillis(cancellation.cost().engineNanos());

@@ -35,8 +35,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to execute bulk operations: sends them to the primaries in a cluster state, with one call for each node. Operations whose primary is
- * not there any more are returned for the next attempt; all others get their response.
+ * One attempt to execute bulk operations: sends them to the primaries in a cluster state, with one call for each node.
+ * Operations whose primary is not there any more are returned for the next attempt; all others get their response.
  */
 final class BulkAttempt {
     /** Time for the response, in addition to the time that the data node may wait. */
@@ -44,7 +44,10 @@ final class BulkAttempt {
 
     /** How many requests the operations that a node has crashed on are divided into. */
     private static final int MAX_PARTS = 16;
-    /** A larger bulk is sent in several parts, one after the other, since a node refuses a call that does not fit into its memory. */
+    /**
+     * A larger bulk is sent in several parts, one after the other, since a node refuses a call that does not fit into
+     * its memory.
+     */
     private static final long CALL_BYTES = 16 << 20;
     /** The heap of an operation on a data node, besides its bytes. */
     private static final int OPERATION_BYTES = 512;
@@ -78,8 +81,8 @@ final class BulkAttempt {
     }
 
     /**
-     * Sends the items and returns those to retry. Items that a node has crashed on are sent in small parts, one after the other. If the next node
-     * crashes too, only the items of one part are rejected.
+     * Sends the items and returns those to retry. Items that a node has crashed on are sent in small parts, one after
+     * the other. If the next node crashes too, only the items of one part are rejected.
      */
     List<RoutedItem> run(List<RoutedItem> items) {
         Map<Boolean, List<RoutedItem>> bySuspect =
@@ -216,7 +219,10 @@ final class BulkAttempt {
         }
     }
 
-    /** Charges the source that an update returns. Without room for it, the item fails, unless it has been written. Returns false if it has failed. */
+    /**
+     * Charges the source that an update returns. Without room for it, the item fails, unless it has been written.
+     * Returns false if it has failed.
+     */
     private boolean keepSource(RoutedItem item, WriteResult result) {
         long bytes = (long) result.getSource().size()
                 + result.getTranslated().getSource().size();
@@ -236,8 +242,8 @@ final class BulkAttempt {
     }
 
     /**
-     * Handles a shard that executed nothing or only a part. If its primary has moved, the items are retried, unless they may have been executed and
-     * are not idempotent.
+     * Handles a shard that executed nothing or only a part. If its primary has moved, the items are retried, unless
+     * they may have been executed and are not idempotent.
      */
     private void onShardFailure(RoutedItem item, ShardBulkResult result) {
         SearchException cause = new SearchException(result.getFailure());
@@ -256,8 +262,8 @@ final class BulkAttempt {
     }
 
     /**
-     * Handles a node that did not respond. It may have executed the items before the connection was lost, so only idempotent items are retried,
-     * unless the request was never sent.
+     * Handles a node that did not respond. It may have executed the items before the connection was lost, so only
+     * idempotent items are retried, unless the request was never sent.
      */
     private void onNodeFailure(Node node, Collection<List<RoutedItem>> shards, SearchException cause) {
         boolean isDisconnected = cause.code() == ErrorCode.NODE_NOT_CONNECTED;

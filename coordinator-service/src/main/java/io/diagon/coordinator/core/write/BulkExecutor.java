@@ -39,18 +39,19 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes writes, single ones and bulks: runs their ingest pipelines, creates missing indices, routes each operation to its shard, and sends it to the node that has the primary.
- * {@link BulkAttempt} does the sending.
+ * Executes writes, single ones and bulks: runs their ingest pipelines, creates missing indices, routes each operation
+ * to its shard, and sends it to the node that has the primary. {@link BulkAttempt} does the sending.
  *
- * <p><b>While a primary moves</b>, after a node failure, by a relocation or because its node shuts down, its node rejects writes or can not be
- * reached. The operations wait here for a cluster state with the new primary and are sent to it, until the request's timeout. Operations that were
- * certainly not executed are always retried. Operations that may have been executed are retried only if a repetition changes nothing ({@link
- * RoutedItem#isIdempotent}); the others fail, and the user decides.
+ * <p><b>While a primary moves</b>, after a node failure, by a relocation or because its node shuts down, its node
+ * rejects writes or can not be reached. The operations wait here for a cluster state with the new primary and are sent
+ * to it, until the request's timeout. Operations that were certainly not executed are always retried. Operations that
+ * may have been executed are retried only if a repetition changes nothing ({@link RoutedItem#isIdempotent}); the others
+ * fail, and the user decides.
  */
 public final class BulkExecutor {
     /**
-     * The first wait for a new cluster state before a retry. It doubles each time, because the new primary may need a moment to learn of its
-     * promotion.
+     * The first wait for a new cluster state before a retry. It doubles each time, because the new primary may need a
+     * moment to learn of its promotion.
      */
     private static final Duration FIRST_BACKOFF = Duration.ofMillis(10);
 
@@ -251,7 +252,10 @@ public final class BulkExecutor {
                 : Optional.empty();
     }
 
-    /** Returns the {@link WriteTarget} of the item, or a {@link SearchException}. Both are remembered, so that a bulk resolves each name once. */
+    /**
+     * Returns the {@link WriteTarget} of the item, or a {@link SearchException}. Both are remembered, so that a bulk
+     * resolves each name once.
+     */
     private Object resolve(BulkItem item, BulkOptions options) {
         try {
             Access access = options.accessOf(item);
@@ -285,8 +289,9 @@ public final class BulkExecutor {
     }
 
     /**
-     * Waits for the cluster state that the data nodes had after the writes. It has the fields that the writes added to mappings, so that the next
-     * request to this coordinator sees them. While no master responds, only one write in a while waits.
+     * Waits for the cluster state that the data nodes had after the writes. It has the fields that the writes added to
+     * mappings, so that the next request to this coordinator sees them. While no master responds, only one write in a
+     * while waits.
      */
     private void awaitState(BulkAttempt attempt) {
         boolean mayWait = System.nanoTime() - lastMissedState >= MISSED_STATE_PAUSE.toNanos();
@@ -328,8 +333,8 @@ public final class BulkExecutor {
      * The parameters of a bulk request.
      *
      * @param timeout how long to retry while a shard has no active primary
-     * @param activeCopies {@code wait_for_active_shards}: how many copies of a shard must be active, including the primary; {@link #ALL}: all of
-     *     them; {@link #FROM_INDEX}: the index setting decides
+     * @param activeCopies {@code wait_for_active_shards}: how many copies of a shard must be active, including the
+     *     primary; {@link #ALL}: all of them; {@link #FROM_INDEX}: the index setting decides
      * @param memory pays for the sources that updates return
      */
     public record BulkOptions(

@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the pipelines of the documents of one request. The source of a document is parsed once and written once. Used by one thread at a time. */
+/**
+ * Runs the pipelines of the documents of one request. The source of a document is parsed once and written once. Used by
+ * one thread at a time.
+ */
 final class DocumentIngestion {
     /** The version of OpenSearch for documents of any version. */
     private static final long ANY_VERSION = -3;

@@ -32,7 +32,10 @@ final class IndexPipelines {
         this.state = state;
     }
 
-    /** Whether the settings of any of the indices or of a template name a pipeline. If not, a write does not have to look up its index. */
+    /**
+     * Whether the settings of any of the indices or of a template name a pipeline. If not, a write does not have to
+     * look up its index.
+     */
     static boolean areUsed(ClusterState state, Stream<IndexMetadata> indices) {
         return indices.anyMatch(index -> isUsed(index.getSettingsMap()))
                 || state.templates().values().stream()

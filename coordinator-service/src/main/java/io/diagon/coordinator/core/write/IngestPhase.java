@@ -16,7 +16,10 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the ingest pipelines of operations before they are routed. Operations without a pipeline are passed on as they are. */
+/**
+ * Runs the ingest pipelines of operations before they are routed. Operations without a pipeline are passed on as they
+ * are.
+ */
 final class IngestPhase {
     /** Whether any index or template of a cluster state names a pipeline. */
     private record Usage(String clusterUuid, long version, boolean isUsed) {}

@@ -29,8 +29,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Parses the queries in the percolator fields of documents. They go with the documents through the translog and to the replicas, because the engine
- * does not read the query DSL.
+ * Parses the queries in the percolator fields of documents. They go with the documents through the translog and to the
+ * replicas, because the engine does not read the query DSL.
  */
 final class PercolatorQueries {
     private final FieldCatalog fields;

@@ -30,8 +30,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Adds the embeddings of semantic fields to the sources of one request. They go with the documents through the translog and to the replicas, so no data
- * node needs a model, and an acknowledged document has its embeddings. Used by one thread.
+ * Adds the embeddings of semantic fields to the sources of one request. They go with the documents through the translog
+ * and to the replicas, so no data node needs a model, and an acknowledged document has its embeddings. Used by one
+ * thread.
  */
 final class SemanticDocuments {
     /** The text of a field in one document. */
@@ -40,7 +41,10 @@ final class SemanticDocuments {
             return field.getSemantic().getModelId();
         }
 
-        /** Tells whether the embeddings in a document are those of this text, so that updates and copies of it keep them. */
+        /**
+         * Tells whether the embeddings in a document are those of this text, so that updates and copies of it keep
+         * them.
+         */
         String fingerprint() {
             String all = String.join("\0", model(), "" + field.getSemantic().getChunking(), String.join("\0", chunks));
             return UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)).toString();

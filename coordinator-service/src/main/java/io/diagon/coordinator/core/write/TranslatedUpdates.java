@@ -22,8 +22,9 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * Executes updates in indices with percolator or semantic fields. The primary merges the document, as for other updates. But it can neither parse
- * queries nor embed texts, so it returns the document, and the coordinator writes it. All other operations are executed as they are.
+ * Executes updates in indices with percolator or semantic fields. The primary merges the document, as for other
+ * updates. But it can neither parse queries nor embed texts, so it returns the document, and the coordinator writes it.
+ * All other operations are executed as they are.
  */
 final class TranslatedUpdates {
     private final Supplier<ClusterState> state;

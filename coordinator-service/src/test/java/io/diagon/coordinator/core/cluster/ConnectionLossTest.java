@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks which gRPC errors count as a crash: those of connections that end during a call, not those of connections that were never established. */
+/**
+ * Checks which gRPC errors count as a crash: those of connections that end during a call, not those of connections that
+ * were never established.
+ */
 class ConnectionLossTest {
     private static final byte[] EMPTY_SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
     private static final int PREFACE_BYTES = 24;

@@ -58,7 +58,10 @@ public final class FakeCluster implements AutoCloseable, ClusterStateWatcher.Sou
         return this;
     }
 
-    /** Changes the masters' cluster state. The first node has the primary. The coordinator gets the state when it refreshes. */
+    /**
+     * Changes the masters' cluster state. The first node has the primary. The coordinator gets the state when it
+     * refreshes.
+     */
     FakeCluster started(String... ids) {
         ClusterStateMessage.Builder message = ClusterStateMessage.newBuilder()
                 .setClusterUuid("cluster")

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.opensearch.common.settings.Settings;
 
 /**
- * Replaces each term by its ICU collation key. The key is a text with 15 bits in each character, as OpenSearch shows it in sort values. Such texts
- * have the order of their keys.
+ * Replaces each term by its ICU collation key. The key is a text with 15 bits in each character, as OpenSearch shows it
+ * in sort values. Such texts have the order of their keys.
  */
 final class CollationKeyFilter extends TokenFilter {
     private static final int BITS = 15;
@@ -59,7 +59,8 @@ final class CollationKeyFilter extends TokenFilter {
     }
 
     /**
-     * Returns a frozen collator for the parameters of the field {@code icu_collation_keyword} or the filter {@code icu_collation}.
+     * Returns a frozen collator for the parameters of the field {@code icu_collation_keyword} or the filter
+     * {@code icu_collation}.
      *
      * @param rules null: those of the locale
      * @throws IllegalArgumentException if a parameter is invalid

@@ -53,8 +53,8 @@ final class Components {
     }
 
     /**
-     * A registry without the plugins that the settings do not name. OpenSearch builds all analyzers of a registry for each index, and the dictionaries
-     * of Japanese, Korean and Chinese would fill a small heap.
+     * A registry without the plugins that the settings do not name. OpenSearch builds all analyzers of a registry for
+     * each index, and the dictionaries of Japanese, Korean and Chinese would fill a small heap.
      */
     static AnalysisRegistry namedBy(AnalysisSettings settings, Path directory) {
         Set<String> names = new HashSet<>();

@@ -15,7 +15,10 @@ import org.opensearch.index.analysis.AnalyzerScope;
 import org.opensearch.index.analysis.CustomAnalyzer;
 import org.opensearch.index.analysis.NamedAnalyzer;
 
-/** Turns the tokens of an analyzer into shingles or prefixes, for {@code search_as_you_type}, {@code index_phrases} and {@code index_prefixes}. */
+/**
+ * Turns the tokens of an analyzer into shingles or prefixes, for {@code search_as_you_type}, {@code index_phrases} and
+ * {@code index_prefixes}.
+ */
 final class DerivedAnalyzer extends AnalyzerWrapper {
     private final Analyzer words;
     private final AnalyzerName name;

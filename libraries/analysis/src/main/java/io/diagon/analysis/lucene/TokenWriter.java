@@ -16,7 +16,9 @@ import org.apache.lucene.analysis.tokenattributes.TypeAttribute;
 import org.apache.lucene.util.ArrayUtil;
 import org.apache.lucene.util.BytesRef;
 
-/** Encodes the tokens of texts for the engine; {@code Tokens} in {@code text.proto} has the format. Used by one thread. */
+/**
+ * Encodes the tokens of texts for the engine; {@code Tokens} in {@code text.proto} has the format. Used by one thread.
+ */
 final class TokenWriter {
     private static final int MAX_BYTES = 32 << 20;
     private static final int MAX_VARINT_BYTES = 7 * 5;

@@ -8,8 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The room in the old generation. Analyzers allocate far more garbage than they keep, so a limit of allocated bytes would either refuse long texts or
- * not protect the heap. The price of measuring is a full collection when the heap looks full.
+ * The room in the old generation. Analyzers allocate far more garbage than they keep, so a limit of allocated bytes
+ * would either refuse long texts or not protect the heap. The price of measuring is a full collection when the heap
+ * looks full.
  */
 final class Heap {
     private static final long COLLECTION_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -38,7 +39,10 @@ final class Heap {
         return OLD.getUsage().getUsed() + bytes <= limit;
     }
 
-    /** A refusal leaves garbage, which must not refuse the next text. So the collection always runs, but waits for its turn. */
+    /**
+     * A refusal leaves garbage, which must not refuse the next text. So the collection always runs, but waits for its
+     * turn.
+     */
     private static synchronized void collect() {
         LockSupport.parkNanos(nextCollectionNanos - System.nanoTime());
         System.gc();

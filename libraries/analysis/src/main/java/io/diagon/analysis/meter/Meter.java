@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The limits of the texts of one request. Used by one platform thread.
  *
- * <p>{@link MeteredClassLoader} makes loops and allocations report here. Clocks cost more than most texts, so only checkpoints read them.
+ * <p>{@link MeteredClassLoader} makes loops and allocations report here. Clocks cost more than most texts, so only
+ * checkpoints read them.
  */
 public final class Meter {
     /** A text may take this much CPU time for each byte; a hundred times that of most analyzers. */
@@ -33,8 +34,8 @@ public final class Meter {
     private static final int BYTES_PER_HEAP_CHECK = 1 << 20;
 
     /**
-     * The steps until the next checkpoint, in a cache line for each thread. A thread-local variable would cost a hash lookup in each step. Threads may share
-     * a counter, which only changes when their checkpoints come.
+     * The steps until the next checkpoint, in a cache line for each thread. A thread-local variable would cost a hash
+     * lookup in each step. Threads may share a counter, which only changes when their checkpoints come.
      */
     private static final int[] STEPS_LEFT = new int[256 * 16];
 
@@ -74,7 +75,10 @@ public final class Meter {
         return slowNanos;
     }
 
-    /** @throws SearchException CIRCUIT_BREAKING if the heap is full, and ILLEGAL_ARGUMENT or SCRIPT for all other failures of the work */
+    /**
+     * @throws SearchException CIRCUIT_BREAKING if the heap is full, and ILLEGAL_ARGUMENT or SCRIPT for all other
+     *     failures of the work
+     */
     public <T> T forText(int bytes, Callable<T> work) {
         long allowance = NANOS_PER_BYTE * bytes;
         try {
@@ -114,7 +118,10 @@ public final class Meter {
         }
     }
 
-    /** OpenSearch lists the mistakes of several analyzers as suppressed exceptions. A script's failure has its details in its cause. */
+    /**
+     * OpenSearch lists the mistakes of several analyzers as suppressed exceptions. A script's failure has its details
+     * in its cause.
+     */
     private static String reason(Throwable failure) {
         String message = failure.getMessage() == null ? failure.toString() : failure.getMessage();
         Stream<String> details = failure instanceof SearchException known

@@ -4,7 +4,10 @@ import io.diagon.script.sandbox.UserPatterns;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Stand in for the methods of {@link Pattern} and {@link Matcher} with the same names, whose loops no class loader can rewrite. */
+/**
+ * Stand in for the methods of {@link Pattern} and {@link Matcher} with the same names, whose loops no class loader can
+ * rewrite.
+ */
 public final class MeteredCalls {
     private MeteredCalls() {}
 

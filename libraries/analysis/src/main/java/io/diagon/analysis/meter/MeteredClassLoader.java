@@ -10,8 +10,8 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /**
- * Loads its own copy of Lucene and of the libraries that analyzers use, and rewrites their code for the {@link Meter}. So every component is bounded,
- * whatever its parameters are.
+ * Loads its own copy of Lucene and of the libraries that analyzers use, and rewrites their code for the {@link Meter}.
+ * So every component is bounded, whatever its parameters are.
  */
 public final class MeteredClassLoader extends ClassLoader {
     private static final List<String> METERED = List.of(

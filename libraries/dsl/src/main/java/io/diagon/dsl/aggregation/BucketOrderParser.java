@@ -75,7 +75,8 @@ final class BucketOrderParser {
                 throw at.error(
                         ErrorCode.ILLEGAL_ARGUMENT,
                         "Invalid aggregation order path [" + path
-                                + "]. The provided aggregation either does not exist, or has no such single value to sort the buckets by");
+                                + "]. The provided aggregation either does not exist, "
+                                + "or has no such single value to sort the buckets by");
             }
         }
     }

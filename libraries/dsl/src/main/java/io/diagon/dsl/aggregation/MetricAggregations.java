@@ -31,8 +31,9 @@ final class MetricAggregations {
     private static final int MAX_HDR_DIGITS = 5;
     private static final Set<String> MATRIX_MODES = Set.of("avg", "min", "max", "sum", "median");
     /**
-     * The t-digests get the requested compression times this factor, because merging the digests of several shards adds their errors.
-     * Over three shards the first percentile was off by 1.4 % without the factor and by 1.0 % with it. The digests take twice the bytes.
+     * The t-digests get the requested compression times this factor, because merging the digests of several shards adds
+     * their errors. Over three shards the first percentile was off by 1.4 % without the factor and by 1.0 % with it.
+     * The digests take twice the bytes.
      */
     private static final double COMPRESSION_FACTOR = 2;
 

@@ -18,8 +18,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the pipeline aggregations of a request, and sorts them: among aggregations with the same parent, they come last, and each one after those
- * that it reads.
+ * Checks the pipeline aggregations of a request, and sorts them: among aggregations with the same parent, they come
+ * last, and each one after those that it reads.
  */
 final class PipelineOrder {
     private static final int MAX_CHAIN = 100;

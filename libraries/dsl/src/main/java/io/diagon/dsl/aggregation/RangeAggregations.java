@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Parses {@code range}, {@code date_range}, {@code filters}, {@code filter} and {@code missing}, whose buckets are those of the request. */
+/**
+ * Parses {@code range}, {@code date_range}, {@code filters}, {@code filter} and {@code missing}, whose buckets are
+ * those of the request.
+ */
 final class RangeAggregations {
     private RangeAggregations() {}
 
@@ -40,7 +43,10 @@ final class RangeAggregations {
         aggregation.setRange(resolved(ranges("date_range", name, body, true), context));
     }
 
-    /** Resolves dates for buckets that no shard returns, such as the empty ones of a histogram. Shards report invalid dates, by their own formats. */
+    /**
+     * Resolves dates for buckets that no shard returns, such as the empty ones of a histogram. Shards report invalid
+     * dates, by their own formats.
+     */
     private static RangeAggregation.Builder resolved(RangeAggregation.Builder ranges, QueryContext context) {
         if (!ranges.getDate()) {
             return ranges;

@@ -64,7 +64,10 @@ final class ScriptAggregations {
         aggregation.setScriptedMetric(map);
     }
 
-    /** Adds each script and derived field of an aggregation as a script field. Returns its parameters, in which the names of these fields replace the scripts. */
+    /**
+     * Adds each script and derived field of an aggregation as a script field. Returns its parameters, in which the
+     * names of these fields replace the scripts.
+     */
     static Json toFields(String type, Json body, Aggregation.Builder aggregation, QueryContext context) {
         return switch (type) {
             case "weighted_avg" -> mapped(body, (_, source) -> toField(type, source, aggregation, context));

@@ -207,7 +207,10 @@ final class TermsAggregations {
         return true;
     }
 
-    /** Reads a parameter that says which buckets are returned by their number or their documents. Returns false for others. */
+    /**
+     * Reads a parameter that says which buckets are returned by their number or their documents. Returns false for
+     * others.
+     */
     static boolean readSize(String key, Json value, String name, TermsAggregation.Builder terms) {
         switch (key) {
             case "size" -> terms.setSize(AggregationParameters.positive(value, "size", name));
@@ -223,7 +226,10 @@ final class TermsAggregations {
         return true;
     }
 
-    /** Each shard returns more terms than requested, so that a term that is frequent only in the sum of all shards is rarely missed. */
+    /**
+     * Each shard returns more terms than requested, so that a term that is frequent only in the sum of all shards is
+     * rarely missed.
+     */
     static int shardSize(TermsAggregation.Builder terms) {
         int size = terms.getSize();
         if (terms.getShardSize() != 0) {

@@ -36,7 +36,10 @@ public final class HumanReadable {
         return oneDecimal(value) + BYTE_UNITS[unit];
     }
 
-    /** @param unit the unit of the parameter {@code bytes}, in which the size is a whole number; empty for the most readable unit */
+    /**
+     * @param unit the unit of the parameter {@code bytes}, in which the size is a whole number; empty for the most
+     *     readable unit
+     */
     public static String bytes(long bytes, String unit) {
         if (unit.isEmpty()) {
             return bytes(bytes);
@@ -63,7 +66,10 @@ public final class HumanReadable {
         return oneDecimal(value) + TIME_UNITS[unit];
     }
 
-    /** @param unit the unit of the parameter {@code time}, in which the duration is a whole number; any other text: the most readable unit */
+    /**
+     * @param unit the unit of the parameter {@code time}, in which the duration is a whole number; any other text: the
+     *     most readable unit
+     */
     public static String duration(long millis, String unit) {
         Duration duration = Duration.ofMillis(millis);
         return switch (unit) {

@@ -49,7 +49,9 @@ public final class ValueFormatter {
         }
     }
 
-    /** The pattern of the request suits the type of the field in one index. In an index with another type it is ignored. */
+    /**
+     * The pattern of the request suits the type of the field in one index. In an index with another type it is ignored.
+     */
     private static boolean isUsable(String pattern, boolean date) {
         try {
             if (!pattern.isEmpty()) {

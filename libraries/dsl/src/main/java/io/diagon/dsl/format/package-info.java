@@ -1,4 +1,7 @@
-/** Formats values in responses, and parses them in requests: dates, date math, numbers, IP addresses, byte sizes and durations. */
+/**
+ * Formats values in responses, and parses them in requests: dates, date math, numbers, IP addresses, byte sizes and
+ * durations.
+ */
 @NullMarked
 package io.diagon.dsl.format;
 

@@ -5,7 +5,10 @@ import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 
-/** The JSON factory for stored documents. It has no limits, so that a response can contain every document that an index accepted. */
+/**
+ * The JSON factory for stored documents. It has no limits, so that a response can contain every document that an index
+ * accepted.
+ */
 public final class DocumentJson {
     public static final JsonFactory FACTORY = JsonFactory.builder()
             .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)

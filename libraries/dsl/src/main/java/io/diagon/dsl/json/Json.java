@@ -18,7 +18,8 @@ import tools.jackson.core.io.NumberInput;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * A JSON value of a request body as a tree, with its position for error messages. Documents are never parsed into this tree.
+ * A JSON value of a request body as a tree, with its position for error messages. Documents are never parsed into this
+ * tree.
  *
  * @param members the members of an object in the order of the body; empty for other values
  * @param elements the elements of an array; empty for other values

@@ -14,7 +14,10 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.SerializableString;
 import tools.jackson.core.filter.FilteringGeneratorDelegate;
 
-/** JSON that is written as the bytes it was read as. Documents pass through the coordinator this way, without being parsed. */
+/**
+ * JSON that is written as the bytes it was read as. Documents pass through the coordinator this way, without being
+ * parsed.
+ */
 public final class RawJson implements SerializableString {
     private final byte[] bytes;
 

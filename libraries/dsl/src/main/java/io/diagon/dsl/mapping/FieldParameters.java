@@ -27,7 +27,10 @@ public final class FieldParameters {
             "print_format",
             "preserve_position_increments");
 
-    /** The parameters of the collator of an {@code icu_collation_keyword}. ICU ignores the last one since version 50, also in OpenSearch. */
+    /**
+     * The parameters of the collator of an {@code icu_collation_keyword}. ICU ignores the last one since version 50,
+     * also in OpenSearch.
+     */
     static final Set<String> COLLATOR = Set.of(
             "language",
             "country",

@@ -23,7 +23,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the fields of a mapping. Unknown parameters are rejected. The file has over 400 lines because one switch lists all parameters. */
+/**
+ * Parses the fields of a mapping. Unknown parameters are rejected. The file has over 400 lines because one switch lists
+ * all parameters.
+ */
 final class FieldParser {
     private static final int MAX_DEPTH = 50;
 
@@ -350,7 +353,9 @@ final class FieldParser {
         return new SearchException(ErrorCode.MAPPER_PARSING, reason);
     }
 
-    /** Expands field names with dots into objects: {@code {"a.b": …}} becomes {@code {"a": {"properties": {"b": …}}}}. */
+    /**
+     * Expands field names with dots into objects: {@code {"a.b": …}} becomes {@code {"a": {"properties": {"b": …}}}}.
+     */
     private static final class DottedNames {
         static List<FieldMapping> expand(List<FieldMapping> fields, int depth) {
             return fields.stream().anyMatch(field -> field.getName().indexOf('.') >= 0) ? merge(fields, depth) : fields;

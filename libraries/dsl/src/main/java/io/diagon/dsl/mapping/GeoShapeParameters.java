@@ -7,8 +7,8 @@ import io.diagon.protocol.mapping.FieldMapping;
 import java.util.Locale;
 
 /**
- * Parses the parameters that only {@code geo_shape} fields have. Those of prefix trees are deprecated. They are stored and returned, but shapes are
- * always indexed exactly.
+ * Parses the parameters that only {@code geo_shape} fields have. Those of prefix trees are deprecated. They are stored
+ * and returned, but shapes are always indexed exactly.
  */
 final class GeoShapeParameters {
     private GeoShapeParameters() {}

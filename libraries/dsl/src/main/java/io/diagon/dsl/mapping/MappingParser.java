@@ -122,8 +122,8 @@ public final class MappingParser {
     }
 
     /**
-     * A template can leave the type open, so that each value determines it. Its parameters are then parsed with the first of some types that
-     * accepts them.
+     * A template can leave the type open, so that each value determines it. Its parameters are then parsed with the
+     * first of some types that accepts them.
      */
     private static void parseTemplateMapping(DynamicTemplate.Builder template, Json mapping) {
         Json type = mapping.members().get("type");

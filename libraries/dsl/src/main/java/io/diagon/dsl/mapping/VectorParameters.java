@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Parses the parameters of a {@code knn_vector} field. The engine has one kind of index, so {@code engine}, {@code encoder}, {@code mode} and {@code
- * compression_level} are only checked. The mapping keeps all parameters as the user wrote them.
+ * Parses the parameters of a {@code knn_vector} field. The engine has one kind of index, so {@code engine},
+ * {@code encoder}, {@code mode} and {@code compression_level} are only checked. The mapping keeps all parameters as the
+ * user wrote them.
  */
 final class VectorParameters {
     static final Set<String> NAMES =

@@ -14,7 +14,10 @@ import io.diagon.protocol.query.Query;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Parses the compound queries: {@code bool}, {@code constant_score}, {@code dis_max}, {@code boosting} and {@code nested}. */
+/**
+ * Parses the compound queries: {@code bool}, {@code constant_score}, {@code dis_max}, {@code boosting} and
+ * {@code nested}.
+ */
 final class CompoundQueries {
     private CompoundQueries() {}
 

@@ -51,7 +51,9 @@ final class DistanceFeatureQueries {
         return query.setDistanceFeature(feature).build();
     }
 
-    /** Ignores malformed values unless the field needs them. The field may be an alias, whose type only the shards know. */
+    /**
+     * Ignores malformed values unless the field needs them. The field may be an alias, whose type only the shards know.
+     */
     private static void read(boolean isNeeded, Runnable parser) {
         try {
             parser.run();

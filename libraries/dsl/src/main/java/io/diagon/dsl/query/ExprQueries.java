@@ -52,7 +52,10 @@ final class ExprQueries {
             Map.entry("tan", Op.TAN),
             Map.entry("neg", Op.NEG));
 
-    /** The accepted names of the first, second and third operand. Operands can also be a list named "args" or "operands". */
+    /**
+     * The accepted names of the first, second and third operand. Operands can also be a list named "args" or
+     * "operands".
+     */
     private static final List<List<String>> OPERAND_NAMES = List.of(
             List.of("left", "operand", "arg", "value", "condition", "cond", "if"),
             List.of("right", "then"),

@@ -8,7 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a query on one field, {@code {"field": value}} (short form) or {@code {"field": {parameters}}} (long form).
+ * The body of a query on one field, {@code {"field": value}} (short form) or {@code {"field": {parameters}}} (long
+ * form).
  *
  * @param value the value of the short form; null in the long form
  * @param parameters the parameters of the long form; empty in the short form
@@ -49,7 +50,9 @@ record FieldClause(String query, String field, @Nullable Json value, Map<String,
         return found;
     }
 
-    /** Returns the value of the short form, or the parameter of the long form with this key. Throws if there is none. */
+    /**
+     * Returns the value of the short form, or the parameter of the long form with this key. Throws if there is none.
+     */
     Json required(String key) {
         Json found = value != null ? value : parameters.get(key);
         if (found == null || found.isNull()) {

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Parses the full-text queries {@code match}, {@code match_bool_prefix}, {@code match_phrase}, {@code match_phrase_prefix} and
- * {@code multi_match}.
+ * Parses the full-text queries {@code match}, {@code match_bool_prefix}, {@code match_phrase},
+ * {@code match_phrase_prefix} and {@code multi_match}.
  */
 final class FullTextQueries {
     private FullTextQueries() {}

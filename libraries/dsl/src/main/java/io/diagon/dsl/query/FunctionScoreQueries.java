@@ -49,8 +49,8 @@ final class FunctionScoreQueries {
                     if (list) {
                         throw value.error(
                                 ErrorCode.PARSING,
-                                "failed to parse [function_score] query. already found [functions] array, now encountering ["
-                                        + key + "].");
+                                "failed to parse [function_score] query. already found [functions] array, "
+                                        + "now encountering [" + key + "].");
                     }
                 }
             }
@@ -73,8 +73,8 @@ final class FunctionScoreQueries {
             if (!element.isObject()) {
                 throw element.error(
                         ErrorCode.PARSING,
-                        "failed to parse [function_score]. malformed query, expected a [START_OBJECT] while parsing functions but got a ["
-                                + element.kind().token() + "] instead");
+                        "failed to parse [function_score]. malformed query, expected a [START_OBJECT] while parsing "
+                                + "functions but got a [" + element.kind().token() + "] instead");
             }
             ScoreFunction.Builder function = ScoreFunction.newBuilder();
             element.members().forEach((key, value) -> {

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Parses {@code hybrid}. It becomes a {@code bool} query that matches what one of its queries does, so totals, aggregations, sorts and highlights need
- * not know it. A {@link ScoreFusion} says how its scores are combined.
+ * Parses {@code hybrid}. It becomes a {@code bool} query that matches what one of its queries does, so totals,
+ * aggregations, sorts and highlights need not know it. A {@link ScoreFusion} says how its scores are combined.
  */
 public final class HybridQueries {
     /** How many hits of each query count without a pipeline. The pages up to this hit are parts of one ranking. */
@@ -187,8 +187,8 @@ public final class HybridQueries {
             throw invalid("[min_score] of a hybrid query applies only to hits, but [size] is 0");
         }
         if (isByScore && body.getShard().getSearchAfterCount() > 0) {
-            throw invalid(
-                    "[search_after] of a hybrid query needs a sort by fields; use [from] and [pagination_depth] to page by score");
+            throw invalid("[search_after] of a hybrid query needs a sort by fields; "
+                    + "use [from] and [pagination_depth] to page by score");
         }
     }
 

@@ -168,7 +168,10 @@ final class MoreLikeThisQueries {
             return new SearchException(ErrorCode.PARSING, "failed to parse More Like This item. " + problem);
         }
 
-        /** Passes on the document of each index that has it. As in OpenSearch, a document that can not be read has no terms. */
+        /**
+         * Passes on the document of each index that has it. As in OpenSearch, a document that can not be read has no
+         * terms.
+         */
         void read(QueryContext context, Consumer<Document> documents) {
             if (!context.state().known()) {
                 throw new SearchException(

@@ -17,8 +17,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Parses a query: an object whose only key is the query type. A new query type starts here. It also needs a
- * message in query.proto, its scorer in the engine's query/compiler.cpp and the in-memory engine's QueryCompiler, and, if it has sub-queries,
- * a case in query/children.h. */
+ * message in query.proto, its scorer in the engine's query/compiler.cpp and the in-memory engine's QueryCompiler, and,
+ * if it has sub-queries, a case in query/children.h. */
 public final class QueryParser {
     /** Parses the object under the name of a query type. */
     @FunctionalInterface

@@ -9,7 +9,9 @@ import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.ScoreFunction;
 import io.diagon.protocol.script.Script;
 
-/** Parses the queries that run the code of users. Those with scores become a {@code function_score} with one function. */
+/**
+ * Parses the queries that run the code of users. Those with scores become a {@code function_score} with one function.
+ */
 final class ScriptQueries {
     private ScriptQueries() {}
 

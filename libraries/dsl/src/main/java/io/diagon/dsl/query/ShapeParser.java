@@ -141,7 +141,8 @@ final class ShapeParser {
                     throw parsing(
                             coordinates,
                             elements.isEmpty()
-                                    ? "invalid number of points (0) provided when expecting a single coordinate ([lat, lng])"
+                                    ? "invalid number of points (0) provided when expecting a single coordinate "
+                                            + "([lat, lng])"
                                     : "multipoint data provided when single point data expected.");
                 }
                 addPosition(geometry, coordinates);
@@ -150,12 +151,14 @@ final class ShapeParser {
                 if (isPosition) {
                     throw parsing(
                             coordinates,
-                            "single coordinate found when expecting an array of coordinates. change type to point or change data to an array of >0 coordinates");
+                            "single coordinate found when expecting an array of coordinates. "
+                                    + "change type to point or change data to an array of >0 coordinates");
                 }
                 if (elements.isEmpty()) {
                     throw parsing(
                             coordinates,
-                            "no data provided for multipoint object when expecting >0 points (e.g., [[lat, lng]] or [[lat, lng], ...])");
+                            "no data provided for multipoint object when expecting >0 points (e.g., [[lat, "
+                                    + "lng]] or [[lat, lng], ...])");
                 }
                 elements.forEach(each -> addPosition(geometry, each));
             }
@@ -189,7 +192,8 @@ final class ShapeParser {
                 if (elements.isEmpty() || isPosition) {
                     throw parsing(
                             coordinates,
-                            "invalid LinearRing provided for type polygon. Linear ring must be an array of coordinates");
+                            "invalid LinearRing provided for type polygon. Linear ring must be an array "
+                                    + "of coordinates");
                 }
                 elements.forEach(each -> addRing(geometry, each));
             }

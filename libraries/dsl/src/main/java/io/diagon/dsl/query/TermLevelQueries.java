@@ -28,8 +28,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the term-level queries {@code term}, {@code terms}, {@code terms_set}, {@code exists}, {@code ids}, {@code range},
- * {@code prefix}, {@code wildcard}, {@code regexp} and {@code fuzzy}.
+ * Parses the term-level queries {@code term}, {@code terms}, {@code terms_set}, {@code exists}, {@code ids},
+ * {@code range}, {@code prefix}, {@code wildcard}, {@code regexp} and {@code fuzzy}.
  */
 final class TermLevelQueries {
     private TermLevelQueries() {}
@@ -71,7 +71,8 @@ final class TermLevelQueries {
         if (terms.getField().isEmpty()) {
             throw body.error(
                     ErrorCode.PARSING,
-                    "[terms] query requires a field name, followed by array of terms or a document lookup specification");
+                    "[terms] query requires a field name, followed by array of terms or a document lookup "
+                            + "specification");
         }
         if (isBitmap) {
             return query.setTerms(terms.setBitmap(TermsLookup.bitmap(body, values)))

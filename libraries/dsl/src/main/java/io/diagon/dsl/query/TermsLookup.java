@@ -15,7 +15,10 @@ import java.util.Map;
 final class TermsLookup {
     private TermsLookup() {}
 
-    /** Returns the values at the path of the document that the query names, or of those that it searches for. A missing document has none. */
+    /**
+     * Returns the values at the path of the document that the query names, or of those that it searches for. A missing
+     * document has none.
+     */
     static List<Json> read(Json lookup, QueryContext context) {
         Map<String, Json> members = lookup.members();
         members.forEach((key, value) -> {
@@ -83,7 +86,8 @@ final class TermsLookup {
         if (values.size() != 1 || !values.getFirst().isString()) {
             throw query.error(
                     ErrorCode.ILLEGAL_ARGUMENT,
-                    "Invalid value for bitmap type: Expected a single-element array with a base64 encoded serialized bitmap.");
+                    "Invalid value for bitmap type: Expected a single-element array with a base64 encoded "
+                            + "serialized bitmap.");
         }
         try {
             return ByteString.copyFrom(

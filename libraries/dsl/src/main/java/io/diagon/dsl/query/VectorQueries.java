@@ -17,7 +17,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Parses {@code knn}, {@code neural} and the script {@code knn_score}. The shards compare the vector with the field. */
+/**
+ * Parses {@code knn}, {@code neural} and the script {@code knn_score}. The shards compare the vector with the field.
+ */
 final class VectorQueries {
     private static final int MAX_K = 10_000;
     private static final int DEFAULT_NEURAL_K = 10;

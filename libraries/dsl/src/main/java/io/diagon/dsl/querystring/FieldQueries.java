@@ -20,8 +20,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the query for one clause of a query string. The shards expand its fields. The parameter {@code field} is null if the clause names
- * none; then it searches the fields of the options.
+ * Builds the query for one clause of a query string. The shards expand its fields. The parameter {@code field} is null
+ * if the clause names none; then it searches the fields of the options.
  */
 final class FieldQueries {
     /** The heap of a clause without its texts. */
@@ -89,7 +89,10 @@ final class FieldQueries {
                 field, Query.newBuilder().setWildcard(options.newWildcard().setValue(pattern)));
     }
 
-    /** Whether a clause names a field that no searched index has. Metadata fields and paths in flat objects count as mapped. */
+    /**
+     * Whether a clause names a field that no searched index has. Metadata fields and paths in flat objects count as
+     * mapped.
+     */
     boolean isUnmapped(@Nullable String field) {
         return field != null
                 && !field.startsWith("_")

@@ -22,8 +22,9 @@ import org.apache.lucene.search.QueryVisitor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the syntax of {@code query_string} with Lucene's own grammar: {@code title:(quick OR brown) AND -"lazy dog"~2 +date:[2020 TO now} jo?n*}.
- * It only records the clauses and their operators. The shards analyze and join them, see {@link QueryStringQuery}. Parses one text.
+ * Parses the syntax of {@code query_string} with Lucene's own grammar: {@code title:(quick OR brown) AND -"lazy dog"~2
+ * +date:[2020 TO now} jo?n*}. It only records the clauses and their operators. The shards analyze and join them, see
+ * {@link QueryStringQuery}. Parses one text.
  */
 final class LuceneQueryParser extends QueryParser {
     // The values that the grammar passes to addClause. Lucene does not export them.

@@ -105,7 +105,10 @@ final class QueryStringOptions {
         return isSimple;
     }
 
-    /** The parameter {@code fields}. If it is empty and there is no default field, the shards search {@code index.query.default_field}. */
+    /**
+     * The parameter {@code fields}. If it is empty and there is no default field, the shards search
+     * {@code index.query.default_field}.
+     */
     List<FieldAndBoost> fields() {
         return fields;
     }
@@ -135,7 +138,10 @@ final class QueryStringOptions {
         return quoteAnalyzer.isEmpty() ? analyzer : quoteAnalyzer;
     }
 
-    /** Defaults to true when all fields are searched, because a text can not be parsed as a value of every numeric field. */
+    /**
+     * Defaults to true when all fields are searched, because a text can not be parsed as a value of every numeric
+     * field.
+     */
     boolean lenient() {
         return lenient == null
                 ? lenientByDefault

@@ -70,7 +70,10 @@ public final class QueryStringQueries {
         }
     }
 
-    /** Parses the URL parameter {@code q} with its options {@code df}, {@code default_operator}, {@code analyzer} and {@code lenient}. */
+    /**
+     * Parses the URL parameter {@code q} with its options {@code df}, {@code default_operator}, {@code analyzer} and
+     * {@code lenient}.
+     */
     public static Query parseUrl(String query, Map<String, String> parameters, QueryContext context) {
         QueryStringOptions options = new QueryStringOptions(false, context.lenientQueryStrings());
         parameters.forEach((name, value) -> {

@@ -9,12 +9,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the syntax of {@code simple_query_string}: {@code +} for AND, {@code |} for OR, {@code -} for NOT, quotes for phrases, {@code *} after
- * a prefix, parentheses, and {@code ~} for edits or slop. Invalid parts are ignored. Lucene's parser can not be used: it joins clauses while it
- * parses, and only a shard knows which of them have tokens.
+ * Parses the syntax of {@code simple_query_string}: {@code +} for AND, {@code |} for OR, {@code -} for NOT, quotes for
+ * phrases, {@code *} after a prefix, parentheses, and {@code ~} for edits or slop. Invalid parts are ignored. Lucene's
+ * parser can not be used: it joins clauses while it parses, and only a shard knows which of them have tokens.
  */
 final class SimpleQueryParser {
-    /** The operators that the parameter {@code flags} enables, in the order of their bits. Disabled operators are ordinary text. */
+    /**
+     * The operators that the parameter {@code flags} enables, in the order of their bits. Disabled operators are
+     * ordinary text.
+     */
     enum Feature {
         AND,
         NOT,

@@ -18,11 +18,14 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reduces the partial aggregation results of the shards of one search to one result, and limits the number of buckets in the response. Without any
- * partial result it returns the result of an empty index.
+ * Reduces the partial aggregation results of the shards of one search to one result, and limits the number of buckets
+ * in the response. Without any partial result it returns the result of an empty index.
  */
 public final class AggregationReducer {
-    /** The heap of a result for which no shard has sent anything. All others are about as large as their parts, which are paid for. */
+    /**
+     * The heap of a result for which no shard has sent anything. All others are about as large as their parts, which
+     * are paid for.
+     */
     private static final int EMPTY_RESULT_BYTES = 160;
 
     private static final Scripts INLINE_SCRIPTS = new Scripts(_ -> ClusterState.UNKNOWN);
@@ -36,7 +39,10 @@ public final class AggregationReducer {
 
     private long buckets;
 
-    /** @param maxBuckets how many buckets may be merged, with those that {@code min_doc_count} removes then ({@code search.max_buckets}) */
+    /**
+     * @param maxBuckets how many buckets may be merged, with those that {@code min_doc_count} removes then
+     *     ({@code search.max_buckets})
+     */
     public AggregationReducer(int maxBuckets, MemoryAccount memory, Scripts scripts) {
         this.scripts = scripts;
         this.memory = memory.inSteps();
@@ -173,7 +179,8 @@ public final class AggregationReducer {
     }
 
     /**
-     * Returns the bounds that a shard resolved for a range aggregation. They are the same in every bucket of its parent.
+     * Returns the bounds that a shard resolved for a range aggregation. They are the same in every bucket of its
+     * parent.
      *
      * @param shards the partial results of one bucket
      * @return null if no shard has sent a partial result for this aggregation so far

@@ -27,7 +27,10 @@ public final class AggregationWriter {
     private final boolean typedKeys;
     private final BucketWriter buckets;
 
-    /** @param typedKeys whether names have their type as a prefix, such as {@code avg#price}. Some clients need it to deserialize responses. */
+    /**
+     * @param typedKeys whether names have their type as a prefix, such as {@code avg#price}. Some clients need it to
+     *     deserialize responses.
+     */
     public AggregationWriter(JsonGenerator json, boolean typedKeys, TopHitsWriter topHits) {
         this.topHits = topHits;
         this.json = json;

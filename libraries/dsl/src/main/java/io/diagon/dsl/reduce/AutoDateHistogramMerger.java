@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Merges {@code auto_date_histogram}. Finds the smallest unit, and the lowest number of these units for each bucket, with which the response has
- * no more buckets than requested.
+ * Merges {@code auto_date_histogram}. Finds the smallest unit, and the lowest number of these units for each bucket,
+ * with which the response has no more buckets than requested.
  */
 final class AutoDateHistogramMerger {
     /** @param counts how many of these units a bucket can have */

@@ -27,7 +27,9 @@ final class CompositeKeys {
         }
     }
 
-    /** Dates of {@code composite} are numbers, unless the request has a format or they come from a {@code histogram}. */
+    /**
+     * Dates of {@code composite} are numbers, unless the request has a format or they come from a {@code histogram}.
+     */
     private static ValueFormatter formatter(KeySource source, ValueFormat format, boolean composite) {
         if (source.hasDateHistogram()) {
             String pattern = source.getDateHistogram().getSource().getFormat();

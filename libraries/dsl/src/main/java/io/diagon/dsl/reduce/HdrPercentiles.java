@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Merges the HDR histograms of shards, and reads percentiles and ranks from them. The results are those of the library HdrHistogram, but its arrays
- * would take up to several megabytes for each bucket.
+ * Merges the HDR histograms of shards, and reads percentiles and ranks from them. The results are those of the library
+ * HdrHistogram, but its arrays would take up to several megabytes for each bucket.
  */
 final class HdrPercentiles {
     private final TreeMap<Double, Long> counts = new TreeMap<>();
@@ -59,7 +59,9 @@ final class HdrPercentiles {
         return width(counts.tailMap(0.0, false).firstKey());
     }
 
-    /** Returns the percentage of the values whose cell is not above that of the value, or NaN if there are no values. */
+    /**
+     * Returns the percentage of the values whose cell is not above that of the value, or NaN if there are no values.
+     */
     double rank(double value) {
         double below = 0;
         for (long count : counts.headMap(value, true).values()) {

@@ -11,7 +11,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.DoubleUnaryOperator;
 
-/** Merges {@code histogram} and {@code date_histogram}, and adds empty buckets. Keys are doubles, which represent milliseconds exactly. */
+/**
+ * Merges {@code histogram} and {@code date_histogram}, and adds empty buckets. Keys are doubles, which represent
+ * milliseconds exactly.
+ */
 final class HistogramMerger {
     private final Aggregation aggregation;
     private final AggregationReducer reducer;

@@ -8,9 +8,10 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges cardinality sketches and estimates their number of distinct values. A small sketch is a list of hashes; a large one has
- * HyperLogLog registers. The estimator of Ertl (New cardinality estimation algorithms for HyperLogLog sketches, 2017) needs no bias table.
- * The engine's estimator is the same, because shards choose their first terms by it.
+ * Merges cardinality sketches and estimates their number of distinct values. A small sketch is a list of hashes; a
+ * large one has HyperLogLog registers. The estimator of Ertl (New cardinality estimation algorithms for HyperLogLog
+ * sketches, 2017) needs no bias table. The engine's estimator is the same, because shards choose their first terms by
+ * it.
  */
 final class HyperLogLog {
     private HyperLogLog() {}
@@ -73,7 +74,9 @@ final class HyperLogLog {
         registers[index] = (byte) Math.max(registers[index], rank);
     }
 
-    /** Merges a register of a sketch with higher precision. Its additional index bits become the first bits of the rank. */
+    /**
+     * Merges a register of a sketch with higher precision. Its additional index bits become the first bits of the rank.
+     */
     private static void addRegister(byte[] registers, int index, byte rank, int from, int to) {
         if (rank == 0) {
             return;

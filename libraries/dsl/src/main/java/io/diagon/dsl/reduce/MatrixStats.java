@@ -8,8 +8,8 @@ import java.util.function.ToDoubleFunction;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Merges and writes {@code matrix_stats}. The moments are merged as by Pébay, "Formulas for Robust, One-Pass Parallel Computation of Covariances and
- * Arbitrary-Order Statistical Moments" (2008).
+ * Merges and writes {@code matrix_stats}. The moments are merged as by Pébay, "Formulas for Robust, One-Pass Parallel
+ * Computation of Covariances and Arbitrary-Order Statistical Moments" (2008).
  */
 final class MatrixStats {
     private MatrixStats() {}

@@ -6,7 +6,10 @@ import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.TermsAggregation;
 import java.util.List;
 
-/** Merges the aggregations of some shards into what one shard with all their documents could have returned, for a later reduce with the other shards. */
+/**
+ * Merges the aggregations of some shards into what one shard with all their documents could have returned, for a later
+ * reduce with the other shards.
+ */
 public final class PartialReduce {
     private final Aggregation aggregations;
 

@@ -13,7 +13,10 @@ final class Percentiles {
         return aggregation.hasPercentiles() ? aggregation.getPercentiles() : aggregation.getPercentileRanks();
     }
 
-    /** Returns the function from a percentage to its percentile, or from a value to its rank. The result is NaN if there are no values. */
+    /**
+     * Returns the function from a percentage to its percentile, or from a value to its rank. The result is NaN if there
+     * are no values.
+     */
     static DoubleUnaryOperator results(Aggregation aggregation, PartialAggregation partial) {
         PercentilesAggregation request = request(aggregation);
         boolean ranks = aggregation.hasPercentileRanks();

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
-/** Merges {@code range}, {@code date_range} and {@code filters}. Every shard returns all their buckets in the order of the request. */
+/**
+ * Merges {@code range}, {@code date_range} and {@code filters}. Every shard returns all their buckets in the order of
+ * the request.
+ */
 final class RangeMerger {
     private RangeMerger() {}
 

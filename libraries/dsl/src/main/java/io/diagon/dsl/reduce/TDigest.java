@@ -7,8 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Merges the t-digests (Dunning and Ertl 2019) that the engines of the shards have built. Coordinators also run on platforms without the engine's
- * native library, so they merge in Java. The engine's {@code quantile} returns the same values, because shards choose their first terms by them.
+ * Merges the t-digests (Dunning and Ertl 2019) that the engines of the shards have built. Coordinators also run on
+ * platforms without the engine's native library, so they merge in Java. The engine's {@code quantile} returns the same
+ * values, because shards choose their first terms by them.
  */
 final class TDigest {
     private final PercentilesPartial digest;
@@ -86,7 +87,10 @@ final class TDigest {
         return k >= Math.PI / 2 ? 1 : (Math.sin(k) + 1) / 2;
     }
 
-    /** Interpolates between centroids. Single values, the minimum and the maximum are exact. Returns NaN if there are no values. */
+    /**
+     * Interpolates between centroids. Single values, the minimum and the maximum are exact. Returns NaN if there are no
+     * values.
+     */
     double quantile(double quantile) {
         int count = digest.getMeansCount();
         if (count == 0) {

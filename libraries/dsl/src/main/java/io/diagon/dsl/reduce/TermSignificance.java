@@ -7,7 +7,8 @@ import io.diagon.script.Scripts;
 import java.util.Objects;
 
 /**
- * How much more frequent a term is in the documents of a bucket than in the background. The engine computes the same of the documents of a shard.
+ * How much more frequent a term is in the documents of a bucket than in the background. The engine computes the same of
+ * the documents of a shard.
  *
  * @param with number of documents in the bucket with the term
  * @param without the others of the bucket
@@ -55,7 +56,8 @@ record TermSignificance(double with, double without, double othersWith, double o
         if (othersWith < 0 || others < othersWith) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
-                    "the background does not include all documents in the bucket. If it is intentional, set \"background_is_superset\": false");
+                    "the background does not include all documents in the bucket. If it is intentional, "
+                            + "set \"background_is_superset\": false");
         }
         return new TermSignificance(count, (double) documents - count, othersWith, (double) others - othersWith);
     }
@@ -98,7 +100,8 @@ record TermSignificance(double with, double without, double othersWith, double o
     /**
      * The part of a group of documents.
      *
-     * @param sameTerm number of documents that have the term, or do not have it, like those of the group, but differ in the bucket
+     * @param sameTerm number of documents that have the term, or do not have it, like those of the group, but differ in
+     *     the bucket
      * @param sameBucket the same with term and bucket exchanged
      */
     private double part(double group, double sameTerm, double sameBucket) {

@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Merges {@code terms}. If a shard returned {@code shard_size} terms, any other term can have up to as many documents there as its last bucket.
- * The sum of these bounds is the error of the document counts ({@code doc_count_error_upper_bound}).
+ * Merges {@code terms}. If a shard returned {@code shard_size} terms, any other term can have up to as many documents
+ * there as its last bucket. The sum of these bounds is the error of the document counts
+ * ({@code doc_count_error_upper_bound}).
  *
  * <p>{@code significant_terms} are merged the same way, but keep the terms with the highest score.
  */
@@ -71,8 +72,8 @@ final class TermsMerger {
     }
 
     /**
-     * Keeps the top buckets in the order of the request. Only their sub-aggregations are merged, unless the order depends on
-     * sub-aggregations.
+     * Keeps the top buckets in the order of the request. Only their sub-aggregations are merged, unless the order
+     * depends on sub-aggregations.
      */
     private TermsPartial.Builder keepTopBuckets(List<Bucket> buckets, long shardsOtherDocCount, long errors) {
         buckets.removeIf(bucket -> bucket.docCount < terms.getMinDocCount()
@@ -203,7 +204,10 @@ final class TermsMerger {
             errorsOfItsShards = sum(errorsOfItsShards, shardError);
         }
 
-        /** @param errors the sum of the errors of all shards. Those of the shards that returned this bucket do not apply to it. */
+        /**
+         * @param errors the sum of the errors of all shards. Those of the shards that returned this bucket do not apply
+         *     to it.
+         */
         TermsPartial.Bucket write(long errors) {
             long error = errors == UNKNOWN || ownErrors == UNKNOWN || errorsOfItsShards == UNKNOWN
                     ? UNKNOWN

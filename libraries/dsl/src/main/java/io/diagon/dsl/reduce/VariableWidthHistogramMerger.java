@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Merges {@code variable_width_histogram}: joins the two closest buckets until there are no more than requested. The key of a bucket is its mean. */
+/**
+ * Merges {@code variable_width_histogram}: joins the two closest buckets until there are no more than requested. The
+ * key of a bucket is its mean.
+ */
 final class VariableWidthHistogramMerger {
     private VariableWidthHistogramMerger() {}
 

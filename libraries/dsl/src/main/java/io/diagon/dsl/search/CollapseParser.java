@@ -65,7 +65,8 @@ final class CollapseParser {
                 && (shard.getSortCount() != 1 || !shard.getSort(0).getField().equals(field))) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
-                    "cannot use `collapse` in conjunction with `search_after`, unless the collapse field is the only sort field");
+                    "cannot use `collapse` in conjunction with `search_after`, "
+                            + "unless the collapse field is the only sort field");
         }
         if (shard.getRescoresCount() > 0) {
             throw new SearchException(

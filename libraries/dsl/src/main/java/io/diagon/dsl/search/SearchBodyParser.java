@@ -308,7 +308,10 @@ public final class SearchBodyParser {
         return field.build();
     }
 
-    /** A request with {@code stored_fields} returns {@code _source} only if they list it, or if the request asks for it otherwise. */
+    /**
+     * A request with {@code stored_fields} returns {@code _source} only if they list it, or if the request asks for it
+     * otherwise.
+     */
     public static void storedFields(List<String> names, SearchBody.Builder body) {
         boolean none = names.contains("_none_");
         if (none && names.size() > 1) {

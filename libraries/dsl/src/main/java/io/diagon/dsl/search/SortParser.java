@@ -138,7 +138,10 @@ public final class SortParser {
                 .build();
     }
 
-    /** Parses {@code _geo_distance}. The member without a known name is the field, with the points that distances are measured from. */
+    /**
+     * Parses {@code _geo_distance}. The member without a known name is the field, with the points that distances are
+     * measured from.
+     */
     private static SortField distance(Json options, QueryContext context) {
         SortField.Builder field = SortField.newBuilder();
         GeoDistance.Builder distance = field.getDistanceBuilder().setUnitMeters(1);

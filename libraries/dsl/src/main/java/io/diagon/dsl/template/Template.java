@@ -9,9 +9,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A mustache template. {@code {{name}}} is the value of a name, escaped as in a JSON string; {@code {{{name}}}} is not escaped. Sections such as {@code
- * {{#name}}…{{/name}}} repeat for the elements of a list. {@code {{#toJson}}name{{/toJson}}} and {@code {{#join}}name{{/join}}} write a whole object or
- * list. Partial templates and other delimiters are rejected.
+ * A mustache template. {@code {{name}}} is the value of a name, escaped as in a JSON string; {@code {{{name}}}} is not
+ * escaped. Sections such as {@code {{#name}}…{{/name}}} repeat for the elements of a list. {@code
+ * {{#toJson}}name{{/toJson}}} and {@code {{#join}}name{{/join}}} write a whole object or list. Partial templates and
+ * other delimiters are rejected.
  *
  * <p>Values are looked up in maps and lists only: a template never calls a method of a value. Immutable.
  */

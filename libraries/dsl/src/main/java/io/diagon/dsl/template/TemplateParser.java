@@ -60,7 +60,9 @@ final class TemplateParser {
         }
     }
 
-    /** Returns the text of the tag without its braces, except for the third brace at the start. Moves behind the tag. */
+    /**
+     * Returns the text of the tag without its braces, except for the third brace at the start. Moves behind the tag.
+     */
     private String tag(int open) {
         boolean isTriple = source.startsWith("{{{", open);
         int close = source.indexOf(isTriple ? "}}}" : "}}", open + 2);

@@ -6,7 +6,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up the names of a template: in the value of the innermost section, then in those around it, and then in the model. */
+/**
+ * Looks up the names of a template: in the value of the innermost section, then in those around it, and then in the
+ * model.
+ */
 final class TemplateScope {
     /** Sections over lists within each other repeat very often, even if they write nothing. */
     private static final int MAX_PARTS = 1_000_000;

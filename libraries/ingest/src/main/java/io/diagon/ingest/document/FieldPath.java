@@ -6,8 +6,8 @@ import io.diagon.script.runtime.JsonMaps;
 import java.util.List;
 
 /**
- * The path of a field, such as {@code user.names.0}. It starts at the source and the metadata, or with {@code _ingest.} at the metadata of the
- * ingestion.
+ * The path of a field, such as {@code user.names.0}. It starts at the source and the metadata, or with {@code _ingest.}
+ * at the metadata of the ingestion.
  *
  * @param text the path in error messages
  */

@@ -17,7 +17,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a processor or a pipeline. Each option is taken out when it is read, so that those that are left are unknown. */
+/**
+ * The options of a processor or a pipeline. Each option is taken out when it is read, so that those that are left are
+ * unknown.
+ */
 public final class ProcessorOptions {
     private static final String MISSING = "required property is missing";
 

@@ -25,8 +25,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code attachment} processor. Apache Tika runs in a child process with a heap and a time of its own, because a small file can make a parser use any
- * amount of either. The price is a start of a second or two, and one file at a time. {@code TextExtractor} describes the messages. Thread-safe.
+ * The {@code attachment} processor. Apache Tika runs in a child process with a heap and a time of its own, because a
+ * small file can make a parser use any amount of either. The price is a start of a second or two, and one file at a
+ * time. {@code TextExtractor} describes the messages. Thread-safe.
  */
 final class Attachments {
 

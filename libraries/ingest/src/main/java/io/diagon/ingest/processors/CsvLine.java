@@ -8,7 +8,10 @@ import io.diagon.ingest.pipeline.ProcessorOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code csv} processor: reads fields from one line of comma-separated values. Columns without a target field are ignored. */
+/**
+ * The {@code csv} processor: reads fields from one line of comma-separated values. Columns without a target field are
+ * ignored.
+ */
 final class CsvLine implements Operation {
     private final Field field;
     private final char quote;

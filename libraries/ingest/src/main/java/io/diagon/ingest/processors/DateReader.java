@@ -13,7 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads dates of one format of the {@code date} processor: {@code ISO8601}, {@code UNIX}, {@code UNIX_MS}, {@code TAI64N}, or a pattern. */
+/**
+ * Reads dates of one format of the {@code date} processor: {@code ISO8601}, {@code UNIX}, {@code UNIX_MS},
+ * {@code TAI64N}, or a pattern.
+ */
 final class DateReader {
     private static final Pattern OFFSET = Pattern.compile("T.*([+-]\\d{2}(?::?\\d{2})?)$");
 
@@ -72,7 +75,10 @@ final class DateReader {
         return offset.find() ? time.withZoneSameInstant(ZoneOffset.of(offset.group(1))) : time;
     }
 
-    /** Seconds since 1970 in the first 16 hexadecimal digits, nanoseconds in the last 8. The time is 10 seconds ahead of UTC. */
+    /**
+     * Seconds since 1970 in the first 16 hexadecimal digits, nanoseconds in the last 8. The time is 10 seconds ahead of
+     * UTC.
+     */
     private static long taiMillis(String text) {
         String digits = text.startsWith("@") ? text.substring(1) : text;
         long seconds = Long.parseLong(digits.substring(1, 16), 16);

@@ -25,8 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code geoip} processor. A missing database fails the documents that need it, not the pipeline: applications install their pipelines at their start,
- * and the operator may add the file later. Thread-safe.
+ * The {@code geoip} processor. A missing database fails the documents that need it, not the pipeline: applications
+ * install their pipelines at their start, and the operator may add the file later. Thread-safe.
  */
 final class GeoIp {
 

@@ -46,7 +46,10 @@ public final class Patterns {
         return Grok.BUILTIN_PATTERNS;
     }
 
-    /** Interrupts matches that take longer than a second. A cancellation moves its clock past that limit. It only runs while there are matches. */
+    /**
+     * Interrupts matches that take longer than a second. A cancellation moves its clock past that limit. It only runs
+     * while there are matches.
+     */
     private static MatcherWatchdog watchdog(BooleanSupplier isCancelled) {
         return MatcherWatchdog.newInstance(
                 CHECK_MILLIS,
@@ -57,7 +60,8 @@ public final class Patterns {
     }
 
     /**
-     * Compiles a pattern with the built-in definitions. A match ends with a {@link RuntimeException} after a second, or when it is cancelled.
+     * Compiles a pattern with the built-in definitions. A match ends with a {@link RuntimeException} after a second, or
+     * when it is cancelled.
      *
      * @param isCancelled is called by another thread
      */
@@ -144,7 +148,10 @@ public final class Patterns {
         return length;
     }
 
-    /** One expression with an alternative for each pattern. If the match is traced, each is a group with its position as its name. */
+    /**
+     * One expression with an alternative for each pattern. If the match is traced, each is a group with its position as
+     * its name.
+     */
     private static String combined(List<String> patterns, boolean traces) {
         if (patterns.size() == 1) {
             return patterns.getFirst();

@@ -11,8 +11,9 @@ import java.util.regex.PatternSyntaxException;
 /**
  * A regular expression of a user. Some expressions take exponential time, so a match is stopped after a second.
  *
- * <p>RE2/J would need no limit, but has neither lookarounds nor backreferences, which pipelines for OpenSearch may use. The limit costs a virtual call per
- * character. Short expressions without operators can not take long, and do not pay for it.
+ * <p>RE2/J would need no limit, but has neither lookarounds nor backreferences, which pipelines for OpenSearch may use.
+ * The limit costs a virtual call per character. Short expressions without operators can not take long, and do not pay
+ * for it.
  */
 public final class Regex {
     /** A part takes 50 bytes of heap, however short it is. */

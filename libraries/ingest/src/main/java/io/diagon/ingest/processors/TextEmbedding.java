@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The processor {@code text_embedding}. As in OpenSearch, {@code field_map} may be nested like the document, a target is beside its source, and a list of
- * texts becomes a list of objects with the member {@code knn}.
+ * The processor {@code text_embedding}. As in OpenSearch, {@code field_map} may be nested like the document, a target
+ * is beside its source, and a list of texts becomes a list of objects with the member {@code knn}.
  */
 final class TextEmbedding implements Operation {
     /** About the length of one value in JSON. */

@@ -23,7 +23,9 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.dataformat.yaml.YAMLFactory;
 
-/** Recognises browsers, operating systems and devices by the regular expressions of the uap-core project. Thread-safe. */
+/**
+ * Recognises browsers, operating systems and devices by the regular expressions of the uap-core project. Thread-safe.
+ */
 final class UserAgentPatterns {
     private static final String RESOURCE = "/ua_parser/regexes.yaml";
     /** Recognising an agent takes about a thousand regular expressions, so the most recent ones are remembered. */

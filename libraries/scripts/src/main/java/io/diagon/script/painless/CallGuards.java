@@ -18,7 +18,10 @@ import org.objectweb.asm.tree.TypeInsnNode;
 import org.opensearch.painless.DefBootstrap;
 import org.opensearch.painless.WriterConstants;
 
-/** Rewrites a method of a script so that {@link LibraryCalls} sees the arguments of each call that may take long or allocate much. */
+/**
+ * Rewrites a method of a script so that {@link LibraryCalls} sees the arguments of each call that may take long or
+ * allocate much.
+ */
 final class CallGuards {
     private static final String CHECKS = Type.getInternalName(LibraryCalls.class);
     private static final Type OBJECT = Type.getType(Object.class);

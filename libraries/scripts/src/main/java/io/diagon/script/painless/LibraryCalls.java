@@ -22,8 +22,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the cost of a call into Java's library before it is made, because the sandbox can not stop it later. Most calls cost as much as the size of their
- * arguments. This class knows the others by name, since the receiver of a call may have any type. Compiled scripts call its public methods.
+ * Estimates the cost of a call into Java's library before it is made, because the sandbox can not stop it later. Most
+ * calls cost as much as the size of their arguments. This class knows the others by name, since the receiver of a call
+ * may have any type. Compiled scripts call its public methods.
  */
 public final class LibraryCalls {
     private static final int MAX_DIGITS = 2000;

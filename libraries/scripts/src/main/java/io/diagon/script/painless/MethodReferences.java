@@ -4,8 +4,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The methods that a script may name in a reference such as {@code String::length}. Painless links references at run time, so {@link CallGuards} can not
- * check their calls. Only methods whose work and result are at most linear in their arguments are listed. Lambdas can call all others.
+ * The methods that a script may name in a reference such as {@code String::length}. Painless links references at run
+ * time, so {@link CallGuards} can not check their calls. Only methods whose work and result are at most linear in their
+ * arguments are listed. Lambdas can call all others.
  */
 final class MethodReferences {
     private static final Set<String> SCALAR_TYPES =
@@ -17,9 +18,13 @@ final class MethodReferences {
     private static final Pattern OF_ANY_RECEIVER =
             Pattern.compile("add|get|containsKey|equals|equalsIgnoreCase|startsWith|endsWith|size|length|isEmpty");
 
-    /** These may visit their receiver, so it has to be an argument, whose size the call that takes the reference has checked. */
+    /**
+     * These may visit their receiver, so it has to be an argument, whose size the call that takes the reference has
+     * checked.
+     */
     private static final Pattern OF_CHECKED_RECEIVER = Pattern.compile(
-            "(get|is|compare)[A-Z]\\w*|[a-z]+Value|compare|valueOf|toString|hashCode|toLowerCase|toUpperCase|trim|nonNull"
+            "(get|is|compare)[A-Z]\\w*|[a-z]+Value|compare|valueOf|toString|hashCode|toLowerCase|toUpperCase|"
+                    + "trim|nonNull"
                     + "|min|max|abs|negate|subtract|stream|keySet|values|entrySet|toInstant|toEpochMilli|toLocalDate");
 
     private MethodReferences() {}

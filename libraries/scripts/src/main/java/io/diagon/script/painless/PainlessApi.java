@@ -9,7 +9,10 @@ import org.opensearch.painless.spi.Allowlist;
 import org.opensearch.painless.spi.AllowlistClass;
 import org.opensearch.painless.spi.AllowlistLoader;
 
-/** The classes and methods that scripts may use: those of OpenSearch, without a few whose time or memory the sandbox can not bound. */
+/**
+ * The classes and methods that scripts may use: those of OpenSearch, without a few whose time or memory the sandbox can
+ * not bound.
+ */
 final class PainlessApi {
     private static final Set<String> WITHOUT_MEMBERS = Set.of(
             "java.lang.StackTraceElement",

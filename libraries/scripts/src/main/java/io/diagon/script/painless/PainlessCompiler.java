@@ -38,7 +38,10 @@ import org.opensearch.painless.symbol.Decorations;
 import org.opensearch.painless.symbol.ScriptScope;
 import org.opensearch.script.ScriptException;
 
-/** Runs the phases of OpenSearch's compiler. Its own driver loads a class at once, so the sandbox could not rewrite the bytecode. */
+/**
+ * Runs the phases of OpenSearch's compiler. Its own driver loads a class at once, so the sandbox could not rewrite the
+ * bytecode.
+ */
 public final class PainlessCompiler {
     /** How often a regular expression may read each character; the default of OpenSearch. */
     private static final int REGEX_LIMIT_FACTOR = 6;

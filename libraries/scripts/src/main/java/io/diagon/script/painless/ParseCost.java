@@ -18,8 +18,9 @@ import org.antlr.v4.runtime.TokenStream;
 import org.antlr.v4.runtime.atn.PredictionContextCache;
 
 /**
- * Bounds the memory and the time of ANTLR, whose lookahead can take gigabytes for a small script. OpenSearch's parser takes only a text, so a trial parses
- * the same text from tokens that count. The trial fills the caches of the parser, which makes the second parse cheap. Used by platform threads.
+ * Bounds the memory and the time of ANTLR, whose lookahead can take gigabytes for a small script. OpenSearch's parser
+ * takes only a text, so a trial parses the same text from tokens that count. The trial fills the caches of the parser,
+ * which makes the second parse cheap. Used by platform threads.
  */
 final class ParseCost {
     /** Allocated by one parse, and by all parses until the caches are emptied. The caches keep about a sixth of it. */

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.opensearch.index.fielddata.ScriptDocValues;
 
 /**
- * The classes that compiled scripts extend, one for each kind of context. Painless reads them by reflection: each getter is a variable, and {@code execute}
- * gives the type of the result.
+ * The classes that compiled scripts extend, one for each kind of context. Painless reads them by reflection: each
+ * getter is a variable, and {@code execute} gives the type of the result.
  */
 @SuppressWarnings("MutablePublicArray") // Painless requires PARAMETERS
 public abstract class ScriptBase {

@@ -3,8 +3,8 @@ package io.diagon.script.painless;
 import java.util.Objects;
 
 /**
- * The statistics of terms in scripts that score. Painless needs a class for each function. The engine returns each statistic as a column, whose name has
- * the statistic, the field and the term.
+ * The statistics of terms in scripts that score. Painless needs a class for each function. The engine returns each
+ * statistic as a column, whose name has the statistic, the field and the term.
  */
 public final class TermStatistics {
     private TermStatistics() {}

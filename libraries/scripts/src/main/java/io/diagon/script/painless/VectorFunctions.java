@@ -6,8 +6,8 @@ import java.util.function.DoubleBinaryOperator;
 import org.opensearch.index.fielddata.ScriptDocValues;
 
 /**
- * The functions of OpenSearch's k-NN plugin that compare a list of numbers with the vector of a document. They throw IllegalArgumentException if the
- * dimensions differ, or if the document has no vector.
+ * The functions of OpenSearch's k-NN plugin that compare a list of numbers with the vector of a document. They throw
+ * IllegalArgumentException if the dimensions differ, or if the document has no vector.
  */
 public final class VectorFunctions {
 

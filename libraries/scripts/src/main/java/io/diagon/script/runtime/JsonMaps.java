@@ -24,8 +24,8 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 
 /**
- * Converts JSON to maps, lists, strings, numbers, booleans and null, and back. An integer is the smallest of {@link Integer}, {@link Long} and {@link
- * BigInteger} that holds it; all other numbers are a {@link Double}.
+ * Converts JSON to maps, lists, strings, numbers, booleans and null, and back. An integer is the smallest of
+ * {@link Integer}, {@link Long} and {@link BigInteger} that holds it; all other numbers are a {@link Double}.
  */
 public final class JsonMaps {
     /** The heap that a byte of JSON takes as a map. It is about 3 for texts, and 20 for empty objects. */

@@ -30,7 +30,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.opensearch.common.geo.GeoPoint;
 
-/** Copies what a script has made into the values of {@link JsonMaps}. Nothing else leaves the sandbox: no cycle, no lambda, nothing huge. */
+/**
+ * Copies what a script has made into the values of {@link JsonMaps}. Nothing else leaves the sandbox: no cycle, no
+ * lambda, nothing huge.
+ */
 public final class PlainValues {
     private static final DateTimeFormatter DATE = new DateTimeFormatterBuilder()
             .appendPattern("uuuu-MM-dd'T'HH:mm:ss")

@@ -4,14 +4,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds regular expressions such as {@code (|)(|)(|)…} and {@code ((){1000}){1000}}. Matches are limited when they read a character, but these run for long
- * without reading one.
+ * Finds regular expressions such as {@code (|)(|)(|)…} and {@code ((){1000}){1000}}. Matches are limited when they read
+ * a character, but these run for long without reading one.
  */
 public final class EmptyMatches {
     private static final double MAX_WAYS = 10_000;
     private static final Pattern TOKEN = Pattern.compile(
             "(?s)(?<open>\\((?:\\?(?:<?[=!]|<\\w+>|[a-zA-Z-]*:|>)?)?)|\\{(?<least>\\d+)(?:,\\d*)?}[?+]?|[?*+][?+]?"
-                    + "|(?<empty>[$^\\s]|\\\\[bBAGZz1-9]|\\\\k<\\w+>|\\\\Q\\\\E)|\\[\\^?]?(?:[^]\\\\]++|\\\\.)*+]|\\\\[pPx]\\{\\w+}|\\\\?.");
+                    + "|(?<empty>[$^\\s]|\\\\[bBAGZz1-9]|\\\\k<\\w+>|\\\\Q\\\\E)|\\[\\^?]?(?:[^]\\\\]++|\\\\.)*+]|"
+                    + "\\\\[pPx]\\{\\w+}|\\\\?.");
 
     private final Matcher tokens;
     private double most;

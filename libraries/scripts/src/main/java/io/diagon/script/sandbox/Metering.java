@@ -23,7 +23,10 @@ import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TableSwitchInsnNode;
 import org.objectweb.asm.tree.TryCatchBlockNode;
 
-/** Rewrites compiled code so that it reports its functions and loops to the {@link Sandbox}. Each counts with its whole length, which is an upper bound. */
+/**
+ * Rewrites compiled code so that it reports its functions and loops to the {@link Sandbox}. Each counts with its whole
+ * length, which is an upper bound.
+ */
 public final class Metering {
     private static final int MIN_LOOP_COST = 20;
 
@@ -54,7 +57,10 @@ public final class Metering {
         return call("count", instructions);
     }
 
-    /** Counts one instruction for each KiB of a size. The size is the second operand from the top of the stack, and stays there. */
+    /**
+     * Counts one instruction for each KiB of a size. The size is the second operand from the top of the stack, and
+     * stays there.
+     */
     public static InsnList countSize() {
         InsnList code = new InsnList();
         code.add(new InsnNode(Opcodes.SWAP));

@@ -11,10 +11,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The limits of the code that runs on one thread. A run is one call of a script, or of a WASM function for a block of documents.
+ * The limits of the code that runs on one thread. A run is one call of a script, or of a WASM function for a block of
+ * documents.
  *
- * <p>{@link Metering} makes the code count its instructions. Clocks cost more than most scripts, so they are only read at checkpoints, which short runs
- * never reach.
+ * <p>{@link Metering} makes the code count its instructions. Clocks cost more than most scripts, so they are only read
+ * at checkpoints, which short runs never reach.
  */
 public final class Sandbox {
     /** What a run may allocate, garbage included. Also limits what the scripts of a request keep. */

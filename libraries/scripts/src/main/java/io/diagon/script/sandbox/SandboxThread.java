@@ -7,7 +7,10 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the code of users, except that of token filters. It has a low priority, so that busy scripts leave the processors to other requests. */
+/**
+ * Runs the code of users, except that of token filters. It has a low priority, so that busy scripts leave the
+ * processors to other requests.
+ */
 public final class SandboxThread extends Thread {
     /** With this nice value, Linux gives a thread a tenth of the time of an ordinary one while both are busy. */
     private static final int NICE = 10;

@@ -2,9 +2,15 @@ package io.diagon.script.sandbox;
 
 import java.util.regex.Pattern;
 
-/** Compiles the regular expressions of users, in linear time. The caller limits their matches by the characters that they read. */
+/**
+ * Compiles the regular expressions of users, in linear time. The caller limits their matches by the characters that
+ * they read.
+ */
 public final class UserPatterns {
-    /** For a literal at the beginning, {@link Pattern} builds tables for Boyer-Moore. They speed up matches, but take quadratic time to build. */
+    /**
+     * For a literal at the beginning, {@link Pattern} builds tables for Boyer-Moore. They speed up matches, but take
+     * quadratic time to build.
+     */
     private static final int MAX_LENGTH_WITH_TABLES = 1000;
 
     private UserPatterns() {}

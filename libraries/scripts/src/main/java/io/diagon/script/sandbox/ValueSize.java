@@ -12,8 +12,8 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the bytes of a value as text. A list that is contained twice counts twice, because writing, hashing and comparing visit it twice. So the size
- * also bounds the time of these.
+ * Estimates the bytes of a value as text. A list that is contained twice counts twice, because writing, hashing and
+ * comparing visit it twice. So the size also bounds the time of these.
  */
 public final class ValueSize {
     private static final int MAX_DEPTH = 1000;

@@ -14,7 +14,10 @@ import org.opensearch.index.fielddata.ScriptDocValues;
 import org.opensearch.index.fielddata.SortedBinaryDocValues;
 import org.opensearch.index.fielddata.SortedNumericDoubleValues;
 
-/** Presents a column of the engine as the doc values that the classes of OpenSearch's script API read. Documents are positions in the block. */
+/**
+ * Presents a column of the engine as the doc values that the classes of OpenSearch's script API read. Documents are
+ * positions in the block.
+ */
 final class ColumnValues extends AbstractSortedNumericDocValues {
     private final BlockColumn column;
     private int next;

@@ -18,7 +18,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.opensearch.index.fielddata.ScriptDocValues;
 
-/** The variable {@code doc}. It reads a column when a script first asks for it in a block, so the name of a field may be computed. */
+/**
+ * The variable {@code doc}. It reads a column when a script first asks for it in a block, so the name of a field may be
+ * computed.
+ */
 final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
     private static final class Field {
         private final ScriptDocValues<?> values;
@@ -34,7 +37,9 @@ final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
     private int document;
     private @Nullable Map<String, @Nullable Object> source;
 
-    /** @param next null after a block, because the engine then frees its columns, while a script may have kept this map */
+    /**
+     * @param next null after a block, because the engine then frees its columns, while a script may have kept this map
+     */
     void setBlock(@Nullable DocumentBlock next) {
         block = next;
         fields.clear();
@@ -91,7 +96,10 @@ final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
         return Set.of();
     }
 
-    /** Returns the variable {@code params}, which also has {@code _source}. It is read-only, so that a script keeps nothing from one document to the next. */
+    /**
+     * Returns the variable {@code params}, which also has {@code _source}. It is read-only, so that a script keeps
+     * nothing from one document to the next.
+     */
     Map<String, @Nullable Object> params(Map<String, @Nullable Object> given) {
         Map<String, @Nullable Object> params = new HashMap<>();
         // The names in a script are interned too, so lookups compare no characters.

@@ -88,7 +88,9 @@ final class DocumentScript {
         return results;
     }
 
-    /** Returns the values that JSON objects have at the path of a derived field. An object without the path has null. */
+    /**
+     * Returns the values that JSON objects have at the path of a derived field. An object without the path has null.
+     */
     private List<@Nullable Object> atPath(List<?> objects) {
         List<@Nullable Object> values = new ArrayList<>();
         Sandbox.expect(PlainValues.checkSize(objects) * JsonMaps.HEAP_BYTES);

@@ -52,7 +52,10 @@ public final class MetricStates {
         return bytes;
     }
 
-    /** Runs the combine script. The result has OpenSearch's encoding, because JSON would lose the types of numbers, keys and sets. */
+    /**
+     * Runs the combine script. The result has OpenSearch's encoding, because JSON would lose the types of numbers, keys
+     * and sets.
+     */
     ByteString combine(int bucket) {
         Map<String, @Nullable Object> state = of(bucket);
         states.remove(bucket);

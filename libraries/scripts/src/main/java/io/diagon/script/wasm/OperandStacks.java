@@ -15,11 +15,15 @@ final class OperandStacks {
 
     private static final Pattern PUSHES = Pattern.compile(".*_CONST|LOCAL_GET|GLOBAL_GET|MEMORY_SIZE|CALL");
     private static final Pattern POPS = Pattern.compile(
-            "[IF]\\d+_(ADD|SUB|MUL|DIV|REM|AND|OR|XOR|SH[LR]|ROT[LR]|EQ|NE|[LG][TE]|MIN|MAX|STORE\\d*)(_[SU])?|DROP|SELECT|(LOCAL|GLOBAL)_SET|BR_IF");
+            "[IF]\\d+_(ADD|SUB|MUL|DIV|REM|AND|OR|XOR|SH[LR]|ROT[LR]|EQ|NE|[LG][TE]|MIN|MAX|STORE\\d*)(_[SU])?|DROP|"
+                    + "SELECT|(LOCAL|GLOBAL)_SET|BR_IF");
 
     private OperandStacks() {}
 
-    /** Uses an upper bound of the heights: arguments of calls, for example, stay on the stack until their block ends. Throws IllegalArgumentException. */
+    /**
+     * Uses an upper bound of the heights: arguments of calls, for example, stay on the stack until their block ends.
+     * Throws IllegalArgumentException.
+     */
     static void check(WasmModule module) {
         long copied = 0;
         for (FunctionBody body : module.codeSection().functionBodies()) {

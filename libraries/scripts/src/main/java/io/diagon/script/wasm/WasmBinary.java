@@ -7,8 +7,8 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /**
- * Checks the sizes in a module before Chicory parses it. Its parser allocates arrays by the counts that a module claims, so ten bytes could exhaust the heap.
- * The limits also bound the memory of the compiler.
+ * Checks the sizes in a module before Chicory parses it. Its parser allocates arrays by the counts that a module
+ * claims, so ten bytes could exhaust the heap. The limits also bound the memory of the compiler.
  */
 final class WasmBinary {
     private static final int MAX_MODULE_BYTES = 1 << 20;
@@ -29,7 +29,10 @@ final class WasmBinary {
         this.in = in;
     }
 
-    /** Returns the module without its custom sections, such as names and debug information. Throws IllegalArgumentException. */
+    /**
+     * Returns the module without its custom sections, such as names and debug information. Throws
+     * IllegalArgumentException.
+     */
     static byte[] checked(ByteString module) {
         require(module.size() <= MAX_MODULE_BYTES, "it has more than [" + MAX_MODULE_BYTES + "] bytes");
         WasmBinary binary = new WasmBinary(ByteBuffer.wrap(module.toByteArray()));

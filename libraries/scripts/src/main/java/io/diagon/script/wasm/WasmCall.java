@@ -24,8 +24,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A WASM function with the parameters of a request, for one thread. It copies the columns of a block into pages that it adds to the module's memory, so a
- * module needs no allocator. docs/guides/functions.md describes the layout.
+ * A WASM function with the parameters of a request, for one thread. It copies the columns of a block into pages that it
+ * adds to the module's memory, so a module needs no allocator. docs/guides/functions.md describes the layout.
  */
 public final class WasmCall {
     private static final Set<ValueFormat.Kind> NO_NUMBERS =
@@ -65,7 +65,10 @@ public final class WasmCall {
         return function.signature().returnsBoolean() ? (Object) (result != 0) : (Object) result;
     }
 
-    /** Writes one result for each document; NaN for those that lack a value. Of several values, the function gets the least. */
+    /**
+     * Writes one result for each document; NaN for those that lack a value. Of several values, the function gets the
+     * least.
+     */
     public void evaluate(DocumentBlock block, double[] results) {
         int count = prepare(block.size());
         List<@Nullable BlockColumn> columns = new ArrayList<>();
@@ -222,7 +225,10 @@ public final class WasmCall {
         return address;
     }
 
-    /** The module may have grown its memory too. The new pages then do not follow the earlier ones, and replace them for the next block. */
+    /**
+     * The module may have grown its memory too. The new pages then do not follow the earlier ones, and replace them for
+     * the next block.
+     */
     private int allocate(int bytes) {
         if (bytes >= end - free) {
             int first = memory.grow(bytes / Memory.PAGE_SIZE + 1) * Memory.PAGE_SIZE;

@@ -34,7 +34,10 @@ import org.objectweb.asm.tree.InsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/** A validated module, compiled to metered bytecode. Thread-safe. Each {@link WasmCall} has an instance with its own memory. */
+/**
+ * A validated module, compiled to metered bytecode. Thread-safe. Each {@link WasmCall} has an instance with its own
+ * memory.
+ */
 public final class WasmFunction {
     /** Of 64 KiB. */
     public static final int MAX_PAGES = 256;

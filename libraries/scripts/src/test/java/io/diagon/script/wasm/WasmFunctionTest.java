@@ -130,7 +130,9 @@ class WasmFunctionTest {
                 .isEqualTo("3.0");
     }
 
-    /** Runs the command in the first line of the example, with the first compiler that has the target and its linker. */
+    /**
+     * Runs the command in the first line of the example, with the first compiler that has the target and its linker.
+     */
     private byte[] build(String example, String... compilers) throws Exception {
         Path source = Files.copy(Path.of("../../docs/guides/examples", example), directory.resolve(example));
         String arguments = Files.readAllLines(source).getFirst().split(" ", 3)[2];

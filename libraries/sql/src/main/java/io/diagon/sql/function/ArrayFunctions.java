@@ -16,7 +16,10 @@ import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
-/** Functions of arrays. An array is like a field with several values: it has the type of its elements, and one level. Positions begin at 0. */
+/**
+ * Functions of arrays. An array is like a field with several values: it has the type of its elements, and one level.
+ * Positions begin at 0.
+ */
 public final class ArrayFunctions {
     private static final int MAX_BYTES = 8 << 20;
     private static final Set<String> MAKE_ARRAYS = Set.of(

@@ -10,7 +10,10 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Comparisons and the functions about null. A field with several values fulfills a comparison if one of them does, as in a search. */
+/**
+ * Comparisons and the functions about null. A field with several values fulfills a comparison if one of them does, as
+ * in a search.
+ */
 final class Conditions {
     private Conditions() {}
 

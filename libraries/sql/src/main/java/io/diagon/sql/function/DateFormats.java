@@ -125,7 +125,10 @@ final class DateFormats {
                 field.applyAsInt(ChronoField.NANO_OF_SECOND, 0));
     }
 
-    /** In an odd mode, weeks begin on Monday. With the bit 2, the days before the first week are in the last one of the year before, and not in week 0. */
+    /**
+     * In an odd mode, weeks begin on Monday. With the bit 2, the days before the first week are in the last one of the
+     * year before, and not in week 0.
+     */
     static int week(LocalDateTime time, int mode) {
         return time.get((mode & 2) == 0 ? weeks(mode).weekOfYear() : weeks(mode).weekOfWeekBasedYear());
     }

@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 
-/** The functions that take parts out of a text. The arguments of most are the text, a regular expression and the number of a group. */
+/**
+ * The functions that take parts out of a text. The arguments of most are the text, a regular expression and the number
+ * of a group.
+ */
 final class Extractions {
     private Extractions() {}
 

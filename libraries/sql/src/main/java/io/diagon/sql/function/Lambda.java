@@ -5,7 +5,10 @@ import java.util.List;
 import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
-/** The value of an argument such as {@code x -> x + 1}. In a plan it is a call, so Calcite sees the columns that its body reads. */
+/**
+ * The value of an argument such as {@code x -> x + 1}. In a plan it is a call, so Calcite sees the columns that its
+ * body reads.
+ */
 public interface Lambda {
     /** Its operands are the body and the numbers of the variables. */
     String FUNCTION = "lambda of";

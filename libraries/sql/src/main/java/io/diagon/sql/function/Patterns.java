@@ -40,7 +40,10 @@ public final class Patterns {
         return lower.toString();
     }
 
-    /** Returns -1 if the text lacks the part. {@link String#indexOf} may need the product of both lengths, and the garbage collector waits for it. */
+    /**
+     * Returns -1 if the text lacks the part. {@link String#indexOf} may need the product of both lengths, and the
+     * garbage collector waits for it.
+     */
     public static int indexOf(String text, String part, int from) {
         if ((long) text.length() * part.length() <= MAX_READS) {
             return text.indexOf(part, from);

@@ -52,7 +52,10 @@ public record Scalar(
         }
     }
 
-    /** Calcite treats the call as opaque. So it never rewrites a comparison in a way that is wrong for a field with several values. */
+    /**
+     * Calcite treats the call as opaque. So it never rewrites a comparison in a way that is wrong for a field with
+     * several values.
+     */
     public RexNode of(List<RexNode> arguments) {
         RelDataType type = RelTypes.of(
                 result.apply(arguments.stream().map(RelTypes::typeOf).toList()));

@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.calcite.rex.RexNode;
 
-/** An IP address is a text at run time. Comparisons, sorts and extremes use its key instead, which has the order of the addresses. */
+/**
+ * An IP address is a text at run time. Comparisons, sorts and extremes use its key instead, which has the order of the
+ * addresses.
+ */
 public record AddressOrder(ExpressionPlanner planner) {
     /** @param value the plan of the expression */
     public boolean isAddress(Expr expression, RexNode value) {

@@ -10,7 +10,10 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
-/** Calcite's estimates, with a check for cancellation. One rule orders all joins in a single call, and asks for these estimates in its loops. */
+/**
+ * Calcite's estimates, with a check for cancellation. One rule orders all joins in a single call, and asks for these
+ * estimates in its loops.
+ */
 final class CancellableEstimates extends RelMetadataQuery {
     private final Execution execution;
 

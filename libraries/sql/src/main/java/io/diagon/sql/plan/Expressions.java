@@ -120,7 +120,10 @@ public final class Expressions {
         return type.isWhole() && RelTypes.typeOf(value).isWhole() ? value : convert(value, type);
     }
 
-    /** Gives a constant the type of the value that it is compared with, unless that would change the result. A float is compared with a float. */
+    /**
+     * Gives a constant the type of the value that it is compared with, unless that would change the result. A float is
+     * compared with a float.
+     */
     private static RexNode adapt(RexLiteral constant, Type type, boolean isEquality) {
         Object value = RelTypes.valueOf(constant);
         if (value == null || type == Type.STRUCT || type == Type.UNDEFINED) {
@@ -169,7 +172,10 @@ public final class Expressions {
         return call("member of", object, literal(path));
     }
 
-    /** Turns long texts into calls with short names. Each use of a column copies its expression into the plan, and into the text of the plan. */
+    /**
+     * Turns long texts into calls with short names. Each use of a column copies its expression into the plan, and into
+     * the text of the plan.
+     */
     static List<RexNode> withoutLongTexts(List<RexNode> columns) {
         return new RexShuttle() {
             @Override

@@ -28,8 +28,8 @@ import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The aggregation of one query. Its select list is first translated over the input, with a made-up column for each aggregate. Then {@link #rewrite}
- * turns each expression into one over the groups.
+ * The aggregation of one query. Its select list is first translated over the input, with a made-up column for each
+ * aggregate. Then {@link #rewrite} turns each expression into one over the groups.
  */
 public final class Grouping {
     private record Call(

@@ -27,8 +27,9 @@ import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 
 /**
- * The function {@code nested} of SQL. In the select list and in {@code GROUP BY}, it makes a row for each object of its path. For any other path, it
- * stands for the values of all objects. {@code nested(path, condition)} holds if one object fulfills the whole condition.
+ * The function {@code nested} of SQL. In the select list and in {@code GROUP BY}, it makes a row for each object of its
+ * path. For any other path, it stands for the values of all objects. {@code nested(path, condition)} holds if one
+ * object fulfills the whole condition.
  */
 record NestedCalls(ExpressionPlanner planner) {
     private static final String NAME = "nested";
@@ -116,7 +117,10 @@ record NestedCalls(ExpressionPlanner planner) {
         return members;
     }
 
-    /** Applies {@code WHERE}, and makes the rows of objects. Conditions on other fields come first, so the engine can test them. */
+    /**
+     * Applies {@code WHERE}, and makes the rows of objects. Conditions on other fields come first, so the engine can
+     * test them.
+     */
     RelNode rows(RelNode input, Select.Core select) {
         Set<Expr> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         List<Integer> paths = Stream.concat(select.items().stream().map(Select.Item::value), select.groups().stream())

@@ -45,7 +45,8 @@ import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
 
 /**
- * Turns a plan of Calcite into operators, from the tables upwards. The search of a table takes filters, columns, a sort, a limit and groups while it can.
+ * Turns a plan of Calcite into operators, from the tables upwards. The search of a table takes filters, columns, a
+ * sort, a limit and groups while it can.
  */
 public record OperatorPlanner(Pushdown pushdown) {
     /** @param maxRows the caller reads no more */

@@ -19,7 +19,10 @@ import org.apache.calcite.rel.rules.JoinToMultiJoinRule;
 import org.apache.calcite.sql2rel.RelDecorrelator;
 import org.apache.calcite.tools.RelBuilder;
 
-/** Applies fixed rules of Calcite: they turn subqueries into joins, push filters down and order joins. A plan over one table skips them. */
+/**
+ * Applies fixed rules of Calcite: they turn subqueries into joins, push filters down and order joins. A plan over one
+ * table skips them.
+ */
 final class Optimizer {
     /** Only inner joins change their order. */
     private static final RelOptRule TO_MULTI_JOIN = JoinToMultiJoinRule.Config.DEFAULT
@@ -51,7 +54,9 @@ final class Optimizer {
         this.execution = execution;
     }
 
-    /** @throws io.diagon.error.SearchException TASK_CANCELLED; ILLEGAL_ARGUMENT if the subqueries need too many reads */
+    /**
+     * @throws io.diagon.error.SearchException TASK_CANCELLED; ILLEGAL_ARGUMENT if the subqueries need too many reads
+     */
     static RelNode optimize(RelNode plan, Planning planning) {
         return new Optimizer(planning.execution()).optimize(plan, planning.hasSubqueries());
     }
@@ -74,8 +79,9 @@ final class Optimizer {
     }
 
     /**
-     * A subquery that compares with an outer column by more than equality becomes a join with a copy of the outer query. So each such subquery doubles
-     * the plan. Calcite makes all these copies for joins, and a limit on their inputs bounds every later pass.
+     * A subquery that compares with an outer column by more than equality becomes a join with a copy of the outer
+     * query. So each such subquery doubles the plan. Calcite makes all these copies for joins, and a limit on their
+     * inputs bounds every later pass.
      */
     private RelNode requireFewReads(RelNode join) {
         if (reads(join) > MAX_READS) {
@@ -91,8 +97,8 @@ final class Optimizer {
     }
 
     /**
-     * A join keeps its right input in memory. Returns the join with exchanged inputs if that input is large and the other one much smaller. A small
-     * join stays, so its rows have the order of the left input.
+     * A join keeps its right input in memory. Returns the join with exchanged inputs if that input is large and the
+     * other one much smaller. A small join stays, so its rows have the order of the left input.
      */
     static Optional<RelNode> swapped(LogicalJoin join) {
         RelMetadataQuery estimates = join.getCluster().getMetadataQuery();

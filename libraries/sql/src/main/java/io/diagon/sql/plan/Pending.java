@@ -16,7 +16,8 @@ import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexUtil;
 
 /**
- * A search that can still take more of the plan, and the work that the coordinator does on its hits. All expressions are over the columns of the table.
+ * A search that can still take more of the plan, and the work that the coordinator does on its hits. All expressions
+ * are over the columns of the table.
  *
  * @param conditions that the engine cannot test
  */

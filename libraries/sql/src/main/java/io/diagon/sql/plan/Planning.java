@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What all parts of one query share while it is planned. One thread uses it. */
 public final class Planning {
-    /** An alias, a {@code WITH} and a {@code CASE} repeat parts of the text, so the plan can be much larger than the text. */
+    /**
+     * An alias, a {@code WITH} and a {@code CASE} repeat parts of the text, so the plan can be much larger than the
+     * text.
+     */
     private static final int MAX_EXPRESSIONS = 100_000;
 
     private static final int MAX_TABLES = 32;

@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 
-/** Translates {@code match} and its kin, {@code score} and {@code highlight}. Their options have the form {@code name=value}. */
+/**
+ * Translates {@code match} and its kin, {@code score} and {@code highlight}. Their options have the form
+ * {@code name=value}.
+ */
 record RelevanceCalls(ExpressionPlanner planner) {
     /** Returns empty for any other function. */
     Optional<RexNode> plan(Expr.Call call) {

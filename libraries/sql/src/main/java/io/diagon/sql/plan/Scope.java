@@ -20,7 +20,9 @@ import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
-/** The columns that the expressions of one query can name: those of its input, and then those of the queries around it. */
+/**
+ * The columns that the expressions of one query can name: those of its input, and then those of the queries around it.
+ */
 public final class Scope {
     private final Planning planning;
     private final List<Relation.Column> columns;
@@ -46,7 +48,10 @@ public final class Scope {
         return RexInputRef.of(column, rowType);
     }
 
-    /** Returns the position of a column of the input, or -1. A name without a table wins, because the name of a field may have dots. */
+    /**
+     * Returns the position of a column of the input, or -1. A name without a table wins, because the name of a field
+     * may have dots.
+     */
     public int find(Expr.Name name) {
         String text = name.toString();
         List<Predicate<Relation.Column>> ways =
@@ -124,7 +129,9 @@ public final class Scope {
         return correlation;
     }
 
-    /** Returns the variable that subqueries have used since the last call. It belongs to the node with these subqueries. */
+    /**
+     * Returns the variable that subqueries have used since the last call. It belongs to the node with these subqueries.
+     */
     public Set<CorrelationId> takeCorrelations() {
         Set<CorrelationId> used = correlation == null ? Set.of() : Set.of(correlation.id);
         correlation = null;

@@ -24,7 +24,10 @@ import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
-/** Plans the clauses of one {@code SELECT} in their order: where, groups, having, columns, distinct, order and limit. It is used once. */
+/**
+ * Plans the clauses of one {@code SELECT} in their order: where, groups, having, columns, distinct, order and limit. It
+ * is used once.
+ */
 final class SelectPlanner {
     private static final int MAX_COLUMNS = 2000;
 

@@ -14,7 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The command {@code bin}. Without a span, it first reads the range of the field. So the width is a constant, which the engine can group by. */
+/**
+ * The command {@code bin}. Without a span, it first reads the range of the field. So the width is a constant, which the
+ * engine can group by.
+ */
 record Bins(Pipe pipe, Expr value, Options options) {
     private static final int MAX_BINS = 50_000;
     private static final Pattern LOGARITHMIC = Pattern.compile("([\\d.]*)log([\\d.]*)");

@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Finds the variable words of log messages, after Yu et al., "Brain: Log Parsing with Bidirectional Parallel Tree" (2023). The constant words of a message
- * are about equally frequent at their positions. Messages with the same such frequency form a family, and a position with many words in it is a variable.
+ * Finds the variable words of log messages, after Yu et al., "Brain: Log Parsing with Bidirectional Parallel Tree"
+ * (2023). The constant words of a message are about equally frequent at their positions. Messages with the same such
+ * frequency form a family, and a position with many words in it is a variable.
  */
 final class Brain {
     private static final int MAX_WORDS = 10_000;

@@ -38,7 +38,10 @@ final class FieldNames {
         return parent >= 0 && RelTypes.typeOf(pipe.reference(parent)) != Type.STRUCT;
     }
 
-    /** Replaces each pattern by the fields that match it. A single star stands for those of a response, and other patterns also find members of objects. */
+    /**
+     * Replaces each pattern by the fields that match it. A single star stands for those of a response, and other
+     * patterns also find members of objects.
+     */
     static List<Expr.Name> expand(Pipe pipe, List<Expr.Name> names) {
         Map<String, Expr.Name> found = new LinkedHashMap<>();
         for (Expr.Name name : names) {

@@ -15,7 +15,9 @@ import java.util.Optional;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexUtil;
 
-/** Plans the functions that evaluate an expression for each element of an array. It numbers the variables of one query. */
+/**
+ * Plans the functions that evaluate an expression for each element of an array. It numbers the variables of one query.
+ */
 final class Lambdas {
     private long variables;
 

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The arguments of a command that have the form {@code name=value}. A wrong name or value is an error with its place. */
+/**
+ * The arguments of a command that have the form {@code name=value}. A wrong name or value is an error with its place.
+ */
 final class Options {
     private final Words words;
     private final List<String> known;

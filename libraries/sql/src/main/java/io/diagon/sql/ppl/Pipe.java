@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The plan of some commands. Each method returns a longer plan.
  *
- * @param columns a response has those of the star. The others are members of objects and metadata. One without a name ends with its command
+ * @param columns a response has those of the star. The others are members of objects and metadata. One without a name
+ *     ends with its command
  * @param outer the scope of the query around a subsearch
  */
 record Pipe(

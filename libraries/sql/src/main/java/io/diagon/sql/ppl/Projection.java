@@ -76,7 +76,10 @@ final class Projection {
         return this;
     }
 
-    /** Calcite merges steps by copying their expressions, and each copy of {@code rand()} has another value. It never merges across an expansion. */
+    /**
+     * Calcite merges steps by copying their expressions, and each copy of {@code rand()} has another value. It never
+     * merges across an expansion.
+     */
     Pipe build() {
         if (values.stream().allMatch(RexUtil::isDeterministic)) {
             return project();

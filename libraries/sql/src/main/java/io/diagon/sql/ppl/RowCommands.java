@@ -78,7 +78,10 @@ final class RowCommands {
                         : tokens.accept("desc") || tokens.accept("d"));
     }
 
-    /** As in OpenSearch, rows without a sort have the order of their time, and rows without a time have no order to reverse. */
+    /**
+     * As in OpenSearch, rows without a sort have the order of their time, and rows without a time have no order to
+     * reverse.
+     */
     static Pipe reverse(Pipe pipe) {
         if (pipe.node() instanceof LogicalSort sort && sort.fetch == null) {
             return pipe.with(

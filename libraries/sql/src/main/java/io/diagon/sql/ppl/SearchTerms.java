@@ -14,8 +14,8 @@ import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rel.logical.LogicalTableScan;
 
 /**
- * Reads the terms of {@code search}. They may stand before their index, so each becomes a function of it. {@code OR} binds more tightly than {@code AND},
- * and a term is false for a missing field.
+ * Reads the terms of {@code search}. They may stand before their index, so each becomes a function of it. {@code OR}
+ * binds more tightly than {@code AND}, and a term is false for a missing field.
  */
 record SearchTerms(Pipelines query, boolean endsAtSource) {
     private static final Pattern SPECIAL =

@@ -119,7 +119,10 @@ final class Sources {
                         .map(cells -> names.stream().map(cells::get).toArray()));
     }
 
-    /** Calcite gets only the numbers of the rows. It would search a table of literals for sorted columns, which takes minutes for a wide one. */
+    /**
+     * Calcite gets only the numbers of the rows. It would search a table of literals for sorted columns, which takes
+     * minutes for a wide one.
+     */
     static Pipe constants(Pipelines query, List<String> names, List<Type> types, Stream<Object[]> source) {
         query.planning.countTable(query.offset());
         List<Object[]> rows = new ArrayList<>();

@@ -11,7 +11,10 @@ import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.search.SearchBody;
 import java.util.List;
 
-/** The cluster as the user of one query sees it. Every call checks the rights of that user, and a search fails if one shard does. */
+/**
+ * The cluster as the user of one query sees it. Every call checks the rights of that user, and a search fails if one
+ * shard does.
+ */
 public interface Cluster {
     /** @param score NaN: not computed */
     record Hit(String index, float score, FetchedDocument document) {}

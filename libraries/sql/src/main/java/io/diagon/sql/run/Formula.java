@@ -11,7 +11,10 @@ import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
 import org.jspecify.annotations.Nullable;
 
-/** An expression that is ready to run. It is a tree of closures: no code is generated from the text of a user. Not thread-safe. */
+/**
+ * An expression that is ready to run. It is a tree of closures: no code is generated from the text of a user. Not
+ * thread-safe.
+ */
 public interface Formula {
     @Nullable
     Object evaluate(@Nullable Object[] row);

@@ -17,8 +17,8 @@ import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the right input in a hash table, and streams the left one past it. Without keys, it compares all pairs. If unmatched left rows are not needed,
- * the keys of a small right input become a filter of the left search.
+ * Keeps the right input in a hash table, and streams the left one past it. Without keys, it compares all pairs. If
+ * unmatched left rows are not needed, the keys of a small right input become a filter of the left search.
  *
  * @param rest the other part of the condition, over the columns of both inputs
  */

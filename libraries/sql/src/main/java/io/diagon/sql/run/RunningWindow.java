@@ -16,7 +16,10 @@ import org.apache.calcite.rex.RexOver;
 import org.apache.calcite.rex.RexWindow;
 import org.jspecify.annotations.Nullable;
 
-/** Appends the value of a window function that looks only back, in the order of the input. It keeps a state for each partition, and no rows. */
+/**
+ * Appends the value of a window function that looks only back, in the order of the input. It keeps a state for each
+ * partition, and no rows.
+ */
 public record RunningWindow(Operator input, RexOver call) implements Operator {
     private static final int BYTES_OF_A_PARTITION = 240 + Accumulator.BYTES;
 
@@ -70,7 +73,10 @@ public record RunningWindow(Operator input, RexOver call) implements Operator {
         /** The bytes of removed entries, which pay for new ones. */
         private long freed;
 
-        /** A frame that only grows adds its new rows. A frame that moves is computed again, and its entries pay for its state. */
+        /**
+         * A frame that only grows adds its new rows. A frame that moves is computed again, and its entries pay for its
+         * state.
+         */
         Accumulator advance(Aggregate function, Entry current, Execution execution) {
             boolean grows = call.getWindow().getLowerBound().isUnbounded();
             long first = current.position + Window.distance(call.getWindow().getLowerBound());

@@ -12,7 +12,8 @@ import org.apache.calcite.rel.RelFieldCollation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts in memory. Equal rows keep their order. A field with several values counts with its least, or descending with its greatest, as in a search.
+ * Sorts in memory. Equal rows keep their order. A field with several values counts with its least, or descending with
+ * its greatest, as in a search.
  *
  * @param end only this many first rows are needed, and it keeps at most about twice as many
  */

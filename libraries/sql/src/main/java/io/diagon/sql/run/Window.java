@@ -23,7 +23,10 @@ import org.apache.calcite.rex.RexWindow;
 import org.apache.calcite.rex.RexWindowBound;
 import org.jspecify.annotations.Nullable;
 
-/** Appends the value of a window function to each row. It keeps all rows in memory, and returns them in the order of the window if it has one. */
+/**
+ * Appends the value of a window function to each row. It keeps all rows in memory, and returns them in the order of the
+ * window if it has one.
+ */
 public record Window(Operator input, RexOver call) implements Operator {
     /** The functions that are no aggregates. */
     public static final Set<String> RANKS = Set.of("row_number", "rank", "dense_rank", "ntile");

@@ -17,8 +17,8 @@ import java.util.SequencedMap;
 import java.util.function.Predicate;
 
 /**
- * Reads many rows as columns, which takes neither a hit nor a fetch for each. If they do not fit into one response, it reads ranges of documents in a
- * point in time. The rows of each shard keep their order.
+ * Reads many rows as columns, which takes neither a hit nor a fetch for each. If they do not fit into one response, it
+ * reads ranges of documents in a point in time. The rows of each shard keep their order.
  */
 record ColumnPages(Search search, List<Field> columns) {
     /** The first page is smaller, because a query with a limit may need no more. */

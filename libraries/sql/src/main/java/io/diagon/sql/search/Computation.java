@@ -13,7 +13,8 @@ import java.util.SequencedMap;
  * An expression in the operations of the engine, as a tree.
  *
  * @param step without its operands
- * @param size the nodes of the tree. Above {@link #MAX_SIZE} the engine cannot compute it, nor any tree that contains it
+ * @param size the nodes of the tree. Above {@link #MAX_SIZE} the engine cannot compute it, nor any tree that contains
+ *     it
  */
 record Computation(Step step, List<Computation> operands, int size) {
     /** Below the depth that the engine allows. */
@@ -97,7 +98,10 @@ record Computation(Step step, List<Computation> operands, int size) {
         return with(Op.FLOOR_DIVIDE, width).with(Op.MULTIPLY, width);
     }
 
-    /** The width of {@link #floorTo}, or 1. A key without this factor has fewer bits, and its groups often fit into an array. */
+    /**
+     * The width of {@link #floorTo}, or 1. A key without this factor has fewer bits, and its groups often fit into an
+     * array.
+     */
     long factor() {
         boolean isFloor = step.getOp() == Op.MULTIPLY
                 && operands.getFirst().step.getOp() == Op.FLOOR_DIVIDE

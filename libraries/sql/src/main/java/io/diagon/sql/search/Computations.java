@@ -20,7 +20,9 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
 import org.jspecify.annotations.Nullable;
 
-/** Translates expressions over the columns of a table into computations with exactly the same values. Not thread-safe. */
+/**
+ * Translates expressions over the columns of a table into computations with exactly the same values. Not thread-safe.
+ */
 final class Computations {
     private static final Map<String, Op> ARITHMETIC = Map.of(
             "add", Op.ADD, "subtract", Op.SUBTRACT, "multiply", Op.MULTIPLY, "divide", Op.DIVIDE, "mod", Op.MODULO);

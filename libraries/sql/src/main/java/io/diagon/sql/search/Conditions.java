@@ -41,7 +41,8 @@ record Conditions(Search search) {
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSSSS", Locale.ROOT);
 
     /**
-     * A comparison with a missing value is neither true nor false. So a negation is no {@code must_not}: it asks for the other truth value.
+     * A comparison with a missing value is neither true nor false. So a negation is no {@code must_not}: it asks for
+     * the other truth value.
      *
      * @param wanted the truth value that the matching rows have
      */
@@ -235,7 +236,8 @@ record Conditions(Search search) {
     /**
      * A time is a text, because {@code epoch_millis} rounds an upper bound before 1970 to the millisecond before it.
      *
-     * @param isBefore whether the range begins or ends before the value. The index has -0.0 before 0.0, and SQL has only one zero
+     * @param isBefore whether the range begins or ends before the value. The index has -0.0 before 0.0, and SQL has
+     *     only one zero
      */
     private static Value bound(Object value, boolean isBefore) {
         return value(

@@ -55,7 +55,8 @@ public record Field(
 
     /**
      * @param path of the values in the source. A multi-field has that of its parent
-     * @param isPlain whether its place in the source alone gives the field its values: it is in no nested object, and no other field is copied to it
+     * @param isPlain whether its place in the source alone gives the field its values: it is in no nested object, and
+     *     no other field is copied to it
      */
     static Field of(String name, String path, FieldMapping mapping, boolean isNested, boolean isPlain) {
         Type type = typeOf(mapping.getType());
@@ -169,7 +170,10 @@ public record Field(
                 alias.indexOf('.') < 0 && origin != Origin.EXCLUDED);
     }
 
-    /** Combines the fields with one name in two indices. If their types differ, the source gives the values, and no search can compare them. */
+    /**
+     * Combines the fields with one name in two indices. If their types differ, the source gives the values, and no
+     * search can compare them.
+     */
     Field merge(Field other) {
         if (equals(other)) {
             return this;

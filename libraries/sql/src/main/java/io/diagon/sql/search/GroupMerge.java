@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a {@link GroupSearch}. Mostly one search has all groups. If a shard has too many, the hashes of the keys are divided into partitions, and
- * each gets a search of its own. That reads the matches again, but bounds the memory of shards and coordinator.
+ * One run of a {@link GroupSearch}. Mostly one search has all groups. If a shard has too many, the hashes of the keys
+ * are divided into partitions, and each gets a search of its own. That reads the matches again, but bounds the memory
+ * of shards and coordinator.
  */
 final class GroupMerge {
     private static final Partition ALL_HASHES =

@@ -22,8 +22,9 @@ import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
 
 /**
- * Gives an aggregation to the engine. If the engine cannot compute a key or a condition, it groups by the parts that it can compute, and the
- * coordinator evaluates the rest once for each of these groups. So {@code GROUP BY lower(host)} calls the function once for each host. It is used once.
+ * Gives an aggregation to the engine. If the engine cannot compute a key or a condition, it groups by the parts that it
+ * can compute, and the coordinator evaluates the rest once for each of these groups. So {@code GROUP BY lower(host)}
+ * calls the function once for each host. It is used once.
  */
 public final class GroupPlanner {
     private final Search search;

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys and the aggregates that the shards compute. */
 record GroupRequest(List<Key> keys, List<Metric> metrics) {
-    /** @param field a row is in the group of each of its values; null: the key is an expression or a part of one, and a shard refuses several values */
+    /**
+     * @param field a row is in the group of each of its values; null: the key is an expression or a part of one, and a
+     *     shard refuses several values
+     */
     record Key(
             Computation value, Encoding encoding, @Nullable Field field) {
         Key(Computation value, Type type, Encoding.Form form, @Nullable Field field) {
@@ -24,7 +27,8 @@ record GroupRequest(List<Key> keys, List<Metric> metrics) {
     }
 
     /**
-     * @param function one from {@code COUNT} to {@code PERCENTILE}. With an operand, {@code COUNT} counts its distinct values
+     * @param function one from {@code COUNT} to {@code PERCENTILE}. With an operand, {@code COUNT} counts its distinct
+     *     values
      * @param encoding that of the operand
      * @param filter null: all rows of the group count
      */

@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The indices of one expression as a table. It belongs to one query. */
 public final class IndexTable extends RelOptAbstractTable {
-    /** The coordinator needs about four times the size of the tables to merge them, and other requests need memory too. */
+    /**
+     * The coordinator needs about four times the size of the tables to merge them, and other requests need memory too.
+     */
     private static final int PAGES_IN_THE_LIMIT = 6;
 
     private static final long MAX_PAGE_BYTES = 64 << 20;
@@ -92,7 +94,9 @@ public final class IndexTable extends RelOptAbstractTable {
                 highlight);
     }
 
-    /** The columns of {@code *} have the order of a copied {@link HashMap}, as in OpenSearch. The others follow by name. */
+    /**
+     * The columns of {@code *} have the order of a copied {@link HashMap}, as in OpenSearch. The others follow by name.
+     */
     public static List<Field> fieldsOf(List<IndexMetadata> indices) {
         List<IndexMapping> mappings =
                 indices.stream().map(IndexMetadata::getMapping).distinct().toList();

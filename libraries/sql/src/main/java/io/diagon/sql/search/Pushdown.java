@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * How much of a query the engine gets. The plan assumes the usual data. A shard refuses a search whose result would not be exact, and the query then
- * starts again with the next level. That wastes a search for odd data, but spares all other queries a check before their plan.
+ * How much of a query the engine gets. The plan assumes the usual data. A shard refuses a search whose result would not
+ * be exact, and the query then starts again with the next level. That wastes a search for odd data, but spares all
+ * other queries a check before their plan.
  */
 public enum Pushdown {
     /** Assumes that keywords have all values of the source, and that the fields of expressions have one value. */

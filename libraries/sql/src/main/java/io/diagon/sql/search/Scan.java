@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Reads the matches of a search as rows: few as hits, many as columns, and by a scroll if they need a sort or their sources. */
+/**
+ * Reads the matches of a search as rows: few as hits, many as columns, and by a scroll if they need a sort or their
+ * sources.
+ */
 public record Scan(Search search, List<Field> columns) implements Operator {
     private static final int PAGE = 10_000;
 

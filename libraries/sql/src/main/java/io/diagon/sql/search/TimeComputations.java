@@ -17,7 +17,10 @@ import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
-/** The functions of times and buckets as arithmetic on milliseconds. The engine has no calendar: it groups by days, and the coordinator makes months of them. */
+/**
+ * The functions of times and buckets as arithmetic on milliseconds. The engine has no calendar: it groups by days, and
+ * the coordinator makes months of them.
+ */
 final class TimeComputations {
     private static final long SECOND = 1000;
     private static final long MINUTE = 60 * SECOND;

@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Parses calls of functions, and the forms that have keywords among their arguments. A unit or a type becomes a text. */
+/**
+ * Parses calls of functions, and the forms that have keywords among their arguments. A unit or a type becomes a text.
+ */
 final class CallParser {
     private static final Map<String, String> TIME_LITERALS = Map.of(
             "date", "date", "d", "date", "time", "time", "t", "time", "timestamp", "timestamp", "ts", "timestamp");

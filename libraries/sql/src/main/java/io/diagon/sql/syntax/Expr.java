@@ -58,9 +58,11 @@ public sealed interface Expr {
             @Nullable Frame frame) {}
 
     /**
-     * The rows from {@code first} to {@code last}, relative to the current one. {@link Integer#MAX_VALUE} and its negative mean no bound.
+     * The rows from {@code first} to {@code last}, relative to the current one. {@link Integer#MAX_VALUE} and its
+     * negative mean no bound.
      *
-     * @param isRange whether the distances are those of the one key of the order. It must grow from row to row of the input
+     * @param isRange whether the distances are those of the one key of the order. It must grow from row to row of the
+     *     input
      */
     record Frame(int first, int last, boolean isRange) {
         public Frame(int first, int last) {

@@ -86,7 +86,9 @@ public final class Tokens {
         return new Token(kind, matcher.group(), start, matcher.end());
     }
 
-    /** A quote is doubled or escaped. A backslash escapes only quotes and itself, so regular expressions stay readable. */
+    /**
+     * A quote is doubled or escaped. A backslash escapes only quotes and itself, so regular expressions stay readable.
+     */
     private Token quoted(int start) {
         String query = text.text();
         char quote = query.charAt(start);

@@ -11,7 +11,8 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 
 /**
- * How the longs or the bytes of the engine stand for values; see {@code Step.Type}. Longs have the order of their values.
+ * How the longs or the bytes of the engine stand for values; see {@code Step.Type}. Longs have the order of their
+ * values.
  *
  * @param factor the engine has left out this positive factor of each long
  */

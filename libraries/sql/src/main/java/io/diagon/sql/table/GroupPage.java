@@ -10,7 +10,10 @@ import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The groups in the responses of all shards to one search. Its rows are those of one table after the other, and rows with equal keys are one group. */
+/**
+ * The groups in the responses of all shards to one search. Its rows are those of one table after the other, and rows
+ * with equal keys are one group.
+ */
 public final class GroupPage {
     final List<Table> tables;
     final MemoryAccount memory;
@@ -76,7 +79,10 @@ public final class GroupPage {
         return owners.build().toArray();
     }
 
-    /** Whether the groups that shards have omitted can neither change nor join the groups that count at least as much as {@code last}. */
+    /**
+     * Whether the groups that shards have omitted can neither change nor join the groups that count at least as much as
+     * {@code last}.
+     */
     public boolean isCompleteUpTo(int last, GroupColumn counts) {
         long ofAllShards =
                 shards.stream().mapToLong(ShardTables::getMaxOmittedCount).sum();

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One column of the tables of all shards, one table after the other. Its longs are equal and ordered like their values, also for texts. */
+/**
+ * One column of the tables of all shards, one table after the other. Its longs are equal and ordered like their values,
+ * also for texts.
+ */
 final class MergedColumn {
     /** A null has 0. */
     final long[] values;

@@ -7,7 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** Numbers the distinct texts of several columns in ascending order. Those of each column are sorted, so it hashes none. */
+/**
+ * Numbers the distinct texts of several columns in ascending order. Those of each column are sorted, so it hashes none.
+ */
 final class MergedTexts {
     private final Input[] inputs;
 

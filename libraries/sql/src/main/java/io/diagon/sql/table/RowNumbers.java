@@ -26,7 +26,8 @@ record RowNumbers(int[] ofRow, int[] firstRows, int count) {
     }
 
     /**
-     * Partitions the rows by their hashes first, as a radix join does. That is one more pass, but one large table would miss the cache for each row.
+     * Partitions the rows by their hashes first, as a radix join does. That is one more pass, but one large table would
+     * miss the cache for each row.
      *
      * @param owners one more column; empty: none
      */

@@ -51,7 +51,10 @@ public final class JsonValues {
         };
     }
 
-    /** Returns null, the one value or the list of all values at a path. Names may have dots, and arrays may be at any level. */
+    /**
+     * Returns null, the one value or the list of all values at a path. Names may have dots, and arrays may be at any
+     * level.
+     */
     public static @Nullable Object at(@Nullable Object document, String path) {
         List<Object> found = new ArrayList<>();
         collect(document, path, found);

@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 /** Reads points in time from other values. */
 public final class Times {
     private static final Pattern TIMESTAMP = Pattern.compile(
-            "(?:(\\d{4})-(\\d\\d?)-(\\d\\d?))?(?:(?:^|[ T])(\\d\\d?):(\\d\\d?)(?::(\\d\\d?)(?:\\.(\\d{1,9}))?)? ?(Z|[-+]\\d\\d:?\\d\\d)?)?");
+            "(?:(\\d{4})-(\\d\\d?)-(\\d\\d?))?(?:(?:^|[ T])(\\d\\d?):(\\d\\d?)(?::(\\d\\d?)(?:\\.(\\d{1,9}))?)? "
+                    + "?(Z|[-+]\\d\\d:?\\d\\d)?)?");
 
     /** MySQL reads a smaller year of two digits as one after 2000. */
     private static final int FIRST_SHORT_YEAR = 70;

@@ -8,7 +8,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The type of an expression. A value is null, or of the class that its type names. A field with several values is a {@link List} of them.
+ * The type of an expression. A value is null, or of the class that its type names. A field with several values is a
+ * {@link List} of them.
  */
 public enum Type {
     /** That of the literal {@code NULL}. */

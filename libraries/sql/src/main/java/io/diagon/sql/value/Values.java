@@ -31,7 +31,10 @@ public final class Values {
                 + (text.length() > MAX_QUOTED ? text.substring(0, MAX_QUOTED) + "…" : text) + "]");
     }
 
-    /** Converts each of several values. The result is never -0.0, as in the engine. So equal numbers are equal in sets too. */
+    /**
+     * Converts each of several values. The result is never -0.0, as in the engine. So equal numbers are equal in sets
+     * too.
+     */
     public static @Nullable Object convert(@Nullable Object value, Type type) {
         if (value == null || type == Type.STRUCT || type == Type.UNDEFINED) {
             return value;
@@ -100,7 +103,10 @@ public final class Values {
         };
     }
 
-    /** Texts have the order of their bytes in UTF-8, as in the engine. Values of different types convert to the type that is no text. */
+    /**
+     * Texts have the order of their bytes in UTF-8, as in the engine. Values of different types convert to the type
+     * that is no text.
+     */
     public static int compare(Object one, Object other) {
         if (one instanceof Long a && other instanceof Long b) {
             return Long.compare(a, b);

@@ -71,7 +71,8 @@ final class ApiSpecs {
     }
 
     /**
-     * The request of an API with these parameters. The longest path whose parts are given is taken; the other parameters are added as a query.
+     * The request of an API with these parameters. The longest path whose parts are given is taken; the other
+     * parameters are added as a query.
      *
      * @param hasBody requests with a body are sent by POST where the API allows it
      */

@@ -20,9 +20,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the REST tests that OpenSearch publishes: the full suite all of them on three data nodes, and the short suite every seventh one. The file {@code failing.tsv} names those that fail, each with the reason. A test
- * that fails and is not named there breaks the build, and so does one that is named there and passes. Reasons that begin with "unstable" allow both.
- * {@code -Ddiagon.rest-tests=regex} runs some tests and prints why they fail; {@code -Ddiagon.rest-tests.write=true} writes the file anew.
+ * Runs the REST tests that OpenSearch publishes: the full suite all of them on three data nodes, and the short suite
+ * every seventh one. The file {@code failing.tsv} names those that fail, each with the reason. A test that fails and is
+ * not named there breaks the build, and so does one that is named there and passes. Reasons that begin with "unstable"
+ * allow both. {@code -Ddiagon.rest-tests=regex} runs some tests and prints why they fail;
+ * {@code -Ddiagon.rest-tests.write=true} writes the file anew.
  */
 class PublishedRestTest extends SharedClusterTest {
     private static final int VERSION = 30_800; // of OpenSearch, 3.8.0

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Runs one published test: sends its requests and checks its assertions. A step that fails throws an {@link AssertionError}. */
+/**
+ * Runs one published test: sends its requests and checks its assertions. A step that fails throws an
+ * {@link AssertionError}.
+ */
 final class TestRun {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final Pattern EMBEDDED = Pattern.compile("\\$\\{([^}]+)}");

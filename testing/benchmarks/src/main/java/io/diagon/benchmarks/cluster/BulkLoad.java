@@ -5,7 +5,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Indexes documents with bulk requests of four clients. Each client waits for the response before it sends the next request. */
+/**
+ * Indexes documents with bulk requests of four clients. Each client waits for the response before it sends the next
+ * request.
+ */
 public final class BulkLoad {
     private static final int CLIENTS = 4;
     private static final int BULK_DOCUMENTS = 1_000;
@@ -18,7 +21,9 @@ public final class BulkLoad {
         this.documents = documents;
     }
 
-    /** Creates an index, waits until all copies are started, and indexes the documents. Returns documents per second. */
+    /**
+     * Creates an index, waits until all copies are started, and indexes the documents. Returns documents per second.
+     */
     double index(String name, int shards, int replicas) {
         endpoint.send("PUT", "/" + name, SyntheticDocuments.MAPPING.formatted(shards, replicas));
         endpoint.send("GET", "/_cluster/health/" + name + "?wait_for_status=green&timeout=60s", "");

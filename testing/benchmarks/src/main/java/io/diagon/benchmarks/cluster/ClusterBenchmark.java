@@ -11,7 +11,9 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Measures clusters of 1, 2 and 4 data nodes on this machine and prints Markdown tables. Fails if a response is wrong. */
+/**
+ * Measures clusters of 1, 2 and 4 data nodes on this machine and prints Markdown tables. Fails if a response is wrong.
+ */
 public final class ClusterBenchmark {
     private static final int SEARCHES = 1_000;
     private static final int PEAK_CLIENTS = 8;
@@ -54,7 +56,8 @@ public final class ClusterBenchmark {
         System.out.printf(
                 "%n## %d data nodes, %d documents, %d shards%n%n", nodes, options.documents(), options.shards());
         System.out.printf(
-                "Bulk: %.0f documents a second, %.0f just after the start. Load of the machine before the searches: %s%n%n",
+                "Bulk: %.0f documents a second, %.0f just after the start. "
+                        + "Load of the machine before the searches: %s%n%n",
                 bulkRate, coldRate, loadAverage());
         System.out.println("| searches/s | p50 ms | p95 ms | p99 ms | max ms | failed | coordinator % | merging % |");
         System.out.println("|---|---|---|---|---|---|---|---|");

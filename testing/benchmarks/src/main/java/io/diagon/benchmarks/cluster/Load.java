@@ -47,8 +47,8 @@ final class Load {
     }
 
     /**
-     * Open loop: sends requests at a fixed rate. The latency counts from the time at which a request was due, so a pause counts for every request
-     * that it delays.
+     * Open loop: sends requests at a fixed rate. The latency counts from the time at which a request was due, so a
+     * pause counts for every request that it delays.
      */
     Outcome open(int perSecond, Duration time) throws InterruptedException {
         int count = Math.toIntExact(perSecond * time.toSeconds());

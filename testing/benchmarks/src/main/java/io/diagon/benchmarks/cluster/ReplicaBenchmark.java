@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Measures on three data nodes how much a replica slows indexing, and how much it helps searches while one node pauses repeatedly. */
+/**
+ * Measures on three data nodes how much a replica slows indexing, and how much it helps searches while one node pauses
+ * repeatedly.
+ */
 final class ReplicaBenchmark {
     private static final int NODES = 3;
     private static final int ROUNDS = 3;

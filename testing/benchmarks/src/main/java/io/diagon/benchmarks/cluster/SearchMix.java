@@ -97,7 +97,8 @@ final class SearchMix {
         return new Search(
                 "match in a range of prices",
                 body(
-                        "{\"bool\": {\"must\": [{\"match\": {\"title\": \"%s\"}}], \"filter\": [{\"range\": {\"price\": {\"gte\": %s}}}]}}"
+                        ("{\"bool\": {\"must\": [{\"match\": {\"title\": \"%s\"}}], \"filter\": [{\"range\": "
+                                        + "{\"price\": {\"gte\": %s}}}]}}")
                                 .formatted(documents.text(word), from / 100.0),
                         ""),
                 document -> document.titleHas(word) && document.cents() >= from);
@@ -117,7 +118,8 @@ final class SearchMix {
                 "prices of the tags in a range",
                 body(
                         "{\"range\": {\"number\": {\"lt\": " + below + "}}}",
-                        ", \"size\": 0, \"aggs\": {\"tag\": {\"terms\": {\"field\": \"tag\", \"size\": 20, \"shard_size\": 1000},"
+                        ", \"size\": 0, \"aggs\": {\"tag\": {\"terms\": {\"field\": \"tag\", \"size\": 20, "
+                                + "\"shard_size\": 1000},"
                                 + " \"aggs\": {\"price\": {\"avg\": {\"field\": \"price\"}}}}}"),
                 document -> document.number() < below);
     }
@@ -128,7 +130,8 @@ final class SearchMix {
                 "months of a word",
                 body(
                         "{\"match\": {\"body\": \"" + documents.text(word) + "\"}}",
-                        ", \"size\": 0, \"aggs\": {\"month\": {\"date_histogram\": {\"field\": \"at\", \"calendar_interval\": \"month\"},"
+                        ", \"size\": 0, \"aggs\": {\"month\": {\"date_histogram\": {\"field\": \"at\", "
+                                + "\"calendar_interval\": \"month\"},"
                                 + " \"aggs\": {\"price\": {\"stats\": {\"field\": \"price\"}}}}}"),
                 document -> document.bodyHas(word));
     }

@@ -8,13 +8,15 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Small random documents from a seed: a title of 6 words and a body of 25, out of a vocabulary of 20,000 by Zipf's law; one of 1,000 tags by the same
- * law; a price, a number and a time within a year.
+ * Small random documents from a seed: a title of 6 words and a body of 25, out of a vocabulary of 20,000 by Zipf's law;
+ * one of 1,000 tags by the same law; a price, a number and a time within a year.
  */
 final class SyntheticDocuments {
     static final String MAPPING = """
-            {"settings": {"number_of_shards": %d, "number_of_replicas": %d, "refresh_interval": "-1"}, "mappings": {"properties": {
-              "title": {"type": "text"}, "body": {"type": "text"}, "tag": {"type": "keyword"}, "price": {"type": "double"},
+            {"settings": {"number_of_shards": %d, "number_of_replicas": %d, "refresh_interval": "-1"},
+             "mappings": {"properties": {
+              "title": {"type": "text"}, "body": {"type": "text"}, "tag": {"type": "keyword"},
+              "price": {"type": "double"},
               "number": {"type": "integer"}, "at": {"type": "date"}}}}""";
     private static final int WORDS = 20_000;
     private static final int TAGS = 1_000;

@@ -13,7 +13,10 @@ import java.util.zip.GZIPInputStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** Documents from a file with one JSON object per line, optionally compressed. Title and body come from the file, other fields are random. */
+/**
+ * Documents from a file with one JSON object per line, optionally compressed. Title and body come from the file, other
+ * fields are random.
+ */
 public final class NdjsonCorpus implements Corpus {
     private static final ObjectMapper JSON = new ObjectMapper();
 

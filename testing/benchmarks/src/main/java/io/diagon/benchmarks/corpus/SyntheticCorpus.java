@@ -5,7 +5,8 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Random documents with 50 to 150 words and a title of 3 to 8, out of a vocabulary of 500,000 by Zipf's law. The same seed gives the same documents.
+ * Random documents with 50 to 150 words and a title of 3 to 8, out of a vocabulary of 500,000 by Zipf's law. The same
+ * seed gives the same documents.
  */
 public final class SyntheticCorpus implements Corpus {
     private static final int VOCABULARY = 500_000;
@@ -65,7 +66,8 @@ public final class SyntheticCorpus implements Corpus {
     }
 
     /**
-     * Draws from a discrete distribution in constant time (Vose, A Linear Algorithm For Generating Random Numbers With a Given Distribution, 1991).
+     * Draws from a discrete distribution in constant time (Vose, A Linear Algorithm For Generating Random Numbers With
+     * a Given Distribution, 1991).
      */
     private static final class AliasTable {
         private final double[] stay;

@@ -21,7 +21,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.lucene.util.VectorUtil;
 
-/** Vectors of length 1 and queries for them. Each vector is computed from its number, so they need not fit into memory. */
+/**
+ * Vectors of length 1 and queries for them. Each vector is computed from its number, so they need not fit into memory.
+ */
 public final class VectorCorpus {
     public static final int DIMENSION = 384;
     public static final Map<String, String> OPTIONS = Map.of("vectors", "", "queries", "");
@@ -38,7 +40,10 @@ public final class VectorCorpus {
         this.queries = queries;
     }
 
-    /** The options {@code vectors} and {@code queries} name files of little-endian float16. Without them, vectors are mixed from random topics. */
+    /**
+     * The options {@code vectors} and {@code queries} name files of little-endian float16. Without them, vectors are
+     * mixed from random topics.
+     */
     public static VectorCorpus of(Arguments options) throws IOException {
         if (!options.text("vectors").isEmpty()) {
             return new VectorCorpus(read(Path.of(options.text("vectors"))), read(Path.of(options.text("queries"))));
@@ -58,7 +63,9 @@ public final class VectorCorpus {
                 Stream.generate(text).limit(SYNTHETIC_QUERIES).toList());
     }
 
-    /** Beyond the given vectors, each is one of them, moved towards two others. Its cosine to the first is about 0.8. */
+    /**
+     * Beyond the given vectors, each is one of them, moved towards two others. Its cosine to the first is about 0.8.
+     */
     public float[] vector(int number) {
         float[] vector = given.get(number % given.size());
         SplittableRandom random = new SplittableRandom(number);

@@ -34,7 +34,10 @@ final class DiagonWriter {
 
     private DiagonWriter() {}
 
-    /** Returns documents per second of CPU time, without the generation of the documents and without merges after the last flush. */
+    /**
+     * Returns documents per second of CPU time, without the generation of the documents and without merges after the
+     * last flush.
+     */
     static double build(Path path, Corpus corpus, Variant variant) throws IOException {
         try (NativeShardEngine shard = NativeShardEngine.open(path, CONFIG)) {
             int each = Math.ceilDiv(corpus.size(), Variant.SEGMENTS);

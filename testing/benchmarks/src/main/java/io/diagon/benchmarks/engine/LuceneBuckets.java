@@ -28,8 +28,8 @@ import org.apache.lucene.util.LongValues;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Aggregations with Lucene. Terms are counted by global ordinals, which are built once, as in OpenSearch. Days use Lucene's histogram collector,
- * which counts whole blocks with the doc values skip index or the points.
+ * Aggregations with Lucene. Terms are counted by global ordinals, which are built once, as in OpenSearch. Days use
+ * Lucene's histogram collector, which counts whole blocks with the doc values skip index or the points.
  */
 final class LuceneBuckets {
     private static final int TOP = 10;

@@ -25,7 +25,10 @@ import org.apache.lucene.search.ScoreDoc;
 import org.apache.lucene.search.TermQuery;
 import org.apache.lucene.store.FSDirectory;
 
-/** Lucene's default HNSW over floats. It compares by the dot product, which is its fastest function for vectors of length 1. */
+/**
+ * Lucene's default HNSW over floats. It compares by the dot product, which is its fastest function for vectors of
+ * length 1.
+ */
 final class LuceneVectors implements VectorIndex {
     private final FSDirectory directory;
     private final IndexWriter writer;

@@ -25,7 +25,10 @@ import org.apache.lucene.util.BytesRef;
 final class LuceneWriter {
     private LuceneWriter() {}
 
-    /** Returns documents per second of CPU time, without the generation of the documents and without merges after the last flush. */
+    /**
+     * Returns documents per second of CPU time, without the generation of the documents and without merges after the
+     * last flush.
+     */
     static double build(Path path, Corpus corpus, Variant variant) throws IOException {
         IndexWriterConfig config = new IndexWriterConfig(new StandardAnalyzer(CharArraySet.EMPTY_SET))
                 .setUseCompoundFile(false)

@@ -15,8 +15,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Queries from a file with one JSON object per line: {@code query} in the notation {@code word +required -forbidden "a phrase"}, and {@code tags}.
- * The first tag is the class of the query.
+ * Queries from a file with one JSON object per line: {@code query} in the notation
+ * {@code word +required -forbidden "a phrase"}, and {@code tags}. The first tag is the class of the query.
  */
 final class QueryFile {
     private static final Pattern CLAUSE = Pattern.compile("([+-]?)(?:\"([^\"]*)\"|(\\S+))");
@@ -24,8 +24,8 @@ final class QueryFile {
     private QueryFile() {}
 
     /**
-     * Returns three searches for each query, by class: the top 10 hits with a lower bound of the total, the top 100 with the exact total, and only
-     * the total.
+     * Returns three searches for each query, by class: the top 10 hits with a lower bound of the total, the top 100
+     * with the exact total, and only the total.
      */
     static Map<String, List<Workload>> read(Path file, int threshold) throws IOException {
         ObjectMapper json = new ObjectMapper();

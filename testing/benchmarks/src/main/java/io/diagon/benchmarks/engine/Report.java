@@ -35,8 +35,8 @@ final class Report {
         line("");
         line("Microseconds a search, %s:".formatted(threads == 1 ? "one thread" : threads + " threads at once"));
         line("");
-        line(
-                "| class | Lucene, middle search | slowest | CPU | Diagon, middle search | slowest | CPU | Lucene ÷ Diagon |");
+        line("| class | Lucene, middle search | slowest | CPU | Diagon, "
+                + "middle search | slowest | CPU | Lucene ÷ Diagon |");
         line("|---|---:|---:|---:|---:|---:|---:|---:|");
     }
 

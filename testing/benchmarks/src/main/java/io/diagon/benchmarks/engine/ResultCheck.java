@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Compares the results of two engines. Hits with equal scores may have any order, so the last hits may differ if their scores are equal. */
+/**
+ * Compares the results of two engines. Hits with equal scores may have any order, so the last hits may differ if their
+ * scores are equal.
+ */
 final class ResultCheck {
     private static final double TOLERANCE = 1e-4;
 

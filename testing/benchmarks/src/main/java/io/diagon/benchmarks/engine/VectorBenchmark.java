@@ -17,7 +17,10 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.apache.lucene.util.Version;
 
-/** Builds new indices of the same vectors with Lucene and Diagon, and measures both at the same recall. One thread; all times are CPU times. */
+/**
+ * Builds new indices of the same vectors with Lucene and Diagon, and measures both at the same recall. One thread; all
+ * times are CPU times.
+ */
 public final class VectorBenchmark {
     private static final int SEGMENTS = 10;
     private static final int PASSES = 7;
@@ -59,8 +62,8 @@ public final class VectorBenchmark {
         VectorCorpus.FILTERS.forEach(percent -> subsets.add(number -> VectorCorpus.percentile(number) < percent));
         List<List<Set<Integer>>> nearest = corpus.nearest(count, subsets);
         print("%n## %,d vectors%n", count);
-        print(
-                "| | Lucene | ef · recall@10 | Diagon | ef · recall@10 | Lucene ÷ Diagon |%n|---|---:|---:|---:|---:|---:|");
+        print("| | Lucene | ef · recall@10 | Diagon | ef · recall@10 | Lucene ÷ Diagon "
+                + "|%n|---|---:|---:|---:|---:|---:|");
         double[] seconds = new double[2];
         for (int segment = 0; segment < SEGMENTS; segment++) {
             for (int side = 0; side < 2; side++) {

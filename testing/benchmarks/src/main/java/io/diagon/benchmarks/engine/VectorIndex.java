@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The vectors of a {@link VectorCorpus} in one engine, with {@code m} 16 and {@code ef_construction} 100, and without sources. Used by one thread. */
+/**
+ * The vectors of a {@link VectorCorpus} in one engine, with {@code m} 16 and {@code ef_construction} 100, and without
+ * sources. Used by one thread.
+ */
 interface VectorIndex extends Closeable {
     /** Writes the vectors {@code [from, to)} as one segment. Returns the CPU time of the engine in nanoseconds. */
     long addSegment(VectorCorpus corpus, int from, int to) throws IOException;

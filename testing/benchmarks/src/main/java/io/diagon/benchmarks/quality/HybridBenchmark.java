@@ -15,7 +15,10 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Gatherers;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Measures nDCG@10 of words, of embeddings and of both on a local cluster. Every query and mapping has the default parameters. */
+/**
+ * Measures nDCG@10 of words, of embeddings and of both on a local cluster. Every query and mapping has the default
+ * parameters.
+ */
 public final class HybridBenchmark {
     private static final JsonMapper JSON = JsonMapper.shared();
 
@@ -24,8 +27,8 @@ public final class HybridBenchmark {
     /** @param arguments {@code collections}: their directories; {@code models}: ids of models with 384 dimensions */
     public static void main(String[] arguments) throws IOException {
         Arguments options = Arguments.parse(Map.of("collections", "", "models", "all-minilm-l6-v2"), arguments);
-        System.out.println(
-                "| collection | model | documents a second | BM25 | neural | hybrid | hybrid ÷ BM25 | BM25, english | hybrid, english |");
+        System.out.println("| collection | model | documents a second | BM25 | neural | hybrid | hybrid ÷ BM25 | BM25, "
+                + "english | hybrid, english |");
         System.out.println("|---|---|---:|---:|---:|---:|---:|---:|---:|");
         try (LocalCluster cluster = LocalCluster.startForMeasurement(1)) {
             Endpoint endpoint = Endpoint.of(cluster);
@@ -59,7 +62,8 @@ public final class HybridBenchmark {
     private static double index(Endpoint endpoint, TestCollection collection, String model) {
         endpoint.send("PUT", "/quality", """
             {"mappings": {"properties": {"text":
-              {"type": "semantic", "model_id": "%s", "dimension": 384, "fields": {"english": {"type": "text", "analyzer": "english"}}}}}}""".formatted(model));
+              {"type": "semantic", "model_id": "%s", "dimension": 384,
+               "fields": {"english": {"type": "text", "analyzer": "english"}}}}}}""".formatted(model));
         long start = System.nanoTime();
         collection.documents().entrySet().stream()
                 .map(document -> "{\"index\": {\"_id\": \"" + document.getKey() + "\"}}\n"

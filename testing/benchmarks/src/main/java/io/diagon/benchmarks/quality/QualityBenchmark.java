@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Measures Diagon's ranking quality on the test collections in a directory, and compares it with the runs ({@code *-ANALYZER.run}) in each of them.
+ * Measures Diagon's ranking quality on the test collections in a directory, and compares it with the runs
+ * ({@code *-ANALYZER.run}) in each of them.
  */
 public final class QualityBenchmark {
     private QualityBenchmark() {}
@@ -23,7 +24,8 @@ public final class QualityBenchmark {
             throw new IllegalArgumentException("expected one argument: a directory of collections");
         }
         System.out.println(
-                "| collection | analyzer | topics | nDCG@10 | golden | MAP | golden | scores differ by | hits that differ |");
+                "| collection | analyzer | topics | nDCG@10 | golden | MAP | golden | scores differ by | hits "
+                        + "that differ |");
         System.out.println("|---|---|---:|---:|---:|---:|---:|---:|---:|");
         for (Path collection : children(Path.of(arguments[0]), "qrels.trec")) {
             TestCollection read = TestCollection.read(collection);

@@ -14,7 +14,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * A test collection in a directory: {@code docs.ndjson} (id, title, text), {@code queries.tsv} (topic, words) and {@code qrels.trec}.
+ * A test collection in a directory: {@code docs.ndjson} (id, title, text), {@code queries.tsv} (topic, words) and
+ * {@code qrels.trec}.
  *
  * @param documents title and text by id
  * @param topics query words by topic

@@ -24,7 +24,8 @@ final class AggregationClasses {
         aggregation("days", """
             {"date_histogram": {"field": "time", "calendar_interval": "day"}}""");
         aggregation("months and statistics", """
-            {"date_histogram": {"field": "time", "calendar_interval": "month"}, "aggs": {"value": {"stats": {"field": "value"}}}}""");
+            {"date_histogram": {"field": "time", "calendar_interval": "month"}, \
+            "aggs": {"value": {"stats": {"field": "value"}}}}""");
         aggregation("months of a time zone", """
             {"date_histogram": {"field": "time", "calendar_interval": "month", "time_zone": "America/New_York"}}""");
         aggregation("histogram", """
@@ -32,7 +33,8 @@ final class AggregationClasses {
         aggregation("ranges", """
             {"range": {"field": "value", "ranges": [{"to": 1000}, {"from": 1000, "to": 500000}, {"from": 500000}]}}""");
         aggregation("filters", """
-            {"filters": {"filters": {"one": {"term": {"few": "f1"}}, "half": {"range": {"value": {"lt": 500000}}}}}}""");
+            {"filters": {"filters": {"one": {"term": {"few": "f1"}}, \
+            "half": {"range": {"value": {"lt": 500000}}}}}}""");
         aggregation("statistics", """
             {"extended_stats": {"field": "value"}}""");
         aggregation("cardinality", """
@@ -40,7 +42,8 @@ final class AggregationClasses {
         aggregation("percentiles", """
             {"percentiles": {"field": "value"}}""");
         aggregation("composite", """
-            {"composite": {"size": 100, "sources": [{"some": {"terms": {"field": "some"}}}, {"month": {"date_histogram": {"field": "time", "calendar_interval": "month"}}}]}}""");
+            {"composite": {"size": 100, "sources": [{"some": {"terms": {"field": "some"}}}, \
+            {"month": {"date_histogram": {"field": "time", "calendar_interval": "month"}}}]}}""");
         aggregation("multi_terms", """
             {"multi_terms": {"terms": [{"field": "few"}, {"field": "some"}]}}""");
         aggregation("top_hits", """
@@ -52,12 +55,16 @@ final class AggregationClasses {
         aggregation("terms of terms", """
             {"terms": {"field": "few"}, "aggs": {"some": {"terms": {"field": "some", "size": 5}}}}""");
         ofOrders("nested terms", """
-            {"nested": {"path": "items"}, "aggs": {"product": {"terms": {"field": "items.product"}, "aggs": {"price": {"avg": {"field": "items.price"}}}}}}""");
+            {"nested": {"path": "items"}, "aggs": {"product": {"terms": {"field": "items.product"}, \
+            "aggs": {"price": {"avg": {"field": "items.price"}}}}}}""");
         ofOrders("map", """
             {"geotile_grid": {"field": "place", "precision": 6, "size": 100}}""");
     }
 
-    /** Adds the aggregation over all texts, and over those with one of two frequent words, which are about a quarter on average. */
+    /**
+     * Adds the aggregation over all texts, and over those with one of two frequent words, which are about a quarter on
+     * average.
+     */
     private void aggregation(String name, String definition) {
         classes.add(Group.FEW_VARIANTS, "all: " + name, _ -> body(MATCH_ALL, definition));
         classes.add(

@@ -37,8 +37,8 @@ record AnswerCheck(RequestClass checked, List<String> differences) {
     }
 
     /**
-     * Whether the speed of the class may be compared. Among thousands of requests, a few differ by chance: in the order of hits with equal scores,
-     * or in an approximate value. More than 1 % show that the sides do different work.
+     * Whether the speed of the class may be compared. Among thousands of requests, a few differ by chance: in the order
+     * of hits with equal scores, or in an approximate value. More than 1 % show that the sides do different work.
      */
     boolean isComparable() {
         return differences.size() * 100 <= checked.requests().size();

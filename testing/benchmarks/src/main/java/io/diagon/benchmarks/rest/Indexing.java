@@ -57,7 +57,8 @@ final class Indexing {
 
     Sides<Cost> index(int shards, SyntheticCorpus corpus) throws IOException {
         String properties = """
-                {"title": {"type": "text"}, "body": {"type": "text"}, "few": {"type": "keyword"}, "some": {"type": "keyword"},
+                {"title": {"type": "text"}, "body": {"type": "text"}, "few": {"type": "keyword"},
+                 "some": {"type": "keyword"},
                  "many": {"type": "keyword"}, "time": {"type": "date"}, "value": {"type": "long"}}""";
         return index(
                 shards,
@@ -67,7 +68,8 @@ final class Indexing {
 
     private static String definition(int shards, String properties) {
         return """
-        {"settings": {"number_of_shards": %d, "number_of_replicas": 0, "refresh_interval": "1s"}, "mappings": {"properties": %s}}""".formatted(shards, properties);
+        {"settings": {"number_of_shards": %d, "number_of_replicas": 0, "refresh_interval": "1s"}, \
+        "mappings": {"properties": %s}}""".formatted(shards, properties);
     }
 
     void add(String id, String json) {

@@ -20,7 +20,10 @@ import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Compares searches of vectors with OpenSearch's k-NN plugin over HTTP. Fails if exact searches differ. Approximate ones run at the same recall. */
+/**
+ * Compares searches of vectors with OpenSearch's k-NN plugin over HTTP. Fails if exact searches differ. Approximate
+ * ones run at the same recall.
+ */
 public final class KnnBenchmark {
     /** The plugin has no native libraries in this build, so it uses its engine "lucene". */
     private static final Path DISTRIBUTION = Path.of("testing/benchmarks/opensearch/target/opensearch-knn");
@@ -60,7 +63,8 @@ public final class KnnBenchmark {
                 1,
                 """
             {"filters": {"type": "keyword"},
-             "vector": {"type": "knn_vector", "dimension": 384, "method": {"name": "hnsw", "engine": "lucene", "space_type": "cosinesimil"}}}""",
+             "vector": {"type": "knn_vector", "dimension": 384,
+              "method": {"name": "hnsw", "engine": "lucene", "space_type": "cosinesimil"}}}""",
                 indexing ->
                         IntStream.range(0, count).forEach(number -> indexing.add("" + number, corpus.json(number))));
         compareExactSearches();
@@ -106,7 +110,8 @@ public final class KnnBenchmark {
 
     private static String knn(float[] vector, int efSearch, int percent) {
         return """
-            {"_source": false, "query": {"knn": {"vector": {"vector": %s, "k": 10, "method_parameters": {"ef_search": %d}%s}}}}""".formatted(
+            {"_source": false, "query": {"knn": {"vector": {"vector": %s, "k": 10, \
+            "method_parameters": {"ef_search": %d}%s}}}}""".formatted(
                         Arrays.toString(vector), efSearch, percent == 100 ? "" : ", \"filter\": " + filter(percent));
     }
 
@@ -118,7 +123,9 @@ public final class KnnBenchmark {
             for (String space : List.of("l2", "l1", "linf", "cosinesimil", "innerproduct")) {
                 bodies.add("""
                     {"_source": false, "query": {"script_score": {"query": %s,
-                     "script": {"lang": "knn", "source": "knn_score", "params": {"field": "vector", "query_value": %s, "space_type": "%s"}}}}}""".formatted(filter(10), Arrays.toString(query), space));
+                     "script": {"lang": "knn", "source": "knn_score",
+                      "params": {"field": "vector", "query_value": %s,
+                       "space_type": "%s"}}}}}""".formatted(filter(10), Arrays.toString(query), space));
             }
         }
         for (String body : bodies) {

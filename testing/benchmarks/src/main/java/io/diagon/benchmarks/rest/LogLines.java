@@ -14,7 +14,8 @@ record LogLines(long seed) {
     static final String DEFINITION = """
             {"settings": {"number_of_shards": 1, "number_of_replicas": 0, "codec": "best_compression",
                 "translog.durability": "async", "requests.cache.enable": false, "queries.cache.enabled": false},
-             "mappings": {"dynamic_templates": [{"strings": {"match_mapping_type": "string", "mapping": {"type": "keyword"}}}],
+             "mappings": {"dynamic_templates": [{"strings": {"match_mapping_type": "string",
+                 "mapping": {"type": "keyword"}}}],
                 "properties": {"@timestamp": {"type": "date"}, "message": {"type": "match_only_text"},
                   "client": {"properties": {"ip": {"type": "ip"}}}}}}""";
 

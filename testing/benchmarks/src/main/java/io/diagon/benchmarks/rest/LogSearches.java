@@ -37,21 +37,26 @@ record LogSearches(long documents) {
             buckets("hours", "'date_histogram': {'field': '@timestamp', 'calendar_interval': 'hour'}"),
             buckets(
                     "hours with metrics",
-                    "'date_histogram': {'field': '@timestamp', 'fixed_interval': '1h'}, 'aggs': {'b': {'avg': {'field': 'http.millis'}}, 'c': {'max': {'field': 'http.millis'}}}"),
+                    "'date_histogram': {'field': '@timestamp', 'fixed_interval': '1h'}, 'aggs': {'b': {'avg': "
+                            + "{'field': 'http.millis'}}, 'c': {'max': {'field': 'http.millis'}}}"),
             buckets("auto histogram", "'auto_date_histogram': {'field': '@timestamp', 'buckets': 20}"),
             buckets("ranges", "'range': {'field': 'http.bytes', 'ranges': [{'to': $bytes}, {'from': $bytes}]}"),
             buckets(
                     "terms",
-                    "'terms': {'field': 'service.name', 'shard_size': 100}, 'aggs': {'b': {'avg': {'field': 'http.millis'}}}"),
+                    "'terms': {'field': 'service.name', 'shard_size': 100}, 'aggs': {'b': {'avg': {'field': "
+                            + "'http.millis'}}}"),
             buckets(
                     "multi terms",
-                    "'multi_terms': {'shard_size': 1000, 'terms': [{'field': 'service.name'}, {'field': 'cloud.zone'}]}"),
+                    "'multi_terms': {'shard_size': 1000, 'terms': [{'field': 'service.name'}, {'field': "
+                            + "'cloud.zone'}]}"),
             buckets(
                     "composite",
-                    "'composite': {'sources': [{'s': {'terms': {'field': 'service.name'}}}, {'h': {'terms': {'field': 'host.name'}}}]}"),
+                    "'composite': {'sources': [{'s': {'terms': {'field': 'service.name'}}}, {'h': {'terms': "
+                            + "{'field': 'host.name'}}}]}"),
             buckets(
                     "composite of days",
-                    "'composite': {'sources': [{'d': {'date_histogram': {'field': '@timestamp', 'calendar_interval': 'day'}}}]}"),
+                    "'composite': {'sources': [{'d': {'date_histogram': {'field': '@timestamp', "
+                            + "'calendar_interval': 'day'}}}]}"),
             buckets("cardinality", "'cardinality': {'field': 'host.name'}"));
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$([a-z]+)");

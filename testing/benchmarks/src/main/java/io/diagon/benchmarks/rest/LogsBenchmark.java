@@ -20,7 +20,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Loads log lines into one shard of each server, one server at a time. Then it compares their searches, and restarts them. */
+/**
+ * Loads log lines into one shard of each server, one server at a time. Then it compares their searches, and restarts
+ * them.
+ */
 public final class LogsBenchmark {
     private static final int BULK_DOCUMENTS = 2000;
     private static final Duration DASHBOARD_INTERVAL = Duration.ofSeconds(2);

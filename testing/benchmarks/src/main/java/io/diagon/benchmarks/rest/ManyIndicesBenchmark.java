@@ -10,7 +10,10 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Creates up to 10,000 indices of one document on one data node, searches all of them and restarts that node. OpenSearch runs afterwards. */
+/**
+ * Creates up to 10,000 indices of one document on one data node, searches all of them and restarts that node.
+ * OpenSearch runs afterwards.
+ */
 public final class ManyIndicesBenchmark {
     private static final int INDICES = 10_000;
 
@@ -86,7 +89,8 @@ public final class ManyIndicesBenchmark {
                 .send(
                         "PUT",
                         "/index-" + number,
-                        "{\"settings\": {\"number_of_replicas\": 0}, \"mappings\": {\"properties\": {\"text\": {\"type\": \"text\"}}}}");
+                        "{\"settings\": {\"number_of_replicas\": 0}, \"mappings\": {\"properties\": {\"text\": "
+                                + "{\"type\": \"text\"}}}}");
         long nanos = System.nanoTime() - start;
         server.endpoint().send("PUT", "/index-" + number + "/_doc/1", "{\"text\": \"document " + number + "\"}");
         return nanos;

@@ -29,14 +29,16 @@ public final class OpenSearchServer extends ProcessServer {
     }
 
     /**
-     * Starts one node that is cheap for a few thousand requests: without the optimizing compiler, and without threads that collect garbage. Lucene's
-     * hashes get a fixed seed, because some answers depend on them.
+     * Starts one node that is cheap for a few thousand requests: without the optimizing compiler, and without threads
+     * that collect garbage. Lucene's hashes get a fixed seed, because some answers depend on them.
      */
     public static OpenSearchServer startForTests() throws IOException, InterruptedException {
         return launch(
                 DISTRIBUTION,
                 1,
-                "-Xms512m -Xmx512m -XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-AlwaysPreTouch -XX:+UseTransparentHugePages -XX:CompileThresholdScaling=2 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dtests.seed=1");
+                "-Xms512m -Xmx512m -XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-AlwaysPreTouch "
+                        + "-XX:+UseTransparentHugePages -XX:CompileThresholdScaling=2 -XX:+UnlockDiagnosticVMOptions "
+                        + "-XX:-BytecodeVerificationRemote -Dtests.seed=1");
     }
 
     /** Starts one node of Elasticsearch 7 or of an older OpenSearch, on the JDK that it needs. */

@@ -7,16 +7,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Documents with a place, nested items and a note. They have an index of their own, because nested documents make every search of their index slower.
+ * Documents with a place, nested items and a note. They have an index of their own, because nested documents make every
+ * search of their index slower.
  *
- * <p>The words of notes have syllables. Few of them differ in one letter, as in a language. In the texts, each word differs in one letter from hundreds of
- * others, so a suggester would look at no word that differs in two.
+ * <p>The words of notes have syllables. Few of them differ in one letter, as in a language. In the texts, each word
+ * differs in one letter from hundreds of others, so a suggester would look at no word that differs in two.
  */
 final class Orders {
     static final String INDEX = "orders";
 
     static final String PROPERTIES = """
-        {"place": {"type": "geo_point"}, "note": {"type": "text"}, "items": {"type": "nested", "properties": {"product": {"type": "keyword"}, "price": {"type": "double"}}}}""";
+        {"place": {"type": "geo_point"}, "note": {"type": "text"}, \
+        "items": {"type": "nested", "properties": {"product": {"type": "keyword"}, "price": {"type": "double"}}}}""";
 
     private static final int MOST_ITEMS = 5;
     private static final int PRODUCTS = 1_000;
@@ -76,7 +78,8 @@ final class Orders {
                 .mapToObj(product -> "\"p" + random.nextInt(PRODUCTS) + '"')
                 .collect(Collectors.joining(","));
         return """
-            {"nested": {"path": "items", "query": {"bool": {"must": [{"terms": {"items.product": [%s]}}, {"range": {"items.price": {"gte": 500}}}]}}}}""".formatted(products);
+            {"nested": {"path": "items", "query": {"bool": {"must": [{"terms": {"items.product": [%s]}}, \
+            {"range": {"items.price": {"gte": 500}}}]}}}}""".formatted(products);
     }
 
     /** A query for a box with a quarter of the places. */
@@ -84,7 +87,8 @@ final class Orders {
         int south = random.nextInt(60) - 60;
         int west = random.nextInt(180) - 180;
         return """
-            {"geo_bounding_box": {"place": {"top": %d, "left": %d, "bottom": %d, "right": %d}}}""".formatted(south + 60, west, south, west + 180);
+            {"geo_bounding_box": {"place": {"top": %d, "left": %d, "bottom": %d, \
+            "right": %d}}}""".formatted(south + 60, west, south, west + 180);
     }
 
     static String place(Random random) {

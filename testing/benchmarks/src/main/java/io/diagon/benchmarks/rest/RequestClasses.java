@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 final class RequestClasses {
     static final String TEXTS = "texts";
 
-    /** Drawing ends after this many attempts per request, because a class may have fewer variants than the options ask for. */
+    /**
+     * Drawing ends after this many attempts per request, because a class may have fewer variants than the options ask
+     * for.
+     */
     private static final long ATTEMPTS = 10;
 
     private final List<RequestClass> classes = new ArrayList<>();

@@ -10,7 +10,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Compares the answers and then the speed of Diagon and OpenSearch over HTTP, and writes a page. Fails afterwards if a class was not comparable. */
+/**
+ * Compares the answers and then the speed of Diagon and OpenSearch over HTTP, and writes a page. Fails afterwards if a
+ * class was not comparable.
+ */
 public final class RestBenchmark {
     private final RestOptions options;
     private final Sides<SearchServer> servers;

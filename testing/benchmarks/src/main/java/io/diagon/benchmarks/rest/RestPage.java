@@ -29,8 +29,10 @@ final class RestPage {
 
                 `%s` wrote this page. %s
 
-                With a ratio above 1, Diagon is better. The figures hold for %,d generated documents in one segment a shard, which fit into memory. They
-                say nothing about larger indices, or about searches during writes. See the [method](#method), and the [figures of each turn](%s).
+                With a ratio above 1, Diagon is better. The figures hold for %,d generated documents in one segment a \
+                shard, which fit into memory. They
+                say nothing about larger indices, or about searches during writes. See the [method](#method), \
+                and the [figures of each turn](%s).
 
                 ## Losses
 
@@ -53,8 +55,8 @@ final class RestPage {
             if (!results.of(group).isEmpty()) {
                 page.append("\n## ").append(group.title()).append("\n\n");
                 if (group == Group.FEW_VARIANTS) {
-                    page.append(
-                                    "These classes have few different requests by nature: there is only one way to ask for all documents.\n")
+                    page.append("These classes have few different requests by nature: "
+                                    + "there is only one way to ask for all documents.\n")
                             .append("Caches and stored totals help here, so the summary leaves them out.\n\n");
                 }
                 page.append(tables.classes(results.of(group)));
@@ -129,16 +131,24 @@ final class RestPage {
 
                 - **Sides.** %s
                   Both sides and the client share the machine. The request cache is off; other caches are on.
-                - **Documents.** The index `texts` has %,d documents with 50 to 150 words by Zipf's law, a title, three keywords, a date and a number. The index
-                  `orders` has a quarter as many, with a place and nested items. Shards of each index: %d, without replicas. Four clients send bulk requests of
-                  1,000 documents. The orders come first and warm the JVMs up; the figures of indexing are those of the texts.
-                - **Requests.** A frequent word is in 6 to 50 %% of the texts, a middling word in 0.2 to 1.5 %%. "A quarter" aggregates the texts with one of two
+                - **Documents.** The index `texts` has %,d documents with 50 to 150 words by Zipf's law, a title, \
+                three keywords, a date and a number. The index
+                  `orders` has a quarter as many, with a place and nested items. Shards of each index: %d, \
+                without replicas. Four clients send bulk requests of
+                  1,000 documents. The orders come first and warm the JVMs up; \
+                the figures of indexing are those of the texts.
+                - **Requests.** A frequent word is in 6 to 50 %% of the texts, a middling word in 0.2 to 1.5 %%. \
+                "A quarter" aggregates the texts with one of two
                   frequent words. The fields `few`, `some` and `many` have 10, 1,000 and 100,000 values.
-                - **Answers first.** Both sides get every request once. Totals, hits, scores, sources, buckets and values must be equal; percentiles and
+                - **Answers first.** Both sides get every request once. Totals, hits, scores, sources, \
+                buckets and values must be equal; percentiles and
                   cardinalities within 5 %%. A class in which more than 1 %% of the answers differ is not measured.
-                - **Rounds.** In a round, each side has a turn of %d ms with each class, and the side that begins alternates. Rounds of warm-up after the
-                  comparison: %d. Measured rounds: %d. Connections: %d; each sends its next request when it has the last response.
-                - **Figures.** CPU is the time of all processes of a side. A latency includes the wait behind the other connections. A 99th percentile needs 1,000
+                - **Rounds.** In a round, each side has a turn of %d ms with each class, \
+                and the side that begins alternates. Rounds of warm-up after the
+                  comparison: %d. Measured rounds: %d. Connections: %d; each sends its next request when it has the \
+                last response.
+                - **Figures.** CPU is the time of all processes of a side. A latency includes the wait behind the \
+                other connections. A 99th percentile needs 1,000
                   samples; with fewer, the table has a dash.
                 """,
                 options.sides(),

@@ -12,7 +12,10 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Measures what the code of users costs for each document, over HTTP and beside OpenSearch. Fails if the answers differ. */
+/**
+ * Measures what the code of users costs for each document, over HTTP and beside OpenSearch. Fails if the answers
+ * differ.
+ */
 public final class ScriptBenchmark {
     private static final int DOCUMENTS = 1_000_000;
     private static final int WARM_UP_ROUNDS = 3;
@@ -23,12 +26,14 @@ public final class ScriptBenchmark {
     (module (memory 1)
       (func (export "matches") (param $count i32) (param $results i32) (param $prices i32) (param $limit f64)
         (loop $next
-          (i32.store8 (local.get $results) (f64.gt (f64.mul (f64.load (local.get $prices)) (f64.const 1.19)) (local.get $limit)))
+          (i32.store8 (local.get $results) (f64.gt (f64.mul (f64.load (local.get $prices)) (f64.const 1.19)) \
+    (local.get $limit)))
           (local.set $results (i32.add (local.get $results) (i32.const 1)))
           (local.set $prices (i32.add (local.get $prices) (i32.const 8)))
           (br_if $next (local.tee $count (i32.sub (local.get $count) (i32.const 1)))))))""";
     private static final String PIPELINE = """
-    {"processors": [{"set": {"field": "origin", "value": "web"}}, {"lowercase": {"field": "level"}}, {"rename": {"field": "host", "target_field": "server"}},
+    {"processors": [{"set": {"field": "origin", "value": "web"}}, {"lowercase": {"field": "level"}},
+      {"rename": {"field": "host", "target_field": "server"}},
       {"convert": {"field": "bytes", "type": "long"}}, {"script": {"source": "ctx.large = ctx.bytes > 5000"}}]}""";
 
     private final Sides<SearchServer> servers;
@@ -58,7 +63,8 @@ public final class ScriptBenchmark {
                                         indexing.add("" + id, "{\"price\": " + random.nextInt(100_000) / 100.0 + "}")));
         servers.diagon().endpoint().send("PUT", "/_udf/expensive", """
     {"wasm": "%s", "function": "matches", "returns": "boolean",
-     "parameters": [{"name": "price", "type": "double", "field": "price"}, {"name": "limit", "type": "double"}]}""".formatted(
+     "parameters": [{"name": "price", "type": "double", "field": "price"},
+      {"name": "limit", "type": "double"}]}""".formatted(
                         Base64.getEncoder().encodeToString(Wat2Wasm.parse(PREDICATE))));
         System.out.println("\n| ns per document: time · CPU | OpenSearch, Painless | Diagon |\n|---|---:|---:|");
         String counted = "{\"size\": 0, \"track_total_hits\": true, \"query\": %s}";
@@ -68,7 +74,8 @@ public final class ScriptBenchmark {
     {"udf": {"name": "expensive", "parameters": {"limit": 600}}}""")));
         search("filter, Painless", Sides.of(_ -> filter));
         search("script_score", Sides.of(_ -> """
-    {"query": {"script_score": {"query": {"match_all": {}}, "script": {"source": "_score * Math.sqrt(2 + doc['price'].value)"}}}}"""));
+    {"query": {"script_score": {"query": {"match_all": {}}, \
+    "script": {"source": "_score * Math.sqrt(2 + doc['price'].value)"}}}}"""));
         search("sort", Sides.of(_ -> """
     {"sort": {"_script": {"type": "number", "script": "Math.abs(doc['price'].value - 500)"}}}"""));
         search("sum", Sides.of(_ -> """
@@ -122,7 +129,8 @@ public final class ScriptBenchmark {
                             "{}",
                             indexing -> IntStream.range(0, documents)
                                     .forEach(id -> indexing.add("" + id, """
-      {"level": "INFO", "host": "host-%d", "bytes": "%d", "message": "user %d has fetched page %d of the catalogue"}""".formatted(
+      {"level": "INFO", "host": "host-%d", "bytes": "%d", \
+      "message": "user %d has fetched page %d of the catalogue"}""".formatted(
                                                     id % 50,
                                                     random.nextInt(10_000),
                                                     random.nextInt(100_000),

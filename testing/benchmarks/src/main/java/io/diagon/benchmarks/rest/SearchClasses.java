@@ -44,7 +44,8 @@ final class SearchClasses {
         query("multi_match", random -> """
             {"multi_match": {"query": "%s", "fields": ["title^2", "body"]}}""".formatted(mixed(random, 1, 1)));
         query("query_string", random -> """
-            {"query_string": {"default_field": "body", "query": "+%s -%s"}}""".formatted(mixed(random, 1, 1), MIDDLING.any(random, 1)));
+            {"query_string": {"default_field": "body", \
+            "query": "+%s -%s"}}""".formatted(mixed(random, 1, 1), MIDDLING.any(random, 1)));
         query("prefix", random -> """
             {"prefix": {"body": "%s"}}""".formatted(MIDDLING.any(random, 1)));
         query("fuzzy", random -> """
@@ -66,7 +67,8 @@ final class SearchClasses {
         add("range by time", random -> """
             {"query": %s, "sort": [{"time": "desc"}]}""".formatted(range(random)));
         add("keyword after a value", random -> """
-            {"query": {"term": {"some": "s%d"}}, "sort": [{"value": "asc"}], "search_after": [%d]}""".formatted(random.nextInt(1000), random.nextInt(Document.VALUES)));
+            {"query": {"term": {"some": "s%d"}}, "sort": [{"value": "asc"}], \
+            "search_after": [%d]}""".formatted(random.nextInt(1000), random.nextInt(Document.VALUES)));
         twoWords("match, page 50", "\"from\": 490");
         twoWords("match, page 650", "\"from\": 6490");
         twoWords("match, 100 hits without source", "\"size\": 100, \"_source\": false");
@@ -74,15 +76,20 @@ final class SearchClasses {
 
     private void positions() {
         query("intervals", random -> """
-            {"intervals": {"body": {"match": {"query": "%s", "max_gaps": 5, "ordered": true}}}}""".formatted(phrase(random)));
+            {"intervals": {"body": {"match": {"query": "%s", "max_gaps": 5, \
+            "ordered": true}}}}""".formatted(phrase(random)));
         query("intervals of alternatives", random ->
                 """
-            {"intervals": {"body": {"all_of": {"max_gaps": 10, "intervals": [{"match": {"query": "%s"}}, {"any_of": {"intervals": [
-              {"match": {"query": "%s"}}, {"match": {"query": "%s"}}]}}]}}}}""".formatted((Object[]) mixed(random, 1, 2).split(" ")));
+            {"intervals": {"body": {"all_of": {"max_gaps": 10,
+                "intervals": [{"match": {"query": "%s"}}, {"any_of": {"intervals": [
+              {"match": {"query": "%s"}}, {"match": {"query": \
+            "%s"}}]}}]}}}}""".formatted((Object[]) mixed(random, 1, 2).split(" ")));
         query("span_near", random -> """
-            {"span_near": {"slop": 5, "clauses": [{"span_term": {"body": "%s"}}, {"span_term": {"body": "%s"}}]}}""".formatted(FREQUENT.sequence(random, 2).toArray()));
+            {"span_near": {"slop": 5, "clauses": [{"span_term": {"body": "%s"}}, \
+            {"span_term": {"body": "%s"}}]}}""".formatted(FREQUENT.sequence(random, 2).toArray()));
         query("more_like_this", random -> """
-            {"more_like_this": {"fields": ["body"], "like": "%s", "min_term_freq": 1}}""".formatted(MIDDLING.any(random, 10)));
+            {"more_like_this": {"fields": ["body"], "like": "%s", \
+            "min_term_freq": 1}}""".formatted(MIDDLING.any(random, 10)));
     }
 
     private void besideHits() {
@@ -95,20 +102,25 @@ final class SearchClasses {
         // and a low weight keeps the hits at the end of the window off the page.
         add("rescore", random -> """
             {"query": %s, "rescore": {"window_size": 100, "query": {"rescore_query_weight": 0.05,
-              "rescore_query": {"match_phrase": {"body": "%s"}}}}}""".formatted(FREQUENT.match(random, 2), phrase(random)));
+              "rescore_query": {"match_phrase": {"body": \
+            "%s"}}}}}""".formatted(FREQUENT.match(random, 2), phrase(random)));
     }
 
     private void orders() {
         add("orders: suggest terms", random -> """
-            {"suggest": {"s": {"text": "%s", "term": {"field": "note", "suggest_mode": "always"}}}}""".formatted(misspelt(random, 3)));
+            {"suggest": {"s": {"text": "%s", "term": {"field": "note", \
+            "suggest_mode": "always"}}}}""".formatted(misspelt(random, 3)));
         add("orders: suggest a phrase", random -> """
-            {"suggest": {"s": {"text": "%s %s", "phrase": {"field": "note", "direct_generator": [{"field": "note", "suggest_mode": "always"}]}}}}""".formatted(Orders.middlingWord(random), misspelt(random, 2)));
+            {"suggest": {"s": {"text": "%s %s", "phrase": {"field": "note", \
+            "direct_generator": [{"field": "note", \
+            "suggest_mode": "always"}]}}}}""".formatted(Orders.middlingWord(random), misspelt(random, 2)));
         query("orders: nested", Orders::item);
         query(
                 "orders: nested, with the best items",
                 random -> Orders.item(random).replace("\"path\"", "\"inner_hits\": {}, \"path\""));
         query("orders: within a distance", random -> """
-            {"bool": {"filter": [{"geo_distance": {"distance": "300km", "place": %s}}]}}""".formatted(Orders.place(random)));
+            {"bool": {"filter": [{"geo_distance": {"distance": "300km", \
+            "place": %s}}]}}""".formatted(Orders.place(random)));
         add("orders: nearest", random -> """
             {"sort": [{"_geo_distance": {"place": %s}}]}""".formatted(Orders.place(random)));
     }

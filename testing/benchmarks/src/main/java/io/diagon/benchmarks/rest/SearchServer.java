@@ -26,6 +26,9 @@ interface SearchServer extends AutoCloseable {
     @Override
     void close() throws IOException;
 
-    /** Stops the process with the shards of a cluster of one data node, and starts it again. Returns {@link System#nanoTime} of the moment between. */
+    /**
+     * Stops the process with the shards of a cluster of one data node, and starts it again. Returns
+     * {@link System#nanoTime} of the moment between.
+     */
     long restart() throws IOException;
 }

@@ -9,7 +9,10 @@ import java.util.Locale;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Measures a snapshot and its restore beside OpenSearch, on the same disk and without limits of the rate. Fails if a restored index differs. */
+/**
+ * Measures a snapshot and its restore beside OpenSearch, on the same disk and without limits of the rate. Fails if a
+ * restored index differs.
+ */
 public final class SnapshotBenchmark {
     private static final int DOCUMENTS = 1_000_000;
     private static final int SHARDS = 2;
@@ -32,11 +35,13 @@ public final class SnapshotBenchmark {
                         "/_cluster/settings",
                         "{\"persistent\": {\"indices.recovery.max_bytes_per_sec\": \"0\"}}");
                 send(server, "PUT", "/_snapshot/r", """
-                    {"type": "fs", "settings": {"location": "r", "max_snapshot_bytes_per_sec": "0", "max_restore_bytes_per_sec": "0"}}""");
+                    {"type": "fs", "settings": {"location": "r", "max_snapshot_bytes_per_sec": "0", \
+                    "max_restore_bytes_per_sec": "0"}}""");
             }
             System.out.printf(
                     Locale.ROOT,
-                    "%n| ms: snapshot · restore · CPU of both | OpenSearch, %.0f MB | Diagon, %.0f MB |%n|---|---:|---:|%n",
+                    "%n| ms: snapshot · restore · CPU of both | OpenSearch, %.0f MB | Diagon, "
+                            + "%.0f MB |%n|---|---:|---:|%n",
                     costs.baseline().megabytes(),
                     costs.diagon().megabytes());
             for (int round = 1; round <= ROUNDS; round++) {

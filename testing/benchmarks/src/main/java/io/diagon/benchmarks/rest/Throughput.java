@@ -10,8 +10,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures how many requests per second both sides answer in a closed loop. In a round, each side has one turn with each class. The speed of a
- * virtual machine drifts, so the two turns of a class are short and follow each other, and the side that begins alternates.
+ * Measures how many requests per second both sides answer in a closed loop. In a round, each side has one turn with
+ * each class. The speed of a virtual machine drifts, so the two turns of a class are short and follow each other, and
+ * the side that begins alternates.
  */
 final class Throughput {
     private final Sides<SearchServer> servers;

@@ -41,8 +41,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Simulates the masters of 100 data nodes in three zones. A shard has 20 GB, and 98 % of the shards are idle. It prints the size of the cluster state
- * and the work after the loss of a zone. Nodes start every assigned copy in the next round.
+ * Simulates the masters of 100 data nodes in three zones. A shard has 20 GB, and 98 % of the shards are idle. It prints
+ * the size of the cluster state and the work after the loss of a zone. Nodes start every assigned copy in the next
+ * round.
  */
 class PetabyteTest {
     private static final int NODES = 100;

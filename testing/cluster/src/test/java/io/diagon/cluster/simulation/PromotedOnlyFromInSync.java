@@ -6,7 +6,9 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
 import java.util.List;
 
-/** Only an in-sync copy becomes the primary of a shard that has data and is not idle. There is always an in-sync copy. */
+/**
+ * Only an in-sync copy becomes the primary of a shard that has data and is not idle. There is always an in-sync copy.
+ */
 final class PromotedOnlyFromInSync implements Invariant {
     @Override
     public void committed(ClusterState before, ClusterState after) {

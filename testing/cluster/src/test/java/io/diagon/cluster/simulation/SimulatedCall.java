@@ -21,7 +21,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One gRPC call. Its messages arrive in order until one is lost. A request may arrive after its caller has given up. */
+/**
+ * One gRPC call. Its messages arrive in order until one is lost. A request may arrive after its caller has given up.
+ */
 final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
     private static final int KEEPALIVE_MILLIS = 15_000;
 

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Causes each accident of {@code docs/guides/operations/accidents.md}, and follows its drill. The file has over 400 lines because it mirrors that page. */
+/**
+ * Causes each accident of {@code docs/guides/operations/accidents.md}, and follows its drill. The file has over 400
+ * lines because it mirrors that page.
+ */
 @Tag("full")
 @ParameterizedClass(name = "with a bucket: {0}")
 @ValueSource(booleans = {false, true})

@@ -21,8 +21,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Writes new documents and new versions of old ones with bulk requests in a separate thread, and records the acknowledged writes. Requests may fail
- * while nodes are killed, but no acknowledged write may be lost.
+ * Writes new documents and new versions of old ones with bulk requests in a separate thread, and records the
+ * acknowledged writes. Requests may fail while nodes are killed, but no acknowledged write may be lost.
  */
 final class AcknowledgedWrites implements AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -83,7 +83,9 @@ final class AcknowledgedWrites implements AutoCloseable {
         }
     }
 
-    /** Call after {@link #close}. Checks that every acknowledged document has its acknowledged version or a later one. */
+    /**
+     * Call after {@link #close}. Checks that every acknowledged document has its acknowledged version or a later one.
+     */
     void verify() {
         verify(rest, acknowledged);
     }

@@ -13,7 +13,10 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
 
-/** A cluster of Docker containers with the images of {@code make images}: one master, data nodes, one coordinator, without security. */
+/**
+ * A cluster of Docker containers with the images of {@code make images}: one master, data nodes, one coordinator,
+ * without security.
+ */
 final class ContainerCluster implements AutoCloseable {
     private static final String TAG = System.getProperty("diagon.images.tag", "1.0.0");
     private static final int HTTP = 9200;

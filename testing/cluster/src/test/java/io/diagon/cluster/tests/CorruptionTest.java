@@ -120,7 +120,10 @@ class CorruptionTest {
                 .asString();
     }
 
-    /** Flips a byte in one file of every shard copy on the node, alternately in a segment and in the translog. Returns the files. */
+    /**
+     * Flips a byte in one file of every shard copy on the node, alternately in a segment and in the translog. Returns
+     * the files.
+     */
     private static List<String> damage(String node, Random random) throws IOException {
         List<String> damaged = new ArrayList<>();
         Set<Path> copies = new TreeSet<>();

@@ -41,7 +41,10 @@ record DocumentOperation(
     /** The version fields of an acknowledged write. */
     record Stamp(long seqNo, long primaryTerm, long version) {}
 
-    /** The value of the document after the operation, or -1 if the operation cannot have had its outcome with the given value. */
+    /**
+     * The value of the document after the operation, or -1 if the operation cannot have had its outcome with the given
+     * value.
+     */
     long apply(long current) {
         boolean done = outcome != Outcome.REFUSED;
         return switch (kind) {

@@ -78,7 +78,10 @@ final class Enlarger {
         return String.join("\n", lines) + "\n";
     }
 
-    /** Repeats each «part» of a query of SQL or PPL equally often, with its number in place of #. Few repetitions pass the limits of the parser. */
+    /**
+     * Repeats each «part» of a query of SQL or PPL equally often, with its number in place of #. Few repetitions pass
+     * the limits of the parser.
+     */
     String query(String body) {
         int count = Math.min(times(20), random.nextInt(1, 2 << random.nextInt(random.nextBoolean() ? 7 : 17)));
         return REPEATABLE

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Three masters, four data nodes and a coordinator. Each data node has a proxy for incoming connections, and one for its connections to each master.
+ * Three masters, four data nodes and a coordinator. Each data node has a proxy for incoming connections, and one for
+ * its connections to each master.
  */
 final class FaultyCluster implements AutoCloseable {
     static final int DATA_NODES = 4;

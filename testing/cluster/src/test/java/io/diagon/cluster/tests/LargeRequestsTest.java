@@ -45,8 +45,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * No large request of a reader or a writer ends a process, gets status 500, or keeps another user from searching. The nodes stay within the memory limits of the chart.
- * The file has over 400 lines because the generator and the fixed cases share one cluster and its users.
+ * No large request of a reader or a writer ends a process, gets status 500, or keeps another user from searching. The
+ * nodes stay within the memory limits of the chart. The file has over 400 lines because the generator and the fixed
+ * cases share one cluster and its users.
  */
 @Tag("full")
 class LargeRequestsTest {

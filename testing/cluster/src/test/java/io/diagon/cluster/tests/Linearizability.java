@@ -12,12 +12,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks whether the history of a document is linearizable: whether each operation can have taken effect at one moment between its request and its
- * response. Operations with an unknown outcome may take effect at any later moment, or never.
+ * Checks whether the history of a document is linearizable: whether each operation can have taken effect at one moment
+ * between its request and its response. Operations with an unknown outcome may take effect at any later moment, or
+ * never.
  *
- * <p>The algorithm is that of Wing and Gong, "Testing and verifying concurrent objects" (1993), with the cache of configurations of Lowe, "Testing
- * for linearizability" (2017). Two rules keep unknown outcomes from making the search exponential. Of those with the same effect, only the first is
- * tried. A state is not explored again if it was reached with a subset of them.
+ * <p>The algorithm is that of Wing and Gong, "Testing and verifying concurrent objects" (1993), with the cache of
+ * configurations of Lowe, "Testing for linearizability" (2017). Two rules keep unknown outcomes from making the search
+ * exponential. Of those with the same effect, only the first is tried. A state is not explored again if it was reached
+ * with a subset of them.
  */
 final class Linearizability {
     private Linearizability() {}
@@ -83,7 +85,9 @@ final class Linearizability {
         return more;
     }
 
-    /** The earliest response of the remaining operations. Operations with a later request cannot take effect before it. */
+    /**
+     * The earliest response of the remaining operations. Operations with a later request cannot take effect before it.
+     */
     private static long firstCompletion(List<DocumentOperation> history, BitSet done) {
         long first = Long.MAX_VALUE;
         for (int i = 0; i < history.size(); i++) {

@@ -50,7 +50,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** A cluster with security, which it gets after its data in the full suite: the roles of certificates, their rotation, and users that all coordinators know. */
+/**
+ * A cluster with security, which it gets after its data in the full suite: the roles of certificates, their rotation,
+ * and users that all coordinators know.
+ */
 @TestMethodOrder(OrderAnnotation.class)
 class MutualTlsTest {
     private static final String INDEX = """
@@ -161,7 +164,10 @@ class MutualTlsTest {
         return admitted("master-0", "grpc", "diagon.v1.MasterService/" + method, request);
     }
 
-    /** The roles whose call passes TLS and the check of roles. Fails if a client without a certificate of this cluster does. */
+    /**
+     * The roles whose call passes TLS and the check of roles. Fails if a client without a certificate of this cluster
+     * does.
+     */
     private static List<String> admitted(String node, String port, String method, Message request) {
         List<ChannelCredentials> strangers = new ArrayList<>(
                 List.of(InsecureChannelCredentials.create(), trusting().build()));
@@ -242,7 +248,10 @@ class MutualTlsTest {
                 new RestClient.Login(cluster.admin().tls(), "reader", "correct horse"));
     }
 
-    /** All nodes trust the new authority before any of them uses it. Then nodes restart, so that they need new connections. */
+    /**
+     * All nodes trust the new authority before any of them uses it. Then nodes restart, so that they need new
+     * connections.
+     */
     @Test
     @Order(3)
     @Tag("full")

@@ -5,7 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A network namespace for each node, joined by a bridge. A namespace has the name of its address. Needs root, iproute2 and iptables. */
+/**
+ * A network namespace for each node, joined by a bridge. A namespace has the name of its address. Needs root, iproute2
+ * and iptables.
+ */
 final class Namespaces implements AutoCloseable {
     private static final String BRIDGE = "diagon-test";
     /** Docker makes the firewall drop what a bridge forwards. */

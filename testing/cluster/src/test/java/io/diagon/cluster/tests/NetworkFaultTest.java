@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Network faults of one of two data nodes, the far node. The coordinator reaches the far node through a proxy, and the far node reaches the master
- * through another one. Indices have no replicas.
+ * Network faults of one of two data nodes, the far node. The coordinator reaches the far node through a proxy, and the
+ * far node reaches the master through another one. Indices have no replicas.
  */
 class NetworkFaultTest {
     private static final String NEAR = "data-node-0";

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Partitions, pauses and kills masters and data nodes in network namespaces, while clients compete for a few documents. */
+/**
+ * Partitions, pauses and kills masters and data nodes in network namespaces, while clients compete for a few documents.
+ */
 @Tag("full")
 @TestMethodOrder(OrderAnnotation.class)
 class PartitionTest {

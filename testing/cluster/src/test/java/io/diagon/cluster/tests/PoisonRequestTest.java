@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** Requests that crash data nodes. Three nodes have a copy of the shard. A replaced library crashes the engine on certain words. */
+/**
+ * Requests that crash data nodes. Three nodes have a copy of the shard. A replaced library crashes the engine on
+ * certain words.
+ */
 @Tag("full")
 class PoisonRequestTest {
     private static final String CRASHING_LIBRARY = """

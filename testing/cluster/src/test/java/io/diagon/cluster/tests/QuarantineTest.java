@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A shard that crashes its data node repeatedly. A replaced library causes the crash when it decompresses documents. */
+/**
+ * A shard that crashes its data node repeatedly. A replaced library causes the crash when it decompresses documents.
+ */
 @UsesCluster(dataNodes = 0)
 @Tag("full")
 class QuarantineTest {

@@ -81,7 +81,10 @@ class RandomFaultTest {
         assertThat(acknowledged).isPositive();
     }
 
-    /** In each round a node and the bucket fail, while shards upload, become idle and wake. Then the caches are emptied, so a missing blob shows. */
+    /**
+     * In each round a node and the bucket fail, while shards upload, become idle and wake. Then the caches are emptied,
+     * so a missing blob shows.
+     */
     @Test
     void theSameHoldsWithAFaultyBucket(@TempDir Path disk) throws Exception {
         Tools.requirePrograms("minio");

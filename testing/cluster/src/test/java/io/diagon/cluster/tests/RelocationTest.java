@@ -17,7 +17,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Moves shards between nodes, by command and after a node has joined. No request fails, and no files are left behind. */
+/**
+ * Moves shards between nodes, by command and after a node has joined. No request fails, and no files are left behind.
+ */
 @UsesCluster(dataNodes = 3)
 class RelocationTest {
     private static final int MOVES = Suite.volume(1, 30);

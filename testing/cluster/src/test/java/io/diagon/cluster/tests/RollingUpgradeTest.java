@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Upgrades to the version of {@code upgrade/next.patch}. It has new formats, and a new kind of Raft record that renames the cluster. */
+/**
+ * Upgrades to the version of {@code upgrade/next.patch}. It has new formats, and a new kind of Raft record that renames
+ * the cluster.
+ */
 class RollingUpgradeTest {
     private static final String LEVEL = "/_cluster/feature_level";
     private static final String RENAME = "{\"transient\": {\"search.max_buckets\": 4242}}";
@@ -83,7 +86,10 @@ class RollingUpgradeTest {
         }
     }
 
-    /** The test has no load balancer, so its coordinator changes the version between two loads. It talks to nodes of both versions in both directions. */
+    /**
+     * The test has no load balancer, so its coordinator changes the version between two loads. It talks to nodes of
+     * both versions in both directions.
+     */
     private void roll(Path version) {
         cluster.useCheckout(version);
         underLoad(load -> NODES.forEach(node -> {

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Splits of indices that are written to. {@code make test-full} begins with a million documents, and writes a thousand a second. */
+/**
+ * Splits of indices that are written to. {@code make test-full} begins with a million documents, and writes a thousand
+ * a second.
+ */
 @UsesCluster(dataNodes = 2)
 class SplitTest {
     private static final int DOCUMENTS = Suite.volume(10_000, 1_000_000);
@@ -97,7 +100,10 @@ class SplitTest {
                 .containsOnly(DOCUMENTS + writes.size() * BULK);
     }
 
-    /** A split gives up if it blocks writes for too long. That is allowed only in the short suite, where other tests take the CPU. */
+    /**
+     * A split gives up if it blocks writes for too long. That is allowed only in the short suite, where other tests
+     * take the CPU.
+     */
     private static JsonNode splitBusyIndex() {
         String body = "{\"settings\": {\"number_of_shards\": 4}}";
         for (int attempt = 0; attempt < Suite.volume(3, 0); attempt++) {

@@ -21,8 +21,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Sends searches, gets and writes of every kind from several threads. A test fails if a request fails or its response misses a shard. Each writer has
- * its own documents and knows the expected responses, so it also detects writes that are lost or applied twice.
+ * Sends searches, gets and writes of every kind from several threads. A test fails if a request fails or its response
+ * misses a shard. Each writer has its own documents and knows the expected responses, so it also detects writes that
+ * are lost or applied twice.
  */
 final class VerifiedLoad implements AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -241,7 +242,10 @@ final class VerifiedLoad implements AutoCloseable {
         }
     }
 
-    /** Call after {@link #close}. Checks that no request failed and that every document has its expected state. Returns a summary. */
+    /**
+     * Call after {@link #close}. Checks that no request failed and that every document has its expected state. Returns
+     * a summary.
+     */
     String verify() {
         expectNoFailures();
         StringBuilder summary = new StringBuilder();

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
-/** One mapping with the fields of {@link RandomDocuments} and {@link RandomFieldTypes}, and with fields that lack values, terms or doc values. */
+/**
+ * One mapping with the fields of {@link RandomDocuments} and {@link RandomFieldTypes}, and with fields that lack
+ * values, terms or doc values.
+ */
 final class AllFields {
     private static final String MORE = """
         {"properties": {"object": {"properties": {"tag": {"type": "keyword"}, "number": {"type": "long"}}},

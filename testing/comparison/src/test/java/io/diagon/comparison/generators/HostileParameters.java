@@ -7,7 +7,9 @@ import java.util.Map;
 
 /** Parameters that {@link HostileSearches} adds to valid searches, and the queries that no valid search has. */
 final class HostileParameters extends HostileValues {
-    /** The names of objects, and their parameters. Each has the kind of its values in {@link #draw}, or else any value. */
+    /**
+     * The names of objects, and their parameters. Each has the kind of its values in {@link #draw}, or else any value.
+     */
     private static final String PARAMETERS = """
             search: size=number from=number terminate_after=number timeout=time min_score track_total_hits=number search_after=values \
             sort=sorts docvalue_fields=formatted stored_fields=fields _source=source highlight=highlight
@@ -94,7 +96,10 @@ final class HostileParameters extends HostileValues {
         };
     }
 
-    /** A query with any value on any field, one with a hostile syntax, or an {@code expr} query, which OpenSearch does not have. */
+    /**
+     * A query with any value on any field, one with a hostile syntax, or an {@code expr} query, which OpenSearch does
+     * not have.
+     */
     Map<String, Object> query() {
         return switch (random.nextInt(6)) {
             case 0 -> Map.of("terms", Map.of(field(), some(6, this::value)));

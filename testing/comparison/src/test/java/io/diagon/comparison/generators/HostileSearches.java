@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Takes valid searches and changes some parts: fields get other types, values become extreme or invalid, and parameters are added or left out. */
+/**
+ * Takes valid searches and changes some parts: fields get other types, values become extreme or invalid, and parameters
+ * are added or left out.
+ */
 final class HostileSearches extends HostileValues {
     private static final Set<String> CLAUSES = Set.of("query", "filter", "post_filter", "must", "should", "must_not");
     private static final List<String> METRICS =
@@ -58,7 +61,10 @@ final class HostileSearches extends HostileValues {
         return change(name, JsonMapper.shared().readValue(valid, Object.class));
     }
 
-    /** @param name of the member that has the value. For the parameters of a query on a field, it is the type of the query. */
+    /**
+     * @param name of the member that has the value. For the parameters of a query on a field, it is the type of the
+     *     query.
+     */
     private Object change(String name, Object value) {
         return switch (value) {
             case List<?> list when once(20 * rarity) -> List.of();

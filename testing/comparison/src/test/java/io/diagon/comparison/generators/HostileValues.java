@@ -117,8 +117,8 @@ abstract class HostileValues extends RandomParts {
     }
 
     /**
-     * Creates an object from alternating names and values. It always has the first {@code required} members, and each of the others with a
-     * probability of one in four.
+     * Creates an object from alternating names and values. It always has the first {@code required} members, and each
+     * of the others with a probability of one in four.
      */
     Map<String, Object> object(int required, Object... members) {
         Map<String, Object> object = new LinkedHashMap<>();

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Random documents with every field type, and with missing and multiple values. There are few distinct values, so that searches match. */
+/**
+ * Random documents with every field type, and with missing and multiple values. There are few distinct values, so that
+ * searches match.
+ */
 public final class RandomDocuments extends RandomParts {
     static final List<String> WORDS = List.of(
             "quick", "quack", "quickly", "brown", "browse", "fox", "foxes", "jump", "jumped", "lazy", "dog", "dogs",

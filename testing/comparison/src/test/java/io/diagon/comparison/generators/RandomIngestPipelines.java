@@ -14,7 +14,10 @@ public final class RandomIngestPipelines extends RandomParts {
             .enable(JsonReadFeature.ALLOW_BACKSLASH_ESCAPING_ANY_CHARACTER)
             .build();
 
-    /** A type of processor and its options with the names of their values in {@link #VALUES}. Those with a question mark are often left out. */
+    /**
+     * A type of processor and its options with the names of their values in {@link #VALUES}. Those with a question mark
+     * are often left out.
+     */
     private static final String PROCESSORS = """
             set field=target value=value override?=flag ignore_empty_value?=flag
             append field=target value=value allow_duplicates?=flag

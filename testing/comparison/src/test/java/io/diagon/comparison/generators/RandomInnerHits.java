@@ -4,7 +4,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Random searches with {@code inner_hits}, {@code top_hits}, {@code collapse} and sorts by nested documents over {@link RandomDocuments}. */
+/**
+ * Random searches with {@code inner_hits}, {@code top_hits}, {@code collapse} and sorts by nested documents over
+ * {@link RandomDocuments}.
+ */
 public final class RandomInnerHits extends RandomParts {
     public RandomInnerHits(RandomSource random) {
         super(random);

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Random searches with {@code has_child}, {@code has_parent}, {@code parent_id}, {@code children} and {@code parent} over {@link RandomDocuments}. */
+/**
+ * Random searches with {@code has_child}, {@code has_parent}, {@code parent_id}, {@code children} and {@code parent}
+ * over {@link RandomDocuments}.
+ */
 public final class RandomJoinSearches extends RandomParts {
     private final RandomQueries queries;
 

@@ -56,7 +56,10 @@ abstract class RandomParts {
         return JsonMapper.shared().writeValueAsString(ordered(value));
     }
 
-    /** Gives the members of objects an order that depends only on the seed. The order of {@code Map.of} changes with each start of the JVM. */
+    /**
+     * Gives the members of objects an order that depends only on the seed. The order of {@code Map.of} changes with
+     * each start of the JVM.
+     */
     private Object ordered(Object value) {
         if (value instanceof List<?> list) {
             return list.stream().map(this::ordered).toList();

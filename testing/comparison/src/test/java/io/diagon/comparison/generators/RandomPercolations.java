@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Documents with random queries in a percolator field, and searches that run these queries on {@link RandomDocuments}. */
+/**
+ * Documents with random queries in a percolator field, and searches that run these queries on {@link RandomDocuments}.
+ */
 public final class RandomPercolations extends RandomParts {
     public static final String MAPPING = RandomDocuments.MAPPING.replaceFirst(
             "\\{\"properties\": \\{", "{\"properties\": {\"query\": {\"type\": \"percolator\"}, ");

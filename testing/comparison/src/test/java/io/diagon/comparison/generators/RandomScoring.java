@@ -6,7 +6,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Searches of texts whose mappings change their scores: similarities, boosts, synonyms, and indexed phrases and prefixes. */
+/**
+ * Searches of texts whose mappings change their scores: similarities, boosts, synonyms, and indexed phrases and
+ * prefixes.
+ */
 public final class RandomScoring extends RandomParts {
 
     public static final String INDEX = """

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Random requests with scripts, templates and search pipelines, besides the searches of {@link RandomScriptSearches}. */
+/**
+ * Random requests with scripts, templates and search pipelines, besides the searches of {@link RandomScriptSearches}.
+ */
 public final class RandomScriptRequests extends RandomParts {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final String COUNTS = "refresh=true&filter_path=total,updated,deleted,noops";

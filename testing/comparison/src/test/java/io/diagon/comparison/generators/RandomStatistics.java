@@ -3,7 +3,9 @@ package io.diagon.comparison.generators;
 import java.util.List;
 import java.util.Map;
 
-/** Random aggregations over {@link RandomDocuments} whose results are approximate, or are exact for a single shard only. */
+/**
+ * Random aggregations over {@link RandomDocuments} whose results are approximate, or are exact for a single shard only.
+ */
 public final class RandomStatistics extends RandomParts {
     private final RandomQueries queries;
 

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Random searches with {@code terms_set}, {@code sampler}, {@code significant_terms} and {@code significant_text} over {@link RandomDocuments}. */
+/**
+ * Random searches with {@code terms_set}, {@code sampler}, {@code significant_terms} and {@code significant_text} over
+ * {@link RandomDocuments}.
+ */
 public final class RandomTermsSearches extends RandomParts {
     public RandomTermsSearches(RandomSource random) {
         super(random);

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Query strings as people type them: random pieces of both syntaxes, which often are not well-formed. They search {@link RandomDocuments}. */
+/**
+ * Query strings as people type them: random pieces of both syntaxes, which often are not well-formed. They search
+ * {@link RandomDocuments}.
+ */
 public final class RandomTypedQueries extends RandomParts {
 
     private static final List<String> CHARACTERS = List.of("+-!(){}[]^\"~*?:\\/<>=&|.,'_@#é1 ".split(""));

@@ -7,7 +7,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Documents with any JSON value in a field of any type, with and without {@code coerce} and {@code ignore_malformed}. */
+/**
+ * Documents with any JSON value in a field of any type, with and without {@code coerce} and {@code ignore_malformed}.
+ */
 public final class RandomValues extends RandomParts {
 
     private static final List<String> NUMBERS = List.of(

@@ -176,7 +176,8 @@ public enum IndexState {
         @Override
         void create(TableIndex index) {
             index.send("PUT", "/_index_template/" + index.prefix, """
-                {"index_patterns": ["%s*"], "data_stream": {}, "template": %s}""".formatted(index.prefix, index.definition("")));
+                {"index_patterns": ["%s*"], "data_stream": {}, \
+                "template": %s}""".formatted(index.prefix, index.definition("")));
             index.send("PUT", "/_data_stream/" + index.name, "");
             index.concreteName = ".ds-" + index.name + "-000001";
         }

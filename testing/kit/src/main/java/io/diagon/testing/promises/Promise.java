@@ -95,7 +95,8 @@ public enum Promise {
         void check(TableIndex index) {
             int north = index.sources(Document::isNorth).size();
             JsonNode response = index.send("POST", "/_plugins/_sql", """
-                {"query": "SELECT tenant, COUNT(*) FROM `%s` GROUP BY tenant ORDER BY tenant"}""".formatted(index.name));
+                {"query": "SELECT tenant, COUNT(*) FROM `%s` GROUP BY tenant ORDER BY \
+                tenant"}""".formatted(index.name));
             assertThat(response.path("datarows"))
                     .hasToString("[[\"north\",%d],[\"south\",%d]]", north, index.model.size() - north);
         }
@@ -171,7 +172,9 @@ public enum Promise {
             index.restore(index.snapshot(), copy, """
                 "include_aliases": false, "index_settings": {
                   "index.number_of_replicas": 0, "index.number_of_search_replicas": 0, "index.write.min_in_sync": 1,
-                  "index.routing.allocation.include._name": "*", "index.routing.allocation.exclude._name": "%s"}""".formatted(String.join(",", index.cluster.restartable())));
+                  "index.routing.allocation.include._name": "*", \
+                "index.routing.allocation.exclude._name": \
+                "%s"}""".formatted(String.join(",", index.cluster.restartable())));
             try {
                 index.assertDocuments(copy, _ -> true);
             } finally {

@@ -72,7 +72,8 @@ record Shards(TableIndex index) {
     void promoteReplica() {
         JsonNode replica = copy(false).path("allocation_id");
         index.send("POST", "/_cluster/reroute", """
-            {"commands": [{"cancel": {"index": "%s", "shard": 0, "node": "%s", "allow_primary": true}}]}""".formatted(index.name, primaryNode()));
+            {"commands": [{"cancel": {"index": "%s", "shard": 0, "node": "%s", \
+            "allow_primary": true}}]}""".formatted(index.name, primaryNode()));
         Poll.until(
                 "the replica is the primary",
                 () -> copy(true).path("allocation_id").equals(replica));

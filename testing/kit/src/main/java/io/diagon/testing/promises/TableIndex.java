@@ -36,7 +36,8 @@ final class TableIndex implements AutoCloseable {
             return (ObjectNode)
                     JsonMapper.shared().readTree("""
                 {"@timestamp": "%d-01-01", "born": "1980-06-01", "n": %d, "stock": %d, "tenant": "%s", "text": "%4$s",
-                 "parts": [{"size": %2$d}, {"size": -1}]}""".formatted(2000 + n, n, stock, isNorth() ? "north" : "south"));
+                 "parts": [{"size": %2$d}, {"size": \
+                -1}]}""".formatted(2000 + n, n, stock, isNorth() ? "north" : "south"));
         }
     }
 
@@ -71,9 +72,11 @@ final class TableIndex implements AutoCloseable {
                "filter": {"synonyms": {"type": "synonym_graph", "synonyms_path": "%s", "updateable": true}},
                "analyzer": {"with_synonyms": {"tokenizer": "standard", "filter": ["synonyms"]}}}},
              "mappings": {"properties": {
-               "@timestamp": {"type": "date"}, "born": {"type": "date"}, "n": {"type": "long"}, "stock": {"type": "long"},
+               "@timestamp": {"type": "date"}, "born": {"type": "date"}, "n": {"type": "long"},
+               "stock": {"type": "long"},
                "tenant": {"type": "keyword"}, "parts": {"type": "nested", "properties": {"size": {"type": "long"}}},
-               "text": {"type": "text", "analyzer": "standard", "search_analyzer": "with_synonyms"}}}}""".formatted(settings, prefix);
+               "text": {"type": "text", "analyzer": "standard",
+                "search_analyzer": "with_synonyms"}}}}""".formatted(settings, prefix);
     }
 
     void writeSynonyms(String rules) {

@@ -8,7 +8,8 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /**
- * OpenSearch's {@code config.yml}. It adds issuers of JSON Web Tokens and LDAP directories; internal users and API tokens always work.
+ * OpenSearch's {@code config.yml}. It adds issuers of JSON Web Tokens and LDAP directories; internal users and API
+ * tokens always work.
  *
  * @param dynamic as the user sent it, because such files usually have many parts that are turned off
  */

@@ -7,7 +7,9 @@ import io.diagon.coordinator.core.access.resources.Resource.TenantPermission;
 import java.util.List;
 import java.util.Map;
 
-/** The roles and action groups that every cluster has. They have the names and the meaning that they have in OpenSearch. */
+/**
+ * The roles and action groups that every cluster has. They have the names and the meaning that they have in OpenSearch.
+ */
 final class BuiltInResources {
     static final String ALL_ACCESS = "all_access";
 

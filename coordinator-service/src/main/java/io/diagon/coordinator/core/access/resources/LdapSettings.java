@@ -7,7 +7,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The {@code config} of an {@code ldap} backend, with the names and defaults of OpenSearch. {@code docs/guides/ldap.md} describes the members.
+ * The {@code config} of an {@code ldap} backend, with the names and defaults of OpenSearch. {@code docs/guides/ldap.md}
+ * describes the members.
  *
  * @param connectTimeout in milliseconds, like {@code responseTimeout}
  */
@@ -43,7 +44,8 @@ public record LdapSettings(
         List<String> skipUsers) {
     private static final String DEFAULTS = """
     {"verify_hostnames": true, "connect_timeout": 5000, "response_timeout": 10000, "usersearch": "(sAMAccountName={0})",
-     "rolesearch_enabled": true, "rolesearch": "(member={0})", "userrolename": "memberOf", "rolename": "name", "max_nested_depth": 30}""";
+     "rolesearch_enabled": true, "rolesearch": "(member={0})", "userrolename": "memberOf", "rolename": "name",
+     "max_nested_depth": 30}""";
 
     /** @param search a filter with placeholders such as <code>{0}</code> */
     public record Search(String base, String search) {}

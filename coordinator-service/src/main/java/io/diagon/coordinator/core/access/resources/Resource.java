@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What the security API stores. The members have the names of OpenSearch's JSON; missing ones are empty, never null. */
+/**
+ * What the security API stores. The members have the names of OpenSearch's JSON; missing ones are empty, never null.
+ */
 public sealed interface Resource
         permits Resource.User,
                 Resource.Role,
@@ -49,7 +51,10 @@ public sealed interface Resource
             List<String> maskedFields,
             List<String> allowedActions) {}
 
-    /** Gives the role of the same name to the users with one of these names, one of these backend roles, or all of {@code andBackendRoles}. */
+    /**
+     * Gives the role of the same name to the users with one of these names, one of these backend roles, or all of
+     * {@code andBackendRoles}.
+     */
     record RoleMapping(
             List<String> users,
             List<String> backendRoles,
@@ -78,7 +83,10 @@ public sealed interface Resource
     /** A space for the saved objects of OpenSearch Dashboards. */
     record Tenant(String description) implements Resource {}
 
-    /** Stored under the alias of the tenant. It belongs to the first user who asks for it, because several names lead to the same alias. */
+    /**
+     * Stored under the alias of the tenant. It belongs to the first user who asks for it, because several names lead to
+     * the same alias.
+     */
     record PrivateTenant(String principal) implements Resource {}
 
     /**

@@ -54,7 +54,10 @@ public record ResourceKind<T extends Resource>(String path, Class<T> type, Map<S
             .changeDefaultNullHandling(_ -> JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.FAIL))
             .build();
 
-    /** Reads a JSON object strictly: a misspelt {@code dls} must not show all documents. Errors repeat no values, which may be secrets. */
+    /**
+     * Reads a JSON object strictly: a misspelt {@code dls} must not show all documents. Errors repeat no values, which
+     * may be secrets.
+     */
     public static <R> R read(JsonNode json, Class<R> type) {
         if (!json.isObject()) {
             throw ResourceRules.invalid("the definition must be a JSON object");

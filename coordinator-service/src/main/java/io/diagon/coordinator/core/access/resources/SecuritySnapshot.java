@@ -116,7 +116,9 @@ public final class SecuritySnapshot {
         return expanded;
     }
 
-    /** The HMAC of a text by the secret of the cluster. It also serves as the key for the purpose that the text names. */
+    /**
+     * The HMAC of a text by the secret of the cluster. It also serves as the key for the purpose that the text names.
+     */
     public ByteString sign(String text) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");

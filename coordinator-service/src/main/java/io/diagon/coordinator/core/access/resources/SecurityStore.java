@@ -18,7 +18,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import tools.jackson.core.JacksonException;
 
-/** Changes resources on the masters. A change applies only to the version that it was computed from, so concurrent ones lose nothing. */
+/**
+ * Changes resources on the masters. A change applies only to the version that it was computed from, so concurrent ones
+ * lose nothing.
+ */
 public final class SecurityStore {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_ATTEMPTS = 20;

@@ -6,7 +6,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
- * Where OpenSearch Dashboards keeps the saved objects of each tenant. It is {@code dynamic.kibana} of the security configuration.
+ * Where OpenSearch Dashboards keeps the saved objects of each tenant. It is {@code dynamic.kibana} of the security
+ * configuration.
  *
  * @param index the name that Dashboards uses for all tenants, and the index of the global one
  * @param serverUser the user of the Dashboards server, who migrates the indices of all tenants
@@ -42,7 +43,10 @@ public record Tenancy(
                         + tenant.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
     }
 
-    /** Whether only permissions on tenants open this index or alias. The indices of tenants stay closed while tenants are turned off. */
+    /**
+     * Whether only permissions on tenants open this index or alias. The indices of tenants stay closed while tenants
+     * are turned off.
+     */
     public boolean guards(String name) {
         return (isEnabled && isVersionOf(index, name))
                 || (name.startsWith(index)

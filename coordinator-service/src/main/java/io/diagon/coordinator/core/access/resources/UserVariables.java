@@ -17,10 +17,12 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Replaces variables such as {@code ${user.name}} in roles. Users may have chosen their values, so no value can change the structure of a pattern
- * or of a query. A text with a variable that the user lacks has no result, and permits nothing.
+ * Replaces variables such as {@code ${user.name}} in roles. Users may have chosen their values, so no value can change
+ * the structure of a pattern or of a query. A text with a variable that the user lacks has no result, and permits
+ * nothing.
  *
- * @param isList whether a variable holds several JSON values. This must never depend on the text of a value that users choose
+ * @param isList whether a variable holds several JSON values. This must never depend on the text of a value that users
+ *     choose
  */
 public record UserVariables(Function<String, @Nullable String> values, Predicate<String> isList) {
     private static final Set<String> ROLES = Set.of("user.roles", "user_roles", "user.securityRoles");

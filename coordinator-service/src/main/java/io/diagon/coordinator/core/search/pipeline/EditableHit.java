@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A hit whose source and fields are maps, as the client would get them. They are parsed when a processor first asks for them. */
+/**
+ * A hit whose source and fields are maps, as the client would get them. They are parsed when a processor first asks for
+ * them.
+ */
 final class EditableHit {
 
     private final SearchHit hit;

@@ -10,7 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The phase results processors. They only set how a hybrid query combines its scores, unless the query says it itself. */
+/**
+ * The phase results processors. They only set how a hybrid query combines its scores, unless the query says it itself.
+ */
 final class PhaseResultsSteps {
     static final Map<String, Function<ProcessorOptions, Consumer<PipelineSearch>>> TYPES = Map.of(
             "normalization-processor",

@@ -42,7 +42,10 @@ final class RequestSteps {
                 options -> script(options, scripts));
     }
 
-    /** A step that changes only the query, which no other step reads. It may wait for lookups, so it does not run on a script thread. */
+    /**
+     * A step that changes only the query, which no other step reads. It may wait for lookups, so it does not run on a
+     * script thread.
+     */
     interface Filter extends Consumer<PipelineSearch> {}
 
     @SuppressWarnings("ReferenceEquality") // a search without a query scores 0, one with match_all 1

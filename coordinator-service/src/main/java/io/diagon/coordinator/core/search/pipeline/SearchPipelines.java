@@ -28,7 +28,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Finds, parses and runs the pipelines of searches. Their scripts and response processors run on the {@link ScriptThreads}. Thread-safe. */
+/**
+ * Finds, parses and runs the pipelines of searches. Their scripts and response processors run on the
+ * {@link ScriptThreads}. Thread-safe.
+ */
 public final class SearchPipelines implements PipelineRunner {
     private static final int MAX_PROCESSORS = 100;
 
@@ -63,7 +66,10 @@ public final class SearchPipelines implements PipelineRunner {
         return choice.changesHits() ? steps : SearchSteps.NONE;
     }
 
-    /** Returns the definition of the pipeline of a search; null: it has none. Indices with different default pipelines have none. */
+    /**
+     * Returns the definition of the pipeline of a search; null: it has none. Indices with different default pipelines
+     * have none.
+     */
     private static @Nullable ByteString find(
             ClusterState state, @Nullable String parameter, @Nullable Json member, List<ResolvedIndex> indices) {
         if (member != null && member.isObject()) {

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Computes the sibling pipeline aggregations, such as {@code avg_bucket}: metrics over the buckets of another aggregation. */
+/**
+ * Computes the sibling pipeline aggregations, such as {@code avg_bucket}: metrics over the buckets of another
+ * aggregation.
+ */
 final class BucketMetrics {
     private BucketMetrics() {}
 

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Computes {@code bucket_script}, {@code bucket_selector} and {@code moving_fn}, which run a script for each bucket. */
+/**
+ * Computes {@code bucket_script}, {@code bucket_selector} and {@code moving_fn}, which run a script for each bucket.
+ */
 record BucketScripts(Buckets buckets, PipelineAggregation pipeline, Scripts scripts) {
     /** Adds one result to every bucket. */
     void apply() {

@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Computes the parent pipeline aggregations, such as {@code derivative}: each bucket gets a result that depends on those around it. */
+/**
+ * Computes the parent pipeline aggregations, such as {@code derivative}: each bucket gets a result that depends on
+ * those around it.
+ */
 final class BucketSequence {
     static final PartialAggregation NO_RESULT = PartialAggregation.getDefaultInstance();
 

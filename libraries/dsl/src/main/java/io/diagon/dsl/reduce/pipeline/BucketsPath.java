@@ -5,7 +5,10 @@ import io.diagon.error.SearchException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A {@code buckets_path}, such as {@code sales['hat']>price.avg}: the names of aggregations, each with a key, a property or neither. */
+/**
+ * A {@code buckets_path}, such as {@code sales['hat']>price.avg}: the names of aggregations, each with a key, a
+ * property or neither.
+ */
 public record BucketsPath(String text, List<Element> elements) {
     /** @param property the key of a bucket in quotes, or the name of a value; empty if there is none */
     public record Element(String name, String property) {}

@@ -27,8 +27,8 @@ final class MovingAverages {
     }
 
     /**
-     * Returns the model that best predicts the last window from the one before it. OpenSearch searches at random. This search tries one parameter after
-     * the other on a grid, so its result is always the same.
+     * Returns the model that best predicts the last window from the one before it. OpenSearch searches at random. This
+     * search tries one parameter after the other on a grid, so its result is always the same.
      */
     private MovingAverageModel fitted(MovingAverageModel given, int window) {
         MovingAverageModel best = given;
@@ -64,7 +64,10 @@ final class MovingAverages {
         return model.getName() == Name.HOLT_WINTERS ? 2L * model.getPeriod() : 1;
     }
 
-    /** Returns the results of the window for the next {@code count} positions. The part of the window outside of the series is ignored. */
+    /**
+     * Returns the results of the window for the next {@code count} positions. The part of the window outside of the
+     * series is ignored.
+     */
     double[] forecast(long from, long to, int count) {
         return forecast(model, read(from, to), count);
     }

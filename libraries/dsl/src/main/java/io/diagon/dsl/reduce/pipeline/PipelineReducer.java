@@ -14,8 +14,9 @@ import java.util.IdentityHashMap;
 import java.util.List;
 
 /**
- * Adds the results of pipeline aggregations and of reduce scripts to the reduced results of the others, from the innermost buckets outwards. Among the aggregations with
- * the same parent, pipeline aggregations come last, in the order in which they read each other.
+ * Adds the results of pipeline aggregations and of reduce scripts to the reduced results of the others, from the
+ * innermost buckets outwards. Among the aggregations with the same parent, pipeline aggregations come last, in the
+ * order in which they read each other.
  */
 public final class PipelineReducer {
     private final AggregationReducer limits;
