@@ -4,6 +4,7 @@ import io.diagon.cluster.Uploads;
 import io.diagon.datanode.repository.BlobRanges;
 import io.diagon.datanode.repository.BlobRepository;
 import io.diagon.datanode.repository.Manifest;
+import io.diagon.datanode.repository.UploadName;
 import io.diagon.datanode.shard.ShardStore;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -122,6 +123,18 @@ final class CopyStorage implements BlobScrub.Storage {
         }
         LOG.warn("blob is not scrubbed, because the disk has no room for it [{}]", BlobScrub.blobOf(file));
         return false;
+    }
+
+    /**
+     * Whether this copy must read the segment before its files go. The primary that has uploaded a segment keeps the
+     * file until it has read the blob itself. A full disk relies on that, because only the deletion can give it room.
+     */
+    boolean mustVerify(ViewFile file) {
+        long term = index().getPrimaryTerms(local.key().number());
+        return UploadName.of(BlobScrub.blobOf(file))
+                        .filter(name -> name.shard().equals(local.key()) && name.term() == term)
+                        .isEmpty()
+                || canVerify(file);
     }
 
     private long room() {

@@ -236,7 +236,8 @@ public final class ScrubbedCopy {
         proving.start(key, copy, threads.proofs, () -> {
             Predicate<ViewFile> mayHave = LocalFiles.mayHave(files.engine())
                     .or(LocalFiles.mayHave(node.store().spare(key)));
-            if (scrub.prove(new CopyStorage(node, files), recorded(), mayHave)) {
+            CopyStorage storage = new CopyStorage(node, files);
+            if (scrub.prove(storage, recorded(), mayHave.and(storage::mustVerify))) {
                 proof = new Proof(copy, System.nanoTime());
             }
         });
