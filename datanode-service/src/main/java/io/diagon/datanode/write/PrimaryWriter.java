@@ -141,13 +141,24 @@ public final class PrimaryWriter {
             copies = Math.min(copies, group.replicate(batch, timeoutMillis));
             observer.acknowledged(batch.applied().size());
         } while (!batch.isDone());
-        boolean forced = refresh(maintenance, group, refresh, timeoutMillis);
+        int failed = Math.max(0, started - copies);
+        boolean forced = false;
+        try {
+            forced = refresh(maintenance, group, refresh, timeoutMillis);
+        } catch (SearchException e) {
+            if (e.code() != ErrorCode.STALE_PRIMARY) {
+                throw e;
+            }
+            // The operations are durable, so a client must not repeat them. Only this copy is known to show them.
+            failed = Math.max(1, started - 1);
+            copies = 1;
+        }
         return ShardBulkResult.newBuilder()
                 .addAllResults(batch.results())
                 .setForcedRefresh(forced)
                 .setTotalCopies(group.totalCopies())
                 .setSuccessfulCopies(copies)
-                .setFailedCopies(Math.max(0, started - copies))
+                .setFailedCopies(failed)
                 .build();
     }
 

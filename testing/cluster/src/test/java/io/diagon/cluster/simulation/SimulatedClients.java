@@ -37,7 +37,7 @@ final class SimulatedClients {
     private final Scheduler time = Scheduler.current();
     private final SimulatedCluster cluster;
     private final History history;
-    /** By shard: the last write that was acknowledged with a refresh. */
+    /** By shard: the last write that was acknowledged with a refresh, and without a failed copy. */
     private final Map<Integer, Long> refreshed = new HashMap<>();
     /** The ids whose deletion was sent. They are never written again. */
     private final Set<String> deleted = new HashSet<>();
@@ -101,7 +101,7 @@ final class SimulatedClients {
                 if (bulk.getOperations(i).hasIfSeqNo()) {
                     history.comparedAndSet(bulk.getOperations(i), write);
                 }
-                if (refresh != RefreshPolicy.NONE) {
+                if (refresh != RefreshPolicy.NONE && answer.getFailedCopies() == 0) {
                     refreshed.merge(shard, write.seqNo(), Math::max);
                 }
             }
