@@ -150,6 +150,29 @@ class RaftNodeTest {
         assertThat(leader.stateMachine().current().nodes()).containsOnlyKeys("n1");
     }
 
+    @Test
+    void readsAChangeThatIsLargerThanASegmentOfTheLog() throws Exception {
+        List<String> peers = peers(1);
+        RaftNode node = leader(List.of(start("m0", peers)));
+        Node large = Node.newBuilder()
+                .setId("large")
+                .putAttributes("mapping", "x".repeat(5 << 20))
+                .build();
+        node.replicate(RecordBatch.newBuilder().addRecords(Decision.put(large)).build(), LONG);
+        join(node, "n1");
+        node.close();
+        running.clear();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file :
+                    files.filter(each -> each.getParent().endsWith("sm")).toList()) {
+                Files.delete(file);
+            }
+        }
+
+        assertThat(leader(List.of(start("m0", peers))).stateMachine().current().nodes())
+                .containsKeys("large", "n1");
+    }
+
     private long snapshots() {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(file -> file.getFileName().toString().matches("snapshot\\.\\d+_\\d+"))
