@@ -13,6 +13,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.List;
 import org.apache.lucene.analysis.Analyzer;
+import org.apache.lucene.analysis.TokenStream;
+import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 import org.opensearch.action.admin.indices.analyze.AnalyzeAction;
@@ -88,6 +90,7 @@ final class AnalyzeApi {
     }
 
     AnalyzeResponse analyze(Analyzer analyzer) throws IOException {
+        checkSize(analyzer);
         AnalyzeAction.Response theirs = run(analyzer);
         AnalyzeResponse.Builder response = AnalyzeResponse.newBuilder();
         if (request.getExplain()) {
@@ -109,14 +112,33 @@ final class AnalyzeApi {
         return (hasHalfPair ? response.setJson(json(theirs)) : response).build();
     }
 
+    private int maxTokens() {
+        return request.getMaxTokenCount() == 0 ? MAX_TOKENS : request.getMaxTokenCount();
+    }
+
+    /** OpenSearch keeps all tokens, and each may be as long as its text. So long texts get a pass that keeps none. */
+    private void checkSize(Analyzer analyzer) throws IOException {
+        int left = maxTokens();
+        for (String text : request.getTextsList()) {
+            if ((long) text.length() * left > MAX_RESPONSE_BYTES) {
+                try (TokenStream tokens = analyzer.tokenStream("", text)) {
+                    CharTermAttribute term = tokens.addAttribute(CharTermAttribute.class);
+                    for (tokens.reset(); left > 0 && tokens.incrementToken(); left--) {
+                        count(term.length());
+                    }
+                }
+            }
+        }
+        responseBytes = 0;
+    }
+
     private AnalyzeAction.Response run(Analyzer analyzer) {
         AnalyzeAction.Request theirs = new AnalyzeAction.Request()
                 .text(request.getTextsList())
                 .explain(request.getExplain())
                 .attributes(request.getAttributesList().toArray(String[]::new));
         try {
-            return (AnalyzeAction.Response) ANALYZE.invokeExact(
-                    theirs, analyzer, request.getMaxTokenCount() == 0 ? MAX_TOKENS : request.getMaxTokenCount());
+            return (AnalyzeAction.Response) ANALYZE.invokeExact(theirs, analyzer, maxTokens());
         } catch (RuntimeException | Error failure) {
             throw failure;
         } catch (Throwable checked) {

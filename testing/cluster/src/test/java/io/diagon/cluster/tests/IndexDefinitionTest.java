@@ -104,6 +104,7 @@ class IndexDefinitionTest {
         RestClient.Response response = rest.send(
                 "POST", "/_analyze", "{\"tokenizer\": \"path_hierarchy\", \"text\": \"" + "/a".repeat(20_000) + "\"}");
         assertThat(response.status()).as(response.text()).isEqualTo(400);
+        assertThat(response.text()).contains("bytes of tokens to show");
         rest.put("/grams", """
                 {"settings": {"number_of_replicas": 0, "max_ngram_diff": 100000, "analysis": {
                   "tokenizer": {"grams": {"type": "ngram", "min_gram": 1, "max_gram": 100000}},
