@@ -1,10 +1,12 @@
 package io.diagon.api;
 
 import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import io.diagon.testing.promises.IndexState;
 import io.diagon.testing.promises.Promise;
 import io.diagon.testing.promises.PromiseTable;
 import io.diagon.testing.promises.TableCluster;
+import java.net.URL;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -25,7 +27,11 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Each promise holds in each state of an index, or gets an error that the guides name. */
 class PromiseTableTest extends SecureClusterTest {
-    private static final List<IndexState> STATES = select(IndexState.values(), "diagon.states");
+    /** Restarts run one after the other, so the short suite has only that of idle shards. */
+    private static final List<IndexState> STATES = select(IndexState.values(), "diagon.states").stream()
+            .filter(state -> Suite.isFull() || !state.restartsNodes() || state == IndexState.IDLE_IN_ROLLING_RESTART)
+            .toList();
+
     private static final List<Promise> PROMISES = select(Promise.values(), "diagon.promises");
     private static final Path DICTIONARIES = addresses.directory().resolve("dictionaries");
     private static final Map<String, ConfigurableApplicationContext> NODES = new HashMap<>();

@@ -58,6 +58,7 @@ class ScrubTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeThatReturnsRepairsTheBlobsBeforeItDeletesItsFiles() {
         String node = failOverWithoutBlobs();
         cluster.startNodes(node);
@@ -101,6 +102,7 @@ class ScrubTest {
     }
 
     @Test
+    @Tag("full")
     void theReplicaOfAnIdleShardStaysUntilTheBlobsAreIntact() {
         String node = create(BUCKET);
         snapshot("uploads");
@@ -138,6 +140,7 @@ class ScrubTest {
     }
 
     @Test
+    @Tag("full")
     void aRepairDoesNotHideTheFilesThatStayLost() {
         create(BUCKET);
         snapshot("first");
@@ -200,6 +203,7 @@ class ScrubTest {
     }
 
     @Test
+    @Tag("full")
     void theScrubRepairsTwoDisksFromEachOtherAndReportsTheRest() {
         String node = create("");
         awaitScrubRepairs(segments(node).getFirst(), segments(other(node)).getLast());
