@@ -20,7 +20,9 @@ import io.diagon.protocol.shard.ShardRecord;
 import io.diagon.settings.IndexSettings;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -68,6 +70,9 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
     private final Opening opening;
     /** When each open shard stopped being assigned to this node, by {@link System#nanoTime}. */
     private final Map<IndexShard, Long> unwanted = new HashMap<>();
+
+    /** The losses of salvaged copies while they are closed. A primary with uploads opens again for each term. */
+    private final Map<ShardKey, List<String>> losses = new HashMap<>();
 
     private final RetryDelays delays = new RetryDelays();
     private final Set<ShardKey> busy = ConcurrentHashMap.newKeySet();
@@ -200,6 +205,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                 : new RecoveryProgress(
                         open.shard(), allocationId, open.assignment().primary());
         IndexShard shard = new IndexShard(open.shard(), store, open.index(), open.assignment(), recovery, this);
+        recovery.salvaged(Objects.requireNonNullElse(losses.remove(key), List.of()));
         registry.put(shard);
         shard.onStarted(() -> reconcile(Set.of(key)));
         inBackground(key, executorOf(open), () -> {
@@ -257,6 +263,9 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         IndexShard shard = registry.find(key);
         if (shard != null && !busy.contains(key) && !staysOpen(shard, close.served())) {
             registry.remove(shard);
+            if (!shard.recovery().losses().isEmpty()) {
+                losses.put(key, shard.recovery().losses());
+            }
             unwanted.remove(shard);
             inBackground(key, executor, () -> {
                 shard.close(state.current().indexByUuid(key.indexUuid()).isPresent());
@@ -279,13 +288,14 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         if (confirmed && !busy.contains(key) && registry.find(key) == null && mayDelete.test(key)) {
             inBackground(key, executor, () -> {
                 store.delete(key);
-                forgetDelay(key);
+                forget(key);
                 LOG.info("shard deleted [{}][{}]", key.indexUuid(), key.number());
             });
         }
     }
 
-    private synchronized void forgetDelay(ShardKey key) {
+    private synchronized void forget(ShardKey key) {
+        losses.remove(key);
         delays.forget(key);
     }
 

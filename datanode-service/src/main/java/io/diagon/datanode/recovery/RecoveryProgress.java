@@ -93,6 +93,10 @@ public final class RecoveryProgress {
         content.addAllLosses(losses);
     }
 
+    public synchronized List<String> losses() {
+        return List.copyOf(content.getLossesList());
+    }
+
     /** Counts operations from the log of a primary. */
     public synchronized void replayedLocally(long operations) {
         if (local()) {
