@@ -38,6 +38,21 @@ class LastCopyTest extends SharedClusterTest {
     }
 
     @Test
+    void aReindexCopiesAllDocumentsOfAShrunkIndex() throws Exception {
+        String node = rest.text("GET", "/_cat/shards/books?h=node", "").strip();
+        rest.put("/wide", """
+                {"settings": {"number_of_shards": 3, "number_of_replicas": 0,
+                              "routing.allocation.require._name": "%s"}}""".formatted(node));
+        fill("wide", 0, 100);
+        rest.put("/wide/_block/write", "");
+        rest.post("/wide/_shrink/narrow", "");
+        rest.post("/_reindex?refresh=true", """
+                {"source": {"index": "narrow", "size": 10}, "dest": {"index": "copy"}}""");
+        assertThat(rest.get("/copy/_count").get("count"))
+                .isEqualTo(rest.get("/narrow/_count").get("count"));
+    }
+
+    @Test
     void anAliasActionRemovesNoReadOnlyIndex() {
         rest.put("/books/_block/read_only", "");
         assertThat(rest.send("POST", "/_aliases", REMOVE).status()).isEqualTo(403);

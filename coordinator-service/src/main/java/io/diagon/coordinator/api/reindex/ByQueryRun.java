@@ -114,6 +114,7 @@ final class ByQueryRun {
         private final SliceProgress counts;
         private final WrittenDocuments done = new WrittenDocuments();
         private long written;
+        private boolean isRestarted;
 
         Slice(long limit, SliceProgress counts) {
             this.counts = counts;
@@ -131,9 +132,12 @@ final class ByQueryRun {
                     lastProgress = written > before ? System.nanoTime() : lastProgress;
                     // A shard that is missing from the start fails the request at once.
                     Set<ErrorCode> retried = written == 0 ? Set.of(ErrorCode.SEARCH_CONTEXT_MISSING) : LOST_NODE;
-                    if (!hasOnly(retried, failure) || System.nanoTime() - lastProgress > PATIENCE_NANOS) {
+                    if (!hasOnly(retried, failure)
+                            || (written > 0 && !source.isRestartable())
+                            || System.nanoTime() - lastProgress > PATIENCE_NANOS) {
                         throw failure;
                     }
+                    isRestarted = written > 0;
                     counts.searchRetries.incrementAndGet();
                     LOG.info(
                             "[{}] starts a new scroll after [{}] documents: {}",
@@ -171,7 +175,7 @@ final class ByQueryRun {
         /** Writes the operations of one page. Returns whether the slice may go on. */
         private boolean write(List<FoundDocument> page, Task task) {
             List<FoundDocument> hits = page.stream()
-                    .filter(hit -> !done.contains(hit))
+                    .filter(hit -> !isRestarted || !done.contains(hit))
                     .limit(limit - written)
                     .toList();
             if (hits.isEmpty()) {

@@ -23,6 +23,9 @@ sealed interface DocumentSource permits LocalSource, RemoteSource {
 
     int pageSize();
 
+    /** Whether a new scroll can tell the documents of an earlier one by their shards and sequence numbers. */
+    boolean isRestartable();
+
     /** The number for {@code slices=auto}. */
     int shards();
 

@@ -11,6 +11,7 @@ import io.diagon.dsl.Queries;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchBody;
+import io.diagon.settings.IndexSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -27,6 +28,13 @@ record LocalSource(Searches searches, SearchRequest search) implements DocumentS
     @Override
     public int pageSize() {
         return search.body().getShard().getSize();
+    }
+
+    /** The documents of a shrunk shard share sequence numbers. Every resize sets the number of routing shards. */
+    @Override
+    public boolean isRestartable() {
+        return search.targets().stream()
+                .noneMatch(target -> target.index().containsSettings(IndexSettings.ROUTING_SHARDS.name()));
     }
 
     /** Those of the smallest index. */

@@ -59,6 +59,11 @@ record RemoteSource(RemoteHost host, List<String> indices, Json body) implements
 
     /** Those of all indices together. */
     @Override
+    public boolean isRestartable() {
+        return false;
+    }
+
+    @Override
     public int shards() {
         try (RemoteCluster cluster = host.connect(RemoteCluster.Listener.NONE)) {
             return translated(
