@@ -43,6 +43,19 @@ class UnaskedDeletionTest extends SharedClusterTest {
     }
 
     @Test
+    void aNullQueryAndTheNameAllDeleteNothing() {
+        rest.put("/asked/_doc/1?refresh=true", "{}");
+        rest.put("/_snapshot/unasked/asked?wait_for_completion=true", "{\"indices\": \"asked\"}");
+        assertThat(List.of(
+                        rest.send("POST", "/asked/_delete_by_query", "{\"query\": null}")
+                                .status(),
+                        rest.send("DELETE", "/_snapshot/unasked/_all", "").status()))
+                .containsExactly(400, 404);
+        rest.ok("DELETE", "/_snapshot/unasked/asked", "");
+        rest.ok("DELETE", "/asked", "");
+    }
+
+    @Test
     void aChangeOfThePolicyKeepsTheState() {
         rest.put(ISM + "policies/old", """
                 {"policy": {"default_state": "kept", "states": [{"name": "kept"}, {"name": "own"}, {"name": "hot"}]}}""");

@@ -90,6 +90,10 @@ final class ManagedIndexEndpoint implements RestEndpoint {
     }
 
     private RestResponse remove(RestRequest request) {
+        // A template may be about to give its policy to a new index.
+        resolve(request).stream()
+                .filter(index -> !index.hasManaged())
+                .forEach(index -> indices.update(index, ManagedIndex::toBuilder));
         return update(request, _ -> true, managed -> {
             require(managed.hasPolicy(), NOT_MANAGED);
             return ManagedIndex.newBuilder();

@@ -51,6 +51,9 @@ record ByQuerySearch(RestRequest request, Map<String, Json> members, boolean wit
             if (!MEMBERS.contains(name)) {
                 throw value.error(ErrorCode.PARSING, "[" + name + "] is not supported here");
             }
+            if (name.equals("query") && value.isNull()) {
+                throw value.error(ErrorCode.PARSING, "Unknown key for a VALUE_NULL in [query].");
+            }
         });
     }
 

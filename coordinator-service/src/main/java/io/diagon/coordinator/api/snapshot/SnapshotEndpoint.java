@@ -118,6 +118,11 @@ final class SnapshotEndpoint implements RestEndpoint {
 
     private RestResponse delete(RestRequest request) {
         String repository = request.variable("repository");
+        for (String name : request.variableList("snapshot")) {
+            if (name.equalsIgnoreCase("_all") || name.equalsIgnoreCase("_current")) {
+                throw Snapshots.missing(repository, name); // only listings know these names
+            }
+        }
         List<Snapshot> found = repositories.snapshots(repository, request.variableList("snapshot"), false);
         if (!found.isEmpty()) {
             snapshots.await(snapshots.delete(repository, found, TimeoutParameters.master(request)));
