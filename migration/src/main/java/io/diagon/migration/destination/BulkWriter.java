@@ -33,6 +33,9 @@ public final class BulkWriter {
     /** A document without a source is a deletion. */
     private final List<Document> pending = new ArrayList<>();
 
+    /** The documents that Diagon has rejected in this flush. */
+    private final List<Document> outdated = new ArrayList<>();
+
     private final Target target;
     private final String index;
     private final Runnable beforeFlush;
@@ -90,6 +93,9 @@ public final class BulkWriter {
         List<Document> conflicts = write(pending);
         write(conflicts.stream().map(this::deletion).toList());
         write(conflicts).forEach(document -> reject(document, "Diagon has a higher version"));
+        // An earlier version would hide the rejection from the comparison of counts.
+        write(outdated.stream().map(this::deletion).toList());
+        outdated.clear();
         pending.clear();
         pendingBytes = 0;
     }
@@ -125,6 +131,9 @@ public final class BulkWriter {
                     conflicts.add(open.get(i));
                 } else if (status == 400) {
                     reject(open.get(i), Response.reason(item.path("error")));
+                    if (open.get(i).source().length > 0) {
+                        outdated.add(open.get(i));
+                    }
                 } else {
                     again.add(open.get(i));
                     reason = Response.reason(item.path("error"));

@@ -263,10 +263,14 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
         put("aliases", aliases.isEmpty() ? Map.of() : aliases);
     }
 
-    /** Puts the index into the state of its policy. The actions of that state begin again. */
+    /**
+     * Puts the index into the state of its policy. The actions of that state begin again.
+     *
+     * @param policy missing: the index has none, and gets none from a template
+     */
     public void startPolicy(JsonNode policy) {
         String wanted = policy.toString();
-        if (wanted.equals(get("policy").asString(""))) {
+        if (get("policy").isString() && wanted.equals(get("policy").asString())) {
             return;
         }
         diagon.call("POST", "/_plugins/_ism/remove" + Kind.INDEX.path(name), null);

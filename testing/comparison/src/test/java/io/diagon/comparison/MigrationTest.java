@@ -204,6 +204,27 @@ class MigrationTest extends MigrationCases {
         }
     }
 
+    @Tag("full")
+    @Test
+    void followHidesNoRejectedUpdateAndLeavesNoUnaskedPolicy() throws Exception {
+        diagon.put("/_plugins/_ism/policies/all", """
+                {"policy": {"default_state": "a", "states": [{"name": "a"}],
+                            "ism_template": {"index_patterns": ["strict"]}}}""");
+        old.put("/strict", "{\"mappings\": {\"dynamic\": false}}");
+        old.put("/strict/_doc/1?refresh", "{}");
+        MigrateProcess.run(0, home, "copy", "--from", old.base(), "--to", diagon.base(), "--index", "strict");
+        diagon.put("/strict/_mapping", "{\"properties\": {\"n\": {\"type\": \"long\"}}}");
+        old.put("/strict/_doc/1?refresh", "{\"n\": \"word\"}");
+        assertThat(MigrateProcess.run(
+                        1, home, "follow", "--finish", "--force", "--from", old.base(), "--to", diagon.base()))
+                .contains("different: strict");
+        assertThat(diagon.get("/_plugins/_ism/explain/strict")
+                        .path("total_managed_indices")
+                        .asInt())
+                .isZero();
+        old.ok("DELETE", "/strict", "");
+    }
+
     @Test
     void compareFindsAPlantedDifferenceAndNoOther() throws Exception {
         MigrateProcess.run(0, home, "copy", "--from", old.base(), "--to", diagon.base(), "--index", "odd");
