@@ -206,7 +206,11 @@ public final class DataNode implements AutoCloseable {
         this.heartbeats = new LeaderClient(masters::current, toMaster, state::current);
         this.membership = new Membership(heartbeats, this::node, this::report, HEARTBEAT_INTERVAL);
         this.stateWatcher = new ClusterStateWatcher(
-                new LeaderClient(masters::current, toMaster, state::current), membership, state, this::applyState);
+                new LeaderClient(masters::current, toMaster, state::current),
+                membership,
+                state,
+                this::storeState,
+                this::applyState);
         this.commands = new LeaderClient(masters::current, toMaster, state::current);
         this.readers = new OpenReaders(
                 leases,
@@ -403,7 +407,7 @@ public final class DataNode implements AutoCloseable {
      */
     public synchronized void start(Server started) throws IOException {
         server = started;
-        state.restore(stateFile.read());
+        state.set(stateFile.read());
         applyFeatureLevel(state.current().featureLevel());
         reconciler.reconcile(reconciler.keys());
         membership.start();
@@ -428,16 +432,22 @@ public final class DataNode implements AutoCloseable {
                 .setDiskFreeBytes(diskSpace.freeBytes());
     }
 
+    /** Restored masters take the newest stored state. So the node acknowledges no write by a state that it may forget. */
+    private void storeState(ClusterState newest) {
+        if (newest.known() && !stateFile.has(newest)) {
+            applyFeatureLevel(newest.featureLevel());
+            dangling.keepIfAdopted(state.current(), newest);
+            stateFile.write(newest);
+        }
+    }
+
     private void applyState(ClusterState before, ClusterState newest) {
         long start = System.nanoTime();
-        applyFeatureLevel(newest.featureLevel());
-        dangling.keepIfAdopted(before, newest);
         reconciler.confirm();
         connections.retain(newest.nodes().values());
         sweep.changed(before, newest);
         splits.reconcile();
         metrics.stateApplied(System.nanoTime() - start);
-        stateFile.write(newest);
     }
 
     private void applyFeatureLevel(int level) {

@@ -14,19 +14,11 @@ public final class AppliedState {
         return current;
     }
 
-    /** Starts with the state that was stored on the disk. */
-    public void restore(ClusterState kept) {
-        offer(kept);
-    }
-
-    /** Takes the state if it {@link ClusterState#replaces} the current one. Returns whether it was taken. */
-    synchronized boolean offer(ClusterState state) {
-        if (!state.replaces(current)) {
-            return false;
-        }
+    /** Takes the state from the disk, or a later one. One thread at a time calls it. */
+    public synchronized void set(ClusterState state) {
+        assert !current.known() || state.replaces(current);
         current = state;
         notifyAll();
-        return true;
     }
 
     /**

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,19 +32,23 @@ public final class ClusterStateWatcher implements AutoCloseable {
     private final LeaderClient master;
     private final Membership membership;
     private final AppliedState state;
+    private final Consumer<ClusterState> store;
     private final BiConsumer<ClusterState, ClusterState> onState;
     private final CountDownLatch stop = new CountDownLatch(1);
     private volatile @Nullable Thread thread;
 
     /**
      * @param master a client of its own, so that polls and heartbeats find the leader independently
+     * @param store gets each state before any thread can act on it, and again after each poll without news
      * @param onState called with the previous and each new state, by one thread
      */
     public ClusterStateWatcher(
             LeaderClient master,
             Membership membership,
             AppliedState state,
+            Consumer<ClusterState> store,
             BiConsumer<ClusterState, ClusterState> onState) {
+        this.store = store;
         this.master = master;
         this.membership = membership;
         this.state = state;
@@ -86,9 +91,12 @@ public final class ClusterStateWatcher implements AutoCloseable {
                     master.call(POLL.plus(RESPONSE_TIME), Duration.ZERO, stub -> stub.watchState(request));
             ClusterState newest = known.updated(response).orElse(null);
             if (newest == null) {
+                store.accept(known);
                 return Duration.ZERO;
             }
-            if (state.offer(newest)) {
+            if (newest.replaces(known)) {
+                store.accept(newest);
+                state.set(newest);
                 onState.accept(known, newest);
                 return Duration.ZERO;
             }

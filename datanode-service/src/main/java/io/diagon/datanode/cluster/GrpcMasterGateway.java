@@ -98,6 +98,7 @@ public final class GrpcMasterGateway implements MasterGateway {
             }
             throw failure;
         }
+        awaitState(answer, "shard-failed"); // restored masters must not forget the removal
         return true;
     }
 

@@ -49,6 +49,11 @@ public final class StateFile {
         return state;
     }
 
+    public boolean has(ClusterState state) {
+        return !state.replaces(written);
+    }
+
+    /** A failure is only logged: a node with a full disk must still hear that an index is deleted. */
     public void write(ClusterState state) {
         WatchStateResponse update = state.updateFor(room > 0 ? written.clusterUuid() : "", written.version())
                 .build();

@@ -64,13 +64,15 @@ public record UploadName(String root, ShardKey shard, long term, long number, lo
 
     /**
      * Whether the masters will record this upload no more. False if the state lacks the index.
+     *
+     * @param skippedTerms the terms of the state are so much higher than the last ones that the masters knew
      */
-    public boolean isFinished(ClusterState state) {
+    public boolean isFinished(ClusterState state, long skippedTerms) {
         return state.indexByUuid(shard.indexUuid())
                 .filter(index -> shard.number() < index.getNumberOfShards())
                 .map(index -> {
                     ShardUpload recorded = Uploads.of(index, shard.number());
-                    return term < index.getPrimaryTerms(shard.number())
+                    return term < index.getPrimaryTerms(shard.number()) - skippedTerms
                             || (term == recorded.getPrimaryTerm() && number <= recorded.getNumber());
                 })
                 .orElse(false);

@@ -166,7 +166,7 @@ public final class UploadSweep {
                 || (state.indexByUuid(uuid).isEmpty() && !state.snapshots().containsTombstones(uuid))) {
             return Verdict.UNKNOWN;
         }
-        return isOwn(state, uuid) && name.isFinished(state) ? Verdict.GARBAGE : Verdict.IN_USE;
+        return isOwn(state, uuid) && name.isFinished(state, 0) ? Verdict.GARBAGE : Verdict.IN_USE;
     }
 
     /** A restore of the masters or an import may have brought a deleted index back. */

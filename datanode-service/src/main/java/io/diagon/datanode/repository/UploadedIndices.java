@@ -1,6 +1,7 @@
 package io.diagon.datanode.repository;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -32,8 +33,6 @@ public final class UploadedIndices {
     private static final Logger LOG = LoggerFactory.getLogger(UploadedIndices.class);
     private static final int PARALLEL_READS = 16;
     private static final int MAX_NAMES = 100;
-    /** A shard may have had terms after its last upload. A client's {@code if_primary_term} must not match again. */
-    private static final long TERM_GAP = 1000;
 
     private record Listed(UploadName name, BlobStore.Blob blob) {}
 
@@ -100,7 +99,7 @@ public final class UploadedIndices {
                 .collect(Collectors.toCollection(HashSet::new));
         Map<String, Map<Integer, List<Listed>>> newer = indices.find(name -> !missing.remove(name)
                 && (name.clusterUuid().equals(state.adoptedUuid())
-                        ? !name.isFinished(state)
+                        ? !name.isFinished(state, scan.getSkippedTerms())
                         // The uploads of another incarnation have other operations than the disks.
                         : scan.getWithoutDisks() && isAfterRecorded(name, state)));
         return own.stream()
@@ -255,7 +254,7 @@ public final class UploadedIndices {
                     IndexMetadata.Builder index =
                             newest.toBuilder().putSettings(IndexSettings.REPOSITORY.name(), repository.name());
                     for (int shard = 0; shard < IndexSettings.SHARDS.in(index.getSettingsMap()); shard++) {
-                        index.addPrimaryTerms(TERM_GAP
+                        index.addPrimaryTerms(Incarnations.SKIPPED_TERMS
                                 + shards.getOrDefault(shard, List.of()).stream()
                                         .mapToLong(listed -> listed.name.term())
                                         .max()

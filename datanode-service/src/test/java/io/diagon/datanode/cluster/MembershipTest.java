@@ -72,7 +72,7 @@ class MembershipTest {
     private final Membership membership =
             new Membership(client(), () -> node, HeartbeatRequest::newBuilder, Duration.ofMillis(5));
     private final ClusterStateWatcher watcher =
-            new ClusterStateWatcher(client(), membership, new AppliedState(), (_, _) -> {});
+            new ClusterStateWatcher(client(), membership, new AppliedState(), _ -> {}, (_, _) -> {});
 
     MembershipTest() throws IOException {}
 

@@ -12,6 +12,12 @@ public final class Incarnations {
     /** The first feature level with a lineage, tombstones, and owners of repositories. */
     public static final int FEATURE_LEVEL = 2;
 
+    /**
+     * A shard skips so many primary terms if its last ones are unknown. Neither a client's {@code if_primary_term} nor
+     * the log of a lost copy may match a new term.
+     */
+    public static final long SKIPPED_TERMS = 1000;
+
     /** Each takes 14 bytes of the state. A node that has missed more elections is trusted. */
     private static final int MAX_ELECTIONS = 256;
 

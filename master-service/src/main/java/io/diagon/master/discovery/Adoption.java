@@ -148,10 +148,7 @@ public final class Adoption {
         if (NewIncarnation.hasDisk(node)) {
             endMillis = Math.min(endMillis, clock.getAsLong() + wait.toMillis());
         }
-        List<String> missing = earlier.nodes().values().stream()
-                .filter(other -> NewIncarnation.hasDisk(other) && !heard.containsKey(other.getId()))
-                .map(Node::getName)
-                .toList();
+        List<String> missing = NewIncarnation.unheard(earlier, heard);
         if ((!missing.isEmpty() || endMillis == Long.MAX_VALUE) && clock.getAsLong() < endMillis) {
             throw new SearchException(
                     ErrorCode.MASTER_NOT_DISCOVERED,

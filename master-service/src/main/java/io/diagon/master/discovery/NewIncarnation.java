@@ -3,6 +3,7 @@ package io.diagon.master.discovery;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Incarnations;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Uploads;
 import io.diagon.master.allocation.RoutingChanges;
 import io.diagon.master.index.IndexCreation;
@@ -12,6 +13,7 @@ import io.diagon.master.state.Decision.Decider;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.record.ClusterNamed;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.record.RecordBatch;
@@ -35,6 +37,7 @@ final class NewIncarnation {
     private final ClusterState earlier;
     private final long earlierVersion;
     private final boolean hasDisks;
+    private final long skippedTerms;
     private final long nowMillis;
 
     /** @param heard by id; the other processes may still serve the earlier cluster, so this one must not call them */
@@ -49,7 +52,21 @@ final class NewIncarnation {
         this.earlier = state;
         this.earlierVersion = newest.version();
         this.hasDisks = heard.values().stream().anyMatch(NewIncarnation::hasDisk);
+        this.skippedTerms = hasDisks && unheard(newest, heard).isEmpty() ? 0 : Incarnations.SKIPPED_TERMS;
         this.nowMillis = nowMillis;
+    }
+
+    /** The data nodes that may know a newer state: the members, and the last holders of unassigned copies. */
+    static List<String> unheard(ClusterState state, Map<String, Node> heard) {
+        Stream<String> members = state.nodes().values().stream()
+                .filter(node -> hasDisk(node) && !heard.containsKey(node.getId()))
+                .map(Node::getName);
+        Stream<String> holders = state.allIndices().stream()
+                .flatMap(index -> state.shards(index.getUuid()).stream())
+                .filter(copy -> !copy.getSearchOnly() && !ShardCopies.isActive(copy))
+                .map(ShardRouting::getLastNodeId)
+                .filter(id -> !id.isEmpty() && !heard.containsKey(id));
+        return Stream.concat(members, holders).distinct().toList();
     }
 
     static boolean hasDisk(Node node) {
@@ -72,7 +89,7 @@ final class NewIncarnation {
                 bytes = 0;
             }
         }
-        steps.add(state -> named(state, state.clusterUuid(), state.secret(), Long.MAX_VALUE));
+        steps.add(state -> named(state, state.clusterUuid(), state.secret()));
         return steps;
     }
 
@@ -83,7 +100,7 @@ final class NewIncarnation {
                 this::clear,
                 this::global,
                 state -> indices(state, earlier.allIndices()),
-                state -> named(state, uuid, secret, earlierVersion),
+                state -> named(state, uuid, secret),
                 state -> Incarnations.isRecorded(state) || hasDisks
                         ? Decision.NOTHING
                         : ScanChanges.distrustUploads(state, nowMillis));
@@ -119,15 +136,16 @@ final class NewIncarnation {
         return new Decision(batch.getRecordsList());
     }
 
-    /** @param lastVersion a node with a newer state of the earlier cluster may not join */
-    private Decision named(ClusterState state, String uuid, ByteString secret, long lastVersion) {
+    /** From now on, a node with a newer state of the earlier cluster may not join. */
+    private Decision named(ClusterState state, String uuid, ByteString secret) {
         ClusterNamed.Builder named = ClusterNamed.newBuilder()
                 .setName(state.clusterName())
                 .setUuid(uuid)
                 .setSecret(secret)
                 .setAdoptedUuid(earlier.clusterUuid());
         if (Incarnations.isRecorded(state)) {
-            named.putAllAncestors(earlier.lineage().getAncestorsMap()).putAncestors(earlier.clusterUuid(), lastVersion);
+            named.putAllAncestors(earlier.lineage().getAncestorsMap())
+                    .putAncestors(earlier.clusterUuid(), earlierVersion);
         }
         return Decision.of(ClusterRecord.newBuilder().setClusterNamed(named).build());
     }
@@ -152,7 +170,8 @@ final class NewIncarnation {
                         .setId("scan-" + name + "-" + nowMillis)
                         .setRepository(name)
                         .getScanBuilder()
-                        .setWithoutDisks(!hasDisks));
+                        .setWithoutDisks(!hasDisks)
+                        .setSkippedTerms(skippedTerms));
         return next.build();
     }
 
@@ -199,7 +218,7 @@ final class NewIncarnation {
                     || !state.members(index.getName()).isEmpty()) {
                 LOG.warn("index is not adopted, since its name is taken [{}] [{}]", index.getName(), index.getUuid());
             } else {
-                records.add(Decision.put(IndexCreation.takenOver(index)));
+                records.add(Decision.put(IndexCreation.skipTerms(IndexCreation.takenOver(index), skippedTerms)));
                 records.add(Decision.put(RoutingChanges.routing(index, earlier.shards(index.getUuid()))));
             }
         }

@@ -3,6 +3,7 @@ package io.diagon.master.index;
 import io.diagon.cluster.ClusterBlocks;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
+import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -40,8 +41,6 @@ public final class IndexCreation {
     private static final String FORBIDDEN_CHARACTERS = "\\/*?\"<>| ,";
     private static final int MAX_NAME_BYTES = 255;
 
-    /** Lost copies of a dangling index may have had later terms than those that its disks or uploads know. */
-    private static final long SKIPPED_TERMS = 1000;
     /** Field types that have no doc values, or none in the order that users expect. */
     private static final Set<FieldType> NOT_SORTABLE = Set.of(
             FieldType.TEXT,
@@ -189,15 +188,20 @@ public final class IndexCreation {
         checkFreeName(state, index.getName());
         MappingRules.checkRestored(index.getMapping()); // it may come from a repository
         // A policy could delete an old index at once, as after a restore.
-        IndexMetadata.Builder imported = takenOver(index).toBuilder()
-                .setManaged(ManagedIndex.getDefaultInstance())
-                .clearPrimaryTerms();
-        index.getPrimaryTermsList().forEach(term -> imported.addPrimaryTerms(term + SKIPPED_TERMS));
+        IndexMetadata.Builder imported = skipTerms(takenOver(index), Incarnations.SKIPPED_TERMS).toBuilder()
+                .setManaged(ManagedIndex.getDefaultInstance());
         return Decision.inSequence(
                 state,
                 List.of(
                         before -> add(before, index.toBuilder(), "DANGLING_INDEX_IMPORTED", nowMillis),
                         _ -> Decision.of(Decision.put(imported.build()))));
+    }
+
+    /** Raises the primary term of each shard by this number. */
+    public static IndexMetadata skipTerms(IndexMetadata index, long terms) {
+        IndexMetadata.Builder next = index.toBuilder().clearPrimaryTerms();
+        index.getPrimaryTermsList().forEach(term -> next.addPrimaryTerms(term + terms));
+        return next.build();
     }
 
     /**

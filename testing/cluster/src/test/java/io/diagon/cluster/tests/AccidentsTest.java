@@ -150,6 +150,30 @@ class AccidentsTest {
     }
 
     @Test
+    void rebuiltMastersWaitForANodeThatTheFirstStateLacks() {
+        cluster.startNodes(OTHER);
+        cluster.awaitNodes(2);
+        create("books", 1);
+        String uuid = rest.get("/").get("cluster_uuid").asString();
+        cluster.killNode(NODE);
+        cluster.awaitNodes(1);
+        create("witness", 0);
+        cluster.killNode(OTHER);
+        cluster.startNodes(NODE);
+        write("books", 0, 100);
+        List.of(MASTER, NODE, "coordinator-0").forEach(cluster::killNode);
+        Directories.remove(cluster.data(MASTER));
+
+        cluster.startNodes(Map.of("DIAGON_NODE_ARGS", "--diagon.cluster.adopt=" + uuid), MASTER);
+        int logged = cluster.log(OTHER).length();
+        Thread.ofPlatform().start(() -> cluster.startNodes(OTHER));
+        Poll.until("the stale node runs", () -> cluster.log(OTHER).indexOf("data node started", logged) >= 0);
+        cluster.startNodes(NODE, "coordinator-0");
+        rest.get("/_cluster/health/books?wait_for_status=green");
+        assertThat(count("books")).isEqualTo(100);
+    }
+
+    @Test
     void aDataNodeHasIndicesOfAnotherCluster() {
         String kept = create("kept", 0);
         String unwanted = create("unwanted", 0);
