@@ -197,6 +197,12 @@ final class ReplicaSender implements Runnable {
         if (closed || failed) {
             return;
         }
+        if (group.isInSync(allocationId) && e.toFailure().getReason().startsWith(ReplicaSession.PRIMARY_IS_BEHIND)) {
+            // This term has acknowledged nothing without that copy, so it can replace the primary.
+            group.shard()
+                    .fail(new SearchException(ErrorCode.CORRUPT_INDEX, "disk has lost acknowledged operations", e));
+            return;
+        }
         boolean gone = node == null;
         boolean blocks = (hopeless || group.hasWaiters())
                 && (gone || now - failingSince >= removalDelay(e).toNanos());

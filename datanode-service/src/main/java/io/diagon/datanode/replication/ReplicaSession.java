@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * views. A method that returns a supplier leaves slow work to it, which may run beside the next requests.
  */
 public final class ReplicaSession {
+    /** The primary tells this refusal by its text, which version 1.0 sends too. */
+    static final String PRIMARY_IS_BEHIND = "copy has acknowledged operations that its primary lacks";
+
     /** Less than the time for which the primary waits for an answer. */
     private static final Duration MAPPING_TIMEOUT = Duration.ofSeconds(8);
 
@@ -72,6 +75,10 @@ public final class ReplicaSession {
         return locked((open, position) -> {
             long lastCommon = position.lastCommonSeqNo(term, primary, request.getMaxSeqNo());
             if (lastCommon < position.maxSeqNo() && !copy.assignment().searchOnly()) {
+                if (primary.equals(position.history())) {
+                    // A later stream of this primary has appended the operations, and they may be acknowledged.
+                    throw new SearchException(ErrorCode.SHARD_NOT_FOUND, "another stream has overtaken this one");
+                }
                 truncate(
                         copy,
                         open,
@@ -99,9 +106,7 @@ public final class ReplicaSession {
             }
             copy.replicationState().resetMaxSeqNo(lastCommon);
         } else if (inSync) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_STATE,
-                    "copy has acknowledged operations that its primary lacks, after [" + lastCommon + "]");
+            throw new SearchException(ErrorCode.ILLEGAL_STATE, PRIMARY_IS_BEHIND + ", after [" + lastCommon + "]");
         } else {
             copy.closeAndWipe();
             throw new SearchException(ErrorCode.SHARD_NOT_FOUND, "copy has another history, and starts again empty");

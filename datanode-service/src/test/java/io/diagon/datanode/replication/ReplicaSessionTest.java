@@ -108,6 +108,13 @@ class ReplicaSessionTest {
     }
 
     @Test
+    void aLateComparisonOfTheSameTermTruncatesNothing() {
+        opened(1, 0).append(records(0, 20));
+        assertThatThrownBy(() -> opened(1, 0)).hasMessageContaining("overtaken");
+        assertThat(copy.translog().stats().maxSeqNo()).isEqualTo(19);
+    }
+
+    @Test
     void lateViewsAreRejected() {
         opened(1, 0);
         ReplicaSession late = offered(1);

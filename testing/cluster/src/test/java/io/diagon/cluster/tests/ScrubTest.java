@@ -228,6 +228,23 @@ class ScrubTest {
         assertThat(hash(segment)).isEqualTo(intact);
     }
 
+    @Test
+    @Tag("full")
+    void aPrimaryWhoseDiskHasGoneBackGivesWayToItsReplica() {
+        String node = create("");
+        cluster.runDrill("cp -a " + directory(node) + " earlier");
+        rest.put("/logs/_doc/later?refresh=true", "{}");
+        rest.post("/logs/_flush", "");
+        expected = documents("logs");
+        NODES.forEach(cluster::freezeNode);
+        NODES.forEach(cluster::killNode);
+        cluster.runDrill("rm -r %1$s && mv earlier %1$s".formatted(directory(node)));
+        cluster.startNodes(node);
+        awaitHealth("logs", "yellow");
+        cluster.startNodes(other(node));
+        assertReadable("logs");
+    }
+
     private void awaitScrubRepairs(Path... files) {
         List<Integer> intact = Stream.of(files).map(ScrubTest::flipBit).toList();
         scrubEvery("1s");
