@@ -64,6 +64,7 @@ import io.diagon.datanode.shutdown.ShutdownReason;
 import io.diagon.datanode.shutdown.ShutdownResult;
 import io.diagon.datanode.snapshot.RecoverySources;
 import io.diagon.datanode.snapshot.SnapshotRunner;
+import io.diagon.datanode.snapshot.WriteBarrier;
 import io.diagon.datanode.split.Splits;
 import io.diagon.datanode.write.PrimaryWriter;
 import io.diagon.datanode.write.ShardReader;
@@ -242,7 +243,7 @@ public final class DataNode implements AutoCloseable {
                 repositories,
                 fileCache,
                 diskSpace,
-                connections::readSegment,
+                connections,
                 new LongAdder()));
         RemoteShards.Context parts = new RemoteShards.Context(
                 state::current,
@@ -259,7 +260,8 @@ public final class DataNode implements AutoCloseable {
         PeerCaches peers = new PeerCaches(identity.id(), state::current, fileCache, connections::listCachedFiles);
         this.snapshots = new SnapshotRunner(
                 identity.id(), state, commands, shards, repositories, pools.snapshot()::execute, remote, peers);
-        ShardSource source = new RecoverySources(parts, engines, remote, peers);
+        WriteBarrier barrier = new WriteBarrier(state, shards, groups, connections::awaitWrites);
+        ShardSource source = new RecoverySources(parts, engines, remote, peers, barrier);
         this.reconciler = new ShardAssignmentReconciler(
                 identity.id(),
                 state,
@@ -282,6 +284,8 @@ public final class DataNode implements AutoCloseable {
                 closed -> new ReplicaSession(shards, pools.verify(), diskSpace, closed),
                 fileCache::files,
                 scrubber::readSegment,
+                scrubber::verifyCopy,
+                barrier::answer,
                 virtualThreads);
         IndexingPressure pressure = new IndexingPressure(settings.limits().writeBytes(), diskSpace);
         MetricSources sources = new MetricSources(

@@ -3,6 +3,7 @@ package io.diagon.datanode.replication;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardMaintenance;
+import io.diagon.datanode.shard.ShardState;
 import io.diagon.engine.ShardEngine;
 import io.diagon.engine.ViewFiles;
 import io.diagon.error.ErrorCode;
@@ -63,6 +64,11 @@ final class IncomingSegments {
             // A remote segment may be in a blob that this primary does not name.
             installed = names(copy.openedCopy().engine().describe().getSegmentsList().stream()
                     .filter(segment -> !segment.hasLocation()));
+            if (copy.state() != ShardState.STARTED
+                    && ViewFiles.hasRemoteSegments(view)
+                    && !names(view.getSegmentsList().stream()).containsAll(installed)) {
+                copy.store().keepSpare(copy.key()); // nobody may have read the blobs that replace these segments
+            }
             List<ViewFile> needed = notInstalled(view.getSegmentsList());
             Set<String> names = names(needed.stream());
             retain(names::contains);

@@ -1,10 +1,14 @@
 package io.diagon.datanode.rpc;
 
 import io.diagon.datanode.replication.ReplicaConnections;
+import io.diagon.datanode.scrub.Scrubber;
 import io.diagon.error.GrpcFailures;
 import io.diagon.protocol.cache.CachedFiles;
 import io.diagon.protocol.cache.CachedFilesRequest;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.replication.AwaitWritesRequest;
+import io.diagon.protocol.replication.AwaitWritesResponse;
 import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.replication.ReadSegmentRequest;
 import io.diagon.protocol.replication.ReplicateRequest;
@@ -23,8 +27,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Keeps one channel to each node that holds copies. */
-public final class GrpcReplicaConnections implements ReplicaConnections, AutoCloseable {
-    private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(20);
+public final class GrpcReplicaConnections implements ReplicaConnections, Scrubber.Peers, AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Function<String, ManagedChannel> channelFactory;
     private final Executor executor;
@@ -44,20 +48,28 @@ public final class GrpcReplicaConnections implements ReplicaConnections, AutoClo
     }
 
     public CachedFiles listCachedFiles(Node node, CachedFilesRequest request, Duration timeout) {
-        try {
-            return ReplicationServiceGrpc.newBlockingStub(channel(address(node)))
-                    .withDeadlineAfter(timeout)
-                    .listCachedFiles(request);
-        } catch (StatusRuntimeException e) {
-            throw GrpcFailures.fromStatus(e);
-        }
+        return call(node, timeout, peer -> peer.listCachedFiles(request));
     }
 
+    @Override
     public FileChunk readSegment(Node node, ReadSegmentRequest request) {
+        return call(node, TIMEOUT, peer -> peer.readSegment(request));
+    }
+
+    @Override
+    public boolean verifyCopy(Node node, ShardId shard) {
+        return call(node, TIMEOUT, peer -> peer.verifyCopy(shard)).getIntact();
+    }
+
+    public AwaitWritesResponse awaitWrites(Node node, AwaitWritesRequest request) {
+        return call(node, TIMEOUT, peer -> peer.awaitWrites(request));
+    }
+
+    private <T> T call(
+            Node node, Duration timeout, Function<ReplicationServiceGrpc.ReplicationServiceBlockingStub, T> call) {
         try {
-            return ReplicationServiceGrpc.newBlockingStub(channel(address(node)))
-                    .withDeadlineAfter(CHUNK_TIMEOUT)
-                    .readSegment(request);
+            return call.apply(ReplicationServiceGrpc.newBlockingStub(channel(address(node)))
+                    .withDeadlineAfter(timeout));
         } catch (StatusRuntimeException e) {
             throw GrpcFailures.fromStatus(e);
         }

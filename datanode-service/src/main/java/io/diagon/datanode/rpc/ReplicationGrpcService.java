@@ -6,6 +6,9 @@ import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cache.CachedFiles;
 import io.diagon.protocol.cache.CachedFilesRequest;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.replication.AwaitWritesRequest;
+import io.diagon.protocol.replication.AwaitWritesResponse;
 import io.diagon.protocol.replication.CopyProgress;
 import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.replication.FileProgress;
@@ -14,12 +17,14 @@ import io.diagon.protocol.replication.ReadSegmentRequest;
 import io.diagon.protocol.replication.ReplicateRequest;
 import io.diagon.protocol.replication.ReplicateResponse;
 import io.diagon.protocol.replication.ReplicationServiceGrpc;
+import io.diagon.protocol.replication.VerifyCopyResponse;
 import io.grpc.stub.StreamObserver;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -30,6 +35,8 @@ public final class ReplicationGrpcService extends ReplicationServiceGrpc.Replica
     private final Function<Runnable, ReplicaSession> sessions;
     private final Function<CachedFilesRequest, CachedFiles> cache;
     private final Function<ReadSegmentRequest, FileChunk> segments;
+    private final Predicate<ShardId> verifier;
+    private final Function<AwaitWritesRequest, AwaitWritesResponse> writes;
     private final Executor executor;
     /** One for each primary that writes to a copy here. */
     private final Set<Session> streams = ConcurrentHashMap.newKeySet();
@@ -42,7 +49,11 @@ public final class ReplicationGrpcService extends ReplicationServiceGrpc.Replica
             Function<Runnable, ReplicaSession> sessions,
             Function<CachedFilesRequest, CachedFiles> cache,
             Function<ReadSegmentRequest, FileChunk> segments,
+            Predicate<ShardId> verifier,
+            Function<AwaitWritesRequest, AwaitWritesResponse> writes,
             Executor executor) {
+        this.verifier = verifier;
+        this.writes = writes;
         this.cache = cache;
         this.segments = segments;
         this.sessions = sessions;
@@ -64,6 +75,20 @@ public final class ReplicationGrpcService extends ReplicationServiceGrpc.Replica
     @Override
     public void readSegment(ReadSegmentRequest request, StreamObserver<FileChunk> observer) {
         Calls.answer(observer, () -> segments.apply(request));
+    }
+
+    @Override
+    public void verifyCopy(ShardId shard, StreamObserver<VerifyCopyResponse> observer) {
+        Calls.answer(
+                observer,
+                () -> VerifyCopyResponse.newBuilder()
+                        .setIntact(verifier.test(shard))
+                        .build());
+    }
+
+    @Override
+    public void awaitWrites(AwaitWritesRequest request, StreamObserver<AwaitWritesResponse> observer) {
+        Calls.answer(observer, () -> writes.apply(request));
     }
 
     /** Ends the streams. They do not end by themselves. */

@@ -33,18 +33,18 @@ record DiskScrub(Scrubber.Context node, LocalFiles local) {
         }
         for (String name : local.committed()) {
             Path path = local.engine().resolve(name);
-            if (isChosen.test(name)
-                    && !local.isIntact(path)
-                    && local.committed().contains(name)) {
-                if (!name.endsWith(".seg") || !repair(name) || !local.isIntact(path)) {
-                    if (local.committed().contains(name)) {
-                        throw new SearchException(ErrorCode.CORRUPT_INDEX, "file is damaged or missing [" + path + "]");
-                    }
-                } else {
-                    LOG.warn("damaged file was repaired [{}]", path);
-                    node.repairs().increment();
-                    repaired++;
-                }
+            // A new commit may delete the file at any time.
+            if (!isChosen.test(name)
+                    || local.isIntact(path)
+                    || !local.committed().contains(name)) {
+                continue;
+            }
+            if (name.endsWith(".seg") && repair(name) && local.isIntact(path)) {
+                LOG.warn("damaged file was repaired [{}]", path);
+                node.repairs().increment();
+                repaired++;
+            } else if (local.committed().contains(name)) {
+                throw new SearchException(ErrorCode.CORRUPT_INDEX, "file is damaged or missing [" + path + "]");
             }
         }
         return repaired;
@@ -89,7 +89,7 @@ record DiskScrub(Scrubber.Context node, LocalFiles local) {
             Path path = directory.resolve(name);
             ByteString chunk;
             do {
-                chunk = node.peers().apply(peer, request.build()).getContent();
+                chunk = node.peers().readSegment(peer, request.build()).getContent();
                 local.budget().spend(0, chunk.size());
                 node.disk().requireFree(chunk.size());
                 ShardFiles.writePart(path, request.getOffset(), chunk.asReadOnlyByteBuffer());

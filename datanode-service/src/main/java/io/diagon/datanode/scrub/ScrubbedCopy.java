@@ -1,5 +1,6 @@
 package io.diagon.datanode.scrub;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Uploads;
 import io.diagon.datanode.repository.Manifest;
@@ -8,6 +9,7 @@ import io.diagon.datanode.shard.ShardState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.ShardRecord;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,9 @@ public final class ScrubbedCopy {
     /** The reconciler asks again within seconds. An older proof says too little about the repository. */
     private static final Duration PROOF_LIFE = Duration.ofMinutes(1);
 
+    /** Longer than the pause between two calls of the node that waits for it. */
+    private static final Duration VERIFICATION_LIFE = Duration.ofMinutes(2);
+
     private record Proof(ShardRecord copy, long nanos) {}
 
     private final Scrubber.Context node;
@@ -46,6 +52,7 @@ public final class ScrubbedCopy {
     private final ScrubTask proving = new ScrubTask();
     private final ScrubTask reading = new ScrubTask();
     private final ScrubTask reviving = new ScrubTask();
+    private final AtomicReference<@Nullable Long> verifiedNanos = new AtomicReference<>();
     private volatile @Nullable Proof proof;
     private volatile long lastRoundMillis;
 
@@ -183,16 +190,20 @@ public final class ScrubbedCopy {
         }
     }
 
-    /** Each copy reads its disk. Only the primary reads the repository. */
-    private void round(IndexShard shard) {
+    private void readDisk(IndexShard shard, boolean isPaced) {
         try {
-            new DiskScrub(node, files(true)).run(_ -> true);
+            new DiskScrub(node, files(isPaced)).run(_ -> true);
         } catch (SearchException e) {
             if (e.code() == ErrorCode.CORRUPT_INDEX) {
                 shard.fail(e);
             }
             throw e;
         }
+    }
+
+    /** Each copy reads its disk. Only the primary reads the repository. */
+    private void round(IndexShard shard) {
+        readDisk(shard, true);
         if (shard.assignment().primary()) {
             CopyStorage storage = storage(true);
             scrub.prove(storage, recorded(), storage::canVerify);
@@ -211,17 +222,23 @@ public final class ScrubbedCopy {
         }
     }
 
-    boolean hasSegments() {
-        return LocalFiles.hasSegments(node.store().engine(key)) || node.store().hasSpare(key);
+    /** Whether the disk has a segment or a manifest that could repair another copy or a blob. */
+    boolean canRepair() {
+        return LocalFiles.hasSegments(node.store().engine(key))
+                || node.store().hasSpare(key)
+                || Files.exists(files(false).saved());
     }
 
     /**
      * Whether the directory of a closed copy may go. The copies that replace it may have started from the repository
-     * without a read. If no proof has just ended, this begins one and returns false. It does not wait.
+     * without a read, and a single one may have a damaged disk. If no proof has just ended, this begins one and
+     * returns false. It does not wait.
      */
     public boolean mayDelete() {
         ShardRecord copy = node.store().record(key);
-        if (copy == null || recorded().getManifest().isEmpty()) {
+        boolean isUploaded = !recorded().getManifest().isEmpty();
+        Optional<Node> successor = isUploaded ? Optional.empty() : onlySuccessor();
+        if (copy == null || (!isUploaded && successor.isEmpty())) {
             return true;
         }
         if (scrub.suspectsDamage(recorded())) {
@@ -234,13 +251,42 @@ public final class ScrubbedCopy {
         }
         LocalFiles files = files(false);
         proving.start(key, copy, threads.proofs, () -> {
-            Predicate<ViewFile> mayHave = LocalFiles.mayHave(files.engine())
-                    .or(LocalFiles.mayHave(node.store().spare(key)));
-            CopyStorage storage = new CopyStorage(node, files);
-            if (scrub.prove(storage, recorded(), mayHave.and(storage::mustVerify))) {
+            if (successor
+                    .map(peer -> node.peers().verifyCopy(peer, copy.getShard()))
+                    .orElseGet(() -> proveBlobs(files))) {
                 proof = new Proof(copy, System.nanoTime());
             }
         });
+        return false;
+    }
+
+    private boolean proveBlobs(LocalFiles files) {
+        Predicate<ViewFile> mayHave = LocalFiles.mayHave(files.engine())
+                .or(LocalFiles.mayHave(node.store().spare(key)));
+        CopyStorage storage = new CopyStorage(node, files);
+        return scrub.prove(storage, recorded(), mayHave.and(storage::mustVerify));
+    }
+
+    /** The node of the primary, if no third disk has the segments of this one. */
+    private Optional<Node> onlySuccessor() {
+        ClusterState state = node.state().get();
+        return index().filter(index ->
+                        index.getNumberOfReplicas() == 0 && state.featureLevel() >= Uploads.SCRUB_LEVEL && canRepair())
+                .flatMap(_ -> state.primary(key.indexUuid(), key.number()))
+                .map(primary -> state.node(primary.getNodeId()));
+    }
+
+    /** Whether the files of the open copy were just read. If not, this begins to read them. It does not wait. */
+    boolean verify() {
+        Long last = verifiedNanos.getAndSet(null);
+        if (last != null && System.nanoTime() - last < VERIFICATION_LIFE.toNanos()) {
+            return started().isPresent();
+        }
+        started()
+                .ifPresent(shard -> proving.start(key, shard.assignment(), threads.proofs, () -> {
+                    readDisk(shard, false);
+                    verifiedNanos.set(System.nanoTime());
+                }));
         return false;
     }
 
@@ -264,6 +310,16 @@ public final class ScrubbedCopy {
     public boolean hasBlobs(String manifest) {
         return scrub.prove(
                 storage(false), recorded().toBuilder().setManifest(manifest).build(), _ -> false);
+    }
+
+    /** Reads the blobs that the copy has yet to download. Fails with {@link #failure} if one stays damaged. */
+    public void requirePendingDownloads() {
+        if (!scrub.prove(
+                storage(false),
+                recorded(),
+                file -> !Files.exists(node.store().engine(key).resolve(file.getName())))) {
+            throw failure();
+        }
     }
 
     /** Tells why {@link #hasBlobs} has returned false. */

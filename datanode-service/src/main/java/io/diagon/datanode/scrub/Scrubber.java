@@ -10,6 +10,7 @@ import io.diagon.datanode.repository.UploadName;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardStore;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.replication.ReadSegmentRequest;
 import io.diagon.protocol.upload.ShardUpload;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -42,8 +42,15 @@ public final class Scrubber implements AutoCloseable {
             Repositories repositories,
             FileCache cache,
             DiskSpace disk,
-            BiFunction<Node, ReadSegmentRequest, FileChunk> peers,
+            Peers peers,
             LongAdder repairs) {}
+
+    /** Calls the methods of the same names on another node. Each fails with a {@code SearchException}. */
+    public interface Peers {
+        FileChunk readSegment(Node node, ReadSegmentRequest request);
+
+        boolean verifyCopy(Node node, ShardId shard);
+    }
 
     private final Context node;
     private final ScrubThreads threads;
@@ -92,7 +99,7 @@ public final class Scrubber implements AutoCloseable {
     public boolean mayDeleteAll(Set<ShardKey> proven) {
         Set<ShardKey> keys = node.store.records().keySet();
         for (ShardKey key : keys) {
-            if (!proven.contains(key) && (!of(key).hasSegments() || of(key).mayDelete())) {
+            if (!proven.contains(key) && (!of(key).canRepair() || of(key).mayDelete())) {
                 proven.add(key);
             }
         }
@@ -103,6 +110,11 @@ public final class Scrubber implements AutoCloseable {
     public FileChunk readSegment(ReadSegmentRequest request) {
         return new DiskScrub(node, new LocalFiles(node.store, ShardKey.of(request.getShard()), (_, _) -> {}))
                 .read(request.getName(), request.getOffset());
+    }
+
+    /** Answers another node that is about to delete its copy; see {@link ScrubbedCopy#verify}. */
+    public boolean verifyCopy(ShardId shard) {
+        return of(node.shards.get(shard).key()).verify();
     }
 
     /** The copies with a damaged blob or file that this node could not repair. */

@@ -259,6 +259,9 @@ public final class IndexShard {
     public void closeAndWipe() {
         assert writeLock.isHeldByCurrentThread();
         OpenedShard open = openedCopy();
+        if (!remote.recorded().getManifest().isEmpty()) {
+            store.keepSpare(key()); // the primary may have started from blobs that nobody has read
+        }
         lifecycle.stopServing(() -> opened = null);
         replicationState.markInSync(0);
         lifecycle.release();

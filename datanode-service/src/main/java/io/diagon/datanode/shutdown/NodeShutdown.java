@@ -215,6 +215,9 @@ public final class NodeShutdown {
             if (reply != Reply.NO_ANSWER) {
                 lastAnswer = now;
             }
+            if (copies == 0 && fewest > 0) {
+                LOG.info("drain has moved all copies, and waits until their successors are proven intact");
+            }
             if (copies < fewest || proven.size() > provenBefore) {
                 fewest = copies;
                 lastProgress = now;

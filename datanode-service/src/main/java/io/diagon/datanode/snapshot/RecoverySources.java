@@ -67,8 +67,15 @@ public final class RecoverySources implements ShardSource {
     private final RemoteShards remote;
     private final PeerCaches peers;
     private final Scrubber scrubber;
+    private final WriteBarrier barrier;
 
-    public RecoverySources(RemoteShards.Context node, EngineProvider engines, RemoteShards remote, PeerCaches peers) {
+    public RecoverySources(
+            RemoteShards.Context node,
+            EngineProvider engines,
+            RemoteShards remote,
+            PeerCaches peers,
+            WriteBarrier barrier) {
+        this.barrier = barrier;
         this.state = node.state();
         this.shards = node.shards();
         this.repositories = node.repositories();
@@ -327,6 +334,16 @@ public final class RecoverySources implements ShardSource {
         shard.recovery().received(received.get(), 1 + files.size(), 0);
     }
 
+    private void prepareSource(IndexShard copy) {
+        if (!copy.assignment().primary()) {
+            barrier.await(copy);
+        }
+        // An absent node may have the only intact files. It deletes them when the source is gone.
+        if (!copy.settings().isPartial() && copy.engine().stats().getRemoteBytes() > 0) {
+            scrubber.of(copy.key()).requirePendingDownloads();
+        }
+    }
+
     /** Returns the uploaded segments of the source shards. */
     private List<ViewFile> combine(IndexShard shard, IndexMetadata index, Path directory) {
         shard.recovery().filling(ShardRecovery.Type.LOCAL_SHARDS, 0, 0);
@@ -347,9 +364,9 @@ public final class RecoverySources implements ShardSource {
         List<CommitSnapshot> commits = new ArrayList<>();
         try {
             for (int sourceShard : DocumentRouter.overlapping(index, number, source)) {
-                commits.add(shards.get(ShardKey.id(source, sourceShard))
-                        .maintenance()
-                        .holdCommit(shard.assignment().allocationId()));
+                IndexShard copy = shards.get(ShardKey.id(source, sourceShard));
+                prepareSource(copy);
+                commits.add(copy.maintenance().holdCommit(shard.assignment().allocationId()));
                 request.addSourceDirectories(
                         commits.getLast().directory().toAbsolutePath().toString());
             }

@@ -30,6 +30,7 @@ import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
+import io.diagon.protocol.replication.AwaitWritesResponse;
 import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.script.Scripts;
@@ -79,6 +80,8 @@ final class RecordedCopies implements AutoCloseable {
                 closed -> new ReplicaSession(there, pool, diskSpace, closed),
                 _ -> CachedFiles.getDefaultInstance(),
                 _ -> FileChunk.getDefaultInstance(),
+                _ -> false,
+                _ -> AwaitWritesResponse.getDefaultInstance(),
                 executor);
         this.groups = new PrimaryGroups(
                 PRIMARY,

@@ -53,6 +53,8 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.ShardUpload.check", Uploads.SCRUB_LEVEL),
             Map.entry("diagon.v1.UploadReports.Report.check", Uploads.SCRUB_LEVEL),
             Map.entry("diagon.v1.ReplicationService.ReadSegment", Uploads.SCRUB_LEVEL),
+            Map.entry("diagon.v1.ReplicationService.VerifyCopy", Uploads.SCRUB_LEVEL),
+            Map.entry("diagon.v1.ReplicationService.AwaitWrites", 2),
             // An older data node ignores it, and answers as it did before the upgrade.
             Map.entry("diagon.v1.ShardSearchRequest.alias_filter", 1),
             Map.entry("diagon.v1.WriteBatch.returns_definitions", 2),

@@ -78,6 +78,46 @@ class ScrubTest {
                 "the spare files are gone", () -> !Files.exists(directory(node).resolve("spare")));
     }
 
+    @Test
+    @Tag("full")
+    void aCopyThatReturnsAsAReplicaKeepsItsFilesForRepairs() {
+        String node = failOverWithADamagedBlob();
+        rest.put("/logs/_settings", """
+                {"store.data_locality": "partial", "remote_store.idle_after": "-1", "number_of_replicas": 1}""");
+        rest.send("DELETE", "/logs/_doc/missing", "");
+        cluster.startNodes(node);
+        Poll.until("the search works", () -> documents("logs") == expected);
+    }
+
+    @Test
+    @Tag("full")
+    void aSplitWaitsForTheNodeWithTheIntactFiles() {
+        String node = failOverWithADamagedBlob();
+        assertThat(rest.send("POST", "/logs/_split", "{\"settings\": {\"number_of_shards\": 2}}")
+                        .text())
+                .contains("the index is unchanged");
+        cluster.startNodes(node);
+        assertReadable("logs");
+    }
+
+    @Test
+    void theLastReplicaRepairsItsPrimaryBeforeItGoes() {
+        String node = create("");
+        Path segment = segments(node).getLast();
+        int intact = flipBit(segment);
+        rest.put("/logs/_settings", "{\"number_of_replicas\": 0}");
+        awaitNoSegments(other(node));
+        assertThat(hash(segment)).isEqualTo(intact);
+    }
+
+    private String failOverWithADamagedBlob() {
+        String node = createIdle();
+        flipBit(blobs().getLast());
+        cluster.killNode(node);
+        awaitPrimaryOn(other(node));
+        return node;
+    }
+
     private String failOverWithoutBlobs() {
         String node = createIdle();
         cluster.freezeNode(node); // or it might repair them
