@@ -149,17 +149,28 @@ public record BlobRanges(BlobRepository repository, Runnable onRequest, LongCons
 
     /**
      * Replaces files of one blob by local ones. Other manifests may name its other bytes, so these stay. Those that are
-     * lost become zeros.
+     * lost become zeros. Fails if another shard repairs the blob meanwhile, because this write would undo its work.
      */
     public void rewrite(Map<ViewFile, Path> files) {
         repository.ownership().require();
+        String blob = files.keySet().iterator().next().getLocation().getBlob();
+        onRequest.run();
+        repository.call(blob, store -> {
+            store.rewrite(blob, oldSize -> repaired(blob, oldSize, files), bytes -> {
+                onRequest.run();
+                repository.counters.writtenBytes.add(bytes);
+            });
+            return blob;
+        });
+    }
+
+    private PartContent repaired(String blob, long oldSize, Map<ViewFile, Path> files) {
         NavigableMap<Long, ViewFile> byEnd = new TreeMap<>();
         files.keySet().forEach(file -> byEnd.put(end(file), file));
-        String blob = byEnd.firstEntry().getValue().getLocation().getBlob();
-        long oldSize = sizes(files.keySet()).getOrDefault(blob, 0L);
+
         long newSize =
                 sizeAfterRepair(oldSize, files.keySet(), byEnd.lastEntry().getValue());
-        PartContent content = new PartContent() {
+        return new PartContent() {
             @Override
             public long size() {
                 return newSize;
@@ -181,7 +192,6 @@ public record BlobRanges(BlobRepository repository, Runnable onRequest, LongCons
                         : UnsafeByteOperations.unsafeWrap(new byte[(int) bytes]);
             }
         };
-        repository.files().write(blob, content, _ -> onRequest.run());
     }
 
     /** Exactly so many bytes. */

@@ -21,7 +21,8 @@ import java.util.regex.Pattern;
  * {@code owners/EPOCH_POSITION}. Claims are never deleted, so this needs no conditional write.
  *
  * <p>Each change lists the claims first. That costs one request, and fences the old owner from its next change on. A
- * change that has begun may still end: it only adds blobs, or deletes garbage whose grace period is over. Thread-safe.
+ * change that has begun may still end: it adds blobs, deletes garbage whose grace period is over, or deletes a
+ * snapshot as a user has asked. Thread-safe.
  */
 public final class Ownership {
     private static final String OWNERS = "owners";

@@ -137,7 +137,7 @@ public final class ShardFiles {
         return located(Manifest.name(pack, small.size(), encoded.length), manifest);
     }
 
-    void write(String blob, BlobStore.Content content, LongConsumer beforePart) {
+    private void write(String blob, BlobStore.Content content, LongConsumer beforePart) {
         try {
             store.write(blob, content, beforePart);
         } catch (IOException e) {
@@ -228,6 +228,11 @@ public final class ShardFiles {
                         .build());
     }
 
+    /** Whether {@link #uploadSnapshot} has written the manifest. */
+    public static boolean isOfSnapshot(String manifest) {
+        return manifest.startsWith(BlobRepository.SHARDS + "/");
+    }
+
     static SearchException malformed(String name) {
         return new SearchException(
                 ErrorCode.REPOSITORY, "manifest is malformed, or has an older format [" + name + "]");
@@ -239,7 +244,7 @@ public final class ShardFiles {
      */
     public Manifest reusable(String name) {
         try {
-            if (name.startsWith(BlobRepository.SHARDS + "/")) {
+            if (isOfSnapshot(name)) {
                 Manifest manifest = manifest(name);
                 if (isComplete(manifest)) {
                     return manifest;

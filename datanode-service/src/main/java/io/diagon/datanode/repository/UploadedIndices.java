@@ -12,6 +12,7 @@ import io.diagon.protocol.snapshot.RepositoryScan;
 import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.settings.IndexSettings;
 import io.diagon.storage.BlobStore;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -198,9 +199,23 @@ public final class UploadedIndices {
                                 blob, name -> isWanted.test(name.shard().indexUuid()))))
                 .values()
                 .stream()
-                .flatMap(shards -> indices.newestIntact(shards).values().stream())
+                .flatMap(shards -> shards.values().stream())
+                .flatMap(uploads -> indices.upToIntact(uploads).stream())
                 .flatMap(Manifest::blobs)
                 .collect(Collectors.toSet());
+    }
+
+    /** The newest intact manifest and all later ones. An operator may bring a missing blob back. */
+    private List<Manifest> upToIntact(List<Listed> uploads) {
+        List<Manifest> manifests = new ArrayList<>();
+        for (Listed listed : uploads) {
+            Optional<Manifest> manifest = repository.files().manifest(listed.blob);
+            manifest.ifPresent(manifests::add);
+            if (manifest.filter(repository.files()::isComplete).isPresent()) {
+                break;
+            }
+        }
+        return manifests;
     }
 
     private static boolean isManifest(BlobStore.Blob blob, Predicate<UploadName> isWanted) {

@@ -12,14 +12,19 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.RepositoryOperation;
+import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.protocol.snapshot.SnapshotClone;
 import io.diagon.protocol.snapshot.SnapshotCreation;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /** The last step of an operation on a repository, which one node does. A second node may repeat it. */
 final class OperationEnd {
+    private static final int PARALLEL_READS = 16;
+
     private OperationEnd() {}
 
     static OperationResult run(
@@ -56,12 +61,7 @@ final class OperationEnd {
                         .addAllIndices(source.getIndicesList().stream()
                                 .filter(index -> names.contains(index.getName()))
                                 .toList());
-                ShardFiles files = repository.files();
-                if (!Snapshots.shards(snapshot.build())
-                        .allMatch(shard -> files.isComplete(files.manifest(shard.getManifest())))) {
-                    throw new SearchException(
-                            ErrorCode.REPOSITORY, "a blob of the snapshot is missing [" + source.getName() + "]");
-                }
+
                 SnapshotMetadata all = repository.metadata(source.getUuid());
                 metadata = all.toBuilder()
                         .clearIndices()
@@ -75,6 +75,12 @@ final class OperationEnd {
             }
             boolean isWhole = Snapshots.shards(snapshot.build())
                     .allMatch(shard -> shard.getFailure().isEmpty());
+            // A primary has checked its upload. But a node without the shared volume copies to a directory of its own.
+            requireBlobs(
+                    repository.files(),
+                    Snapshots.shards(snapshot.build())
+                            .map(ShardSnapshot::getManifest)
+                            .filter(name -> operation.hasClone() || ShardFiles.isOfSnapshot(name)));
             cluster.claim();
             repository.add(
                     snapshot.setState(isWhole ? Snapshot.State.SUCCESS : Snapshot.State.PARTIAL)
@@ -83,6 +89,15 @@ final class OperationEnd {
                     metadata);
         }
         return OperationResult.getDefaultInstance();
+    }
+
+    private static void requireBlobs(ShardFiles files, Stream<String> manifests) {
+        if (manifests
+                .gather(Gatherers.mapConcurrent(PARALLEL_READS, name -> files.isComplete(files.manifest(name))))
+                .toList()
+                .contains(false)) {
+            throw new SearchException(ErrorCode.REPOSITORY, "a blob of the snapshot is missing");
+        }
     }
 
     /** The state is newer than all commits, so its mappings have all their fields. */

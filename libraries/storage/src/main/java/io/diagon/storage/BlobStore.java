@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.channels.ReadableByteChannel;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /** Named sequences of bytes. Names are paths with slashes. A blob is durable when its write returns. Thread-safe. */
@@ -37,6 +38,13 @@ public interface BlobStore extends AutoCloseable {
      * @param beforePart gets the size of each part; it may wait or throw
      */
     void write(String name, Content content, LongConsumer beforePart) throws IOException;
+
+    /**
+     * Like a write, but fails if another writer changes the blob meanwhile.
+     *
+     * @param content gets the present size of the blob, or 0 if it is missing. It may read the blob.
+     */
+    void rewrite(String name, LongFunction<Content> content, LongConsumer beforePart) throws IOException;
 
     /**
      * Reads the bytes in [from, to). The channel may continue after them, and ends early if the blob is shorter.

@@ -21,7 +21,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Blobs as files in a directory that all data nodes share. */
 public final class FileBlobStore implements BlobStore {
@@ -52,25 +54,49 @@ public final class FileBlobStore implements BlobStore {
 
     @Override
     public void write(String name, byte[] content) throws IOException {
-        replace(name, out -> out.write(content));
+        replace(name, out -> out.write(content), null);
     }
 
     @Override
     public void write(String name, Content content, LongConsumer beforePart) throws IOException {
-        replace(name, out -> {
+        replace(name, inParts(content, beforePart), null);
+    }
+
+    /** File systems have no conditional rename, so the comparison comes a moment before it. */
+    @Override
+    public void rewrite(String name, LongFunction<Content> content, LongConsumer beforePart) throws IOException {
+        requireMounted();
+        Version present = version(name);
+        replace(name, inParts(content.apply(present.bytes), beforePart), present);
+    }
+
+    private record Version(@Nullable Object file, long bytes, long modifiedMillis) {}
+
+    private Version version(String name) throws IOException {
+        try {
+            BasicFileAttributes file = Files.readAttributes(path(name), BasicFileAttributes.class);
+            return new Version(
+                    file.fileKey(), file.size(), file.lastModifiedTime().toMillis());
+        } catch (NoSuchFileException missing) {
+            return new Version(null, 0, 0);
+        }
+    }
+
+    private static Writer inParts(Content content, LongConsumer beforePart) {
+        return out -> {
             for (long position = 0; position < content.size(); position += PART_BYTES) {
                 long part = Math.min(PART_BYTES, content.size() - position);
                 beforePart.accept(part);
                 content.open(position, position + part).transferTo(out);
             }
-        });
+        };
     }
 
     private interface Writer {
         void write(OutputStream out) throws IOException;
     }
 
-    private void replace(String name, Writer writer) throws IOException {
+    private void replace(String name, Writer writer, @Nullable Version expected) throws IOException {
         requests.accept(Request.PUT);
         Path incomplete = path(new Blob(name, 0, UUID.randomUUID().toString()));
         Path directory = Objects.requireNonNull(incomplete.getParent());
@@ -78,6 +104,9 @@ public final class FileBlobStore implements BlobStore {
         try (FileChannel to = FileChannel.open(incomplete, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             writer.write(Channels.newOutputStream(to));
             to.force(true);
+            if (expected != null && !expected.equals(version(name))) {
+                throw new IOException("another writer has changed it");
+            }
             Files.move(incomplete, path(name), StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(incomplete);

@@ -4,6 +4,7 @@ import io.diagon.settings.RepositorySettings;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
@@ -13,8 +14,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.xml.stream.XMLStreamException;
@@ -35,6 +38,8 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
@@ -132,15 +137,48 @@ public final class S3BlobStore implements BlobStore {
 
     @Override
     public void write(String name, byte[] content) throws IOException {
-        put(name, () -> new ByteArrayInputStream(content), content.length);
+        put(name, () -> new ByteArrayInputStream(content), content.length, Condition.NONE);
     }
 
-    private void put(String name, ContentStreamProvider content, long size) throws IOException {
+    /** The headers of a conditional write. */
+    private record Condition(
+            @Nullable String ifMatch, @Nullable String ifNoneMatch) {
+        static final Condition NONE = new Condition(null, null);
+    }
+
+    /** A server without conditional writes gets an ordinary one. */
+    @Override
+    public void rewrite(String name, LongFunction<Content> content, LongConsumer beforePart) throws IOException {
+        Optional<S3Object> present = call(() -> client.listObjectsV2(
+                        list -> list.bucket(bucket).prefix(prefix + name).maxKeys(1)))
+                .contents()
+                .stream()
+                .filter(object -> object.key().equals(prefix + name))
+                .findFirst();
+        Content next = content.apply(present.map(S3Object::size).orElse(0L));
+        try {
+            write(
+                    name,
+                    next,
+                    beforePart,
+                    present.map(object -> new Condition(object.eTag(), null)).orElse(new Condition(null, "*")));
+        } catch (IOException e) {
+            if (!(e.getCause() instanceof S3Exception refusal
+                    && refusal.statusCode() == HttpURLConnection.HTTP_NOT_IMPLEMENTED)) {
+                throw e;
+            }
+            write(name, next, beforePart);
+        }
+    }
+
+    private void put(String name, ContentStreamProvider content, long size, Condition condition) throws IOException {
         String md5 = Md5Utils.md5AsBase64(content.newStream());
         call(() -> client.putObject(
                 put -> put.bucket(bucket)
                         .key(prefix + name)
                         .contentMD5(md5)
+                        .ifMatch(condition.ifMatch)
+                        .ifNoneMatch(condition.ifNoneMatch)
                         .serverSideEncryption(encryption)
                         .ssekmsKeyId(kmsKey)
                         .storageClass(storageClass),
@@ -153,10 +191,14 @@ public final class S3BlobStore implements BlobStore {
 
     @Override
     public void write(String name, Content content, LongConsumer beforePart) throws IOException {
+        write(name, content, beforePart, Condition.NONE);
+    }
+
+    private void write(String name, Content content, LongConsumer beforePart, Condition condition) throws IOException {
         long size = content.size();
         if (size <= partBytes) {
             beforePart.accept(size);
-            put(name, () -> content.open(0, size), size);
+            put(name, () -> content.open(0, size), size, condition);
             return;
         }
         String key = prefix + name;
@@ -186,7 +228,7 @@ public final class S3BlobStore implements BlobStore {
                         .eTag();
                 parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
             }
-            complete(key, upload, parts);
+            complete(key, upload, parts, condition);
         } catch (IOException | RuntimeException failure) {
             try {
                 delete(List.of(new Blob(name, 0, upload)));
@@ -197,10 +239,15 @@ public final class S3BlobStore implements BlobStore {
         }
     }
 
-    private void complete(String key, String upload, List<CompletedPart> parts) throws IOException {
+    private void complete(String key, String upload, List<CompletedPart> parts, Condition condition)
+            throws IOException {
         try {
-            call(() -> client.completeMultipartUpload(complete ->
-                    complete.bucket(bucket).key(key).uploadId(upload).multipartUpload(all -> all.parts(parts))));
+            call(() -> client.completeMultipartUpload(complete -> complete.bucket(bucket)
+                    .key(key)
+                    .uploadId(upload)
+                    .ifMatch(condition.ifMatch)
+                    .ifNoneMatch(condition.ifNoneMatch)
+                    .multipartUpload(all -> all.parts(parts))));
         } catch (NoSuchFileException repeated) {
             // The answer to the first attempt may have been lost. Then the object exists.
             call(() -> client.headObject(head -> head.bucket(bucket).key(key)));

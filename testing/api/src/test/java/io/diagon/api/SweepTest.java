@@ -94,6 +94,10 @@ class SweepTest extends SharedClusterTest {
 
     @Test
     void aDanglingCloneKeepsTheBlobsOfItsDeletedSource() throws Exception {
+        Path first = blobs("indices").getFirst();
+        fill("logs", 100, 200);
+        rest.put(BUCKET + "/s?wait_for_completion=true", "");
+        rest.ok("DELETE", BUCKET + "/s", "");
         String before = contents("logs");
         rest.put("/logs/_block/write", "");
         rest.post("/logs/_clone/clone", "");
@@ -101,8 +105,9 @@ class SweepTest extends SharedClusterTest {
         rest.ok("DELETE", "/clone", "");
         forgetIndex();
         rest.ok("DELETE", DANGLING.formatted(uuid), "");
+        Path away = Files.move(first, bucket.resolveSibling("away"));
         assertThat(sweepAtOnce().status()).isEqualTo(200);
-
+        Files.move(away, first);
         rest.post(DANGLING.formatted(clone), "");
         rest.get("/_cluster/health/clone?wait_for_status=green");
         assertThat(contents("clone")).isEqualTo(before);

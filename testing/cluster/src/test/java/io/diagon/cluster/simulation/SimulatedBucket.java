@@ -67,7 +67,7 @@ final class SimulatedBucket {
         Simulation.note("bucket", method.getName(), arguments == null ? "" : arguments[0]);
         try {
             Invariant.require(
-                    !method.getName().matches("write|delete")
+                    !method.getName().matches("write|rewrite|delete")
                             || MachineHooks.node().cluster.wasOwner(),
                     "a second cluster changes the bucket");
             if (method.getName().equals("read")) {
