@@ -50,6 +50,9 @@ class ClusterSimulationTest {
         try (SimulationJvm jvm = RUNS < 500 ? new SimulationJvm(SimulationJvm.FEW_RUNS) : new SimulationJvm()) {
             for (int run; (run = next.getAndIncrement()) < RUNS; ) {
                 SimulationJvm.Result result = jvm.run(Suite.seed() + run);
+                if (run % 500 == 499) {
+                    System.out.println("runs " + (run + 1) + ", violations " + violations.size());
+                }
                 boolean differs = run % REPEAT_EVERY == 0
                         && !jvm.run(result.seed()).fingerprint().equals(result.fingerprint());
                 if (differs || !result.violation().isEmpty()) {

@@ -114,9 +114,7 @@ final class SimulationJvm implements AutoCloseable {
     }
 
     private static String simulate(long seed, Path directory) throws IOException {
-        if (seed % 20 == 0) {
-            System.gc(); // the JDK lists dead thread pools until then, all under one hash code
-        }
+
         Simulation simulation = new Simulation(seed, directory);
         Optional<Throwable> violation = simulation.run();
         violation.filter(_ -> Simulation.isTraced()).ifPresent(Throwable::printStackTrace);

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Agent implements ClassFileTransformer {
     /** With their nested classes. */
     private static final List<String> JDK_CLASSES = List.of(
+            "jdk.internal.vm.ThreadContainers",
             "java.lang.VirtualThread",
             "java.util.ImmutableCollections",
             "java.util.concurrent.CompletableFuture",

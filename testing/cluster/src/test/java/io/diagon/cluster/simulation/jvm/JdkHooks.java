@@ -1,5 +1,7 @@
 package io.diagon.cluster.simulation.jvm;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +30,10 @@ public final class JdkHooks {
 
     public static long currentTimeMillis() {
         return EPOCH_MILLIS + nanos / 1_000_000;
+    }
+
+    public static Set<?> newSet() {
+        return new HashSet<>();
     }
 
     public static Future<?> schedule(Runnable task, long delay, TimeUnit unit) {

@@ -136,6 +136,10 @@ final class MethodRewriter implements CodeTransform {
         if (name.equals("DEFAULT_SCHEDULER") && method.methodName().equalsString("<init>")) {
             return code -> code.getstatic(JDK, "scheduler", ClassDesc.of(Executor.class.getName()));
         }
+        if (name.equals("CONTAINER_REGISTRY")) {
+            // The JDK lists all thread pools for its dumps. Under one hash code, that took a sixth of a run.
+            return code -> code.invokestatic(JDK, "newSet", MethodTypeDesc.of(field.typeSymbol()));
+        }
         return name.equals("SALT32L") || name.equals("REVERSE")
                 ? code -> code.getstatic(JDK, name, field.typeSymbol())
                 : null;
