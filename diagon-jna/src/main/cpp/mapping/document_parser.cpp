@@ -61,7 +61,10 @@ class DocumentWalker {
         if (path.empty() && name.front() == '_') reject_metadata(name, child);
         if (length > 0) path += '.';
         path += name;
-        if (direct == nullptr && name.find('.') != std::string_view::npos) check_parents(path);
+        if (direct == nullptr && name.find('.') != std::string_view::npos) {
+          check_parents(path);
+          reject_nested_parents(path, name);
+        }
         if (direct != nullptr && direct->object != nullptr)
           object_values(*direct->object, path, child, depth, 0);
         else
@@ -248,6 +251,20 @@ class DocumentWalker {
                                                  "]. Existing mapping for [" + above +
                                                  "] must be of type object but found [" +
                                                  (field->name == above ? field->type_name() : "alias") + "].");
+    }
+  }
+
+  // A dotted name opens no nested document on its way, so its value would belong to a document of the wrong level.
+  void reject_nested_parents(std::string_view path, std::string_view name) const {
+    if (schema_.nested().empty()) return;
+    for (size_t dot = path.find('.', path.size() - name.size()); dot != std::string::npos;
+         dot = path.find('.', dot + 1)) {
+      const ObjectDef* above = schema_.object(path.substr(0, dot));
+      if (above == nullptr || above->nested == nullptr || above->nested->path.size() != dot) continue;
+      throw Error(ErrorCode::kMapperParsing,
+                  "Cannot add a value for field [" + std::string(name) +
+                      "] since one of the intermediate objects is mapped as a nested object: [" + above->nested->path +
+                      "]");
     }
   }
 

@@ -276,9 +276,10 @@ SourceShape::SourceShape(std::string_view shape, const SegmentFields& fields,
       const std::string_view name = take_string(shape);
       if (part.hole == Hole::kVector) {
         part.vectors = fields.vectors(name);
-      } else if (const auto found =
-                     std::ranges::find_if(nested, [name](const auto& each) { return each.fields.vectors(name); });
-                 found != nested.end()) {
+      } else if (const auto found = std::find_if(nested.rbegin(), nested.rend(),
+                                                 [name](const auto& each) { return each.fields.vectors(name); });
+                 found != nested.rend()) {
+        // The innermost level has the original. include_in_parent copies it outwards.
         part.nested = &*found;
         part.vectors = found->fields.vectors(name);
         part.nested_index = static_cast<uint32_t>(take_vint(shape));

@@ -65,7 +65,8 @@ std::vector<Segment> Shard::with_local_files(std::vector<Segment> segments) cons
 
 void Shard::replace_core(const std::shared_ptr<const SegmentCore>& core) {
   std::shared_ptr<const ShardSnapshot> replaced;
-  const std::lock_guard refreshing(refresh_mutex_), state(state_mutex_);
+  // A write looks its id up twice. The second lookup must find its pages loaded, because it cannot fail any more.
+  const std::lock_guard refreshing(refresh_mutex_), writing(write_mutex_), state(state_mutex_);
   check_open_locked();
   auto replace_in = [&core](std::vector<Segment>& segments) {
     if (const auto found = std::ranges::find(segments, core->name(), &Segment::name); found != segments.end())

@@ -191,7 +191,12 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
     if (logs_definition) buffer_->logged = used;
     state.lock();
   }
-  if (current.exists) remove_locked(id);
+  try {
+    if (current.exists) remove_locked(id);
+  } catch (const RemoteFailure& remote) {
+    if (is_delete) throw;
+    throw Error(ErrorCode::kIo, remote.what());  // the buffer has half of the document, so only a replay mends it
+  }
   if (is_delete) {
     tombstones_.add({id, numbers, batch.now_millis() + std::max<int64_t>(0, gc_millis - kTombstoneMillis)});
   } else {
