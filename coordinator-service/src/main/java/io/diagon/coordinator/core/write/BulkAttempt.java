@@ -85,8 +85,14 @@ final class BulkAttempt {
      * the other. If the next node crashes too, only the items of one part are rejected.
      */
     List<RoutedItem> run(List<RoutedItem> items) {
-        Map<Boolean, List<RoutedItem>> bySuspect =
-                items.stream().collect(Collectors.partitioningBy(item -> crashes.isSuspect(item::fingerprint)));
+        // The operations on one document stay together, and so keep their order.
+        Set<String> suspectedIds = items.stream()
+                .filter(item -> crashes.isSuspect(item::fingerprint))
+                .map(item -> item.operation().getId())
+                .collect(Collectors.toSet());
+        Map<Boolean, List<RoutedItem>> bySuspect = items.stream()
+                .collect(Collectors.partitioningBy(item -> !suspectedIds.isEmpty()
+                        && suspectedIds.contains(item.operation().getId())));
         List<RoutedItem> harmless = bySuspect.getOrDefault(false, List.of());
         List<RoutedItem> suspects = bySuspect.getOrDefault(true, List.of());
         if (!harmless.isEmpty()) {

@@ -140,6 +140,27 @@ class BulkExecutorTest {
     }
 
     @Test
+    void aSuspectedOperationKeepsItsPlaceAmongThoseOfItsDocument() {
+        cluster.started("a", "b").known();
+        promote("a", "b", Behaviour.CRASH);
+        BulkItem suspect = new BulkItem(
+                "books",
+                index("1")
+                        .setType(WriteOperation.Type.CREATE)
+                        .setSource(ByteString.copyFromUtf8("{\"a\": \"poison\"}"))
+                        .build(),
+                false,
+                null,
+                null);
+        assertThat(cluster.writes().execute(suspect, LONG_TIMEOUT).hasFailed()).isTrue();
+
+        cluster.known().writes().execute(List.of(suspect, item(index("1"))), LONG_TIMEOUT);
+        assertThat(cluster.node("b").operations)
+                .extracting(WriteOperation::getType)
+                .containsExactly(WriteOperation.Type.CREATE, WriteOperation.Type.INDEX);
+    }
+
+    @Test
     void blocksDocumentThatCrashesPrimariesAndWritesTheOthers() {
         cluster.started("a", "b", "c").known();
         List.of("a", "b", "c").forEach(id -> cluster.node(id).behaviour = Behaviour.CRASH);
