@@ -82,8 +82,19 @@ public record RestRequest(
         return hasBody() ? json() : Json.EMPTY_OBJECT;
     }
 
-    /** Parses the body. Fails if there is none. */
+    /** Parses the body. Fails unless it is an object. */
     public Json json() {
+        Json parsed = anyJson();
+        if (!parsed.isObject()) {
+            throw parsed.error(
+                    ErrorCode.PARSING,
+                    "Expected [START_OBJECT] but found [" + parsed.kind().token() + "]");
+        }
+        return parsed;
+    }
+
+    /** Parses the body. Fails if there is none. */
+    public Json anyJson() {
         if (!hasBody()) {
             throw new SearchException(ErrorCode.PARSING, "request body is required");
         }

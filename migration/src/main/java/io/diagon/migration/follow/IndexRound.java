@@ -163,7 +163,8 @@ final class IndexRound {
      */
     private void sweep(Workers workers) {
         LiveIndex ours = copy.reader();
-        if (exceedsLedger(ours)) {
+        // A rejected document has an entry, so the first equal numbers prove nothing.
+        if (exceedsLedger(ours) || !hasLedger) {
             List<ShardPosition> ends = copy.positions();
             workers.forEach(IntStream.range(0, ends.size()).boxed().toList(), shard -> {
                 List<Document> batch = new ArrayList<>();

@@ -55,6 +55,22 @@ class UnaskedDeletionTest extends SharedClusterTest {
         rest.ok("DELETE", "/asked", "");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            POST | /_aliases | {"actions": [{"remove_index": {"index": "meant", "alias": "a"}}]}
+            POST | /meant/_update_by_query | [{"query": {"match_none": {}}}]
+            POST | /meant/_delete_by_query | {"query": {"terms": {"n": {"index": "meant", "path": "n", "query": null}}}}
+            PUT  | /meant/_alias/tenant | [{"filter": {"match_none": {}}}]
+            POST | /_reindex | {"source": {"index": []}, "dest": {"index": "everything"}}
+            PUT  | /_plugins/_ism/policies/at-once | {"policy": {"default_state": "a", "states": [{"name": "a", \
+                   "transitions": [{"state_name": "a", "conditions": [{"min_index_age": "30d"}]}]}]}}
+            """)
+    void aMalformedRequestIsNotWidened(String method, String path, String body) {
+        rest.put("/meant/_doc/1?refresh=true", "{\"n\": 1}");
+        assertThat(rest.send(method, path, body).status()).isEqualTo(400);
+        rest.ok("DELETE", "/meant", "");
+    }
+
     @Test
     void aChangeOfThePolicyKeepsTheState() {
         rest.put(ISM + "policies/old", """

@@ -78,6 +78,9 @@ public final class AliasActions {
         }
         Map.Entry<String, Json> entry =
                 namedAction.members().entrySet().iterator().next();
+        if (entry.getKey().equals("remove_index")) {
+            entry.getValue().allowOnly("remove_index", "index", "indices");
+        }
         List<String> expressions = new ArrayList<>();
         List<String> aliases = new ArrayList<>();
         AliasMetadata.Builder metadata = AliasMetadata.newBuilder();

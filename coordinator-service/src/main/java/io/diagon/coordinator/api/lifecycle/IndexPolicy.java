@@ -15,6 +15,7 @@ import io.diagon.settings.ValueType;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +97,22 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
 
     public static IndexPolicy of(Policy policy) {
         return parse(Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition()));
+    }
+
+    /** Empty for a policy with malformed conditions, which version 1.0 has stored. It must not stop the others. */
+    static Optional<IndexPolicy> ifValid(Policy policy) {
+        try {
+            return Optional.of(of(policy));
+        } catch (SearchException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    /** The state of the index. That of a malformed policy does nothing. */
+    static State stateOf(ManagedIndex managed) {
+        return ifValid(managed.getPolicy())
+                .map(policy -> policy.state(managed.getState()))
+                .orElse(new State(List.of(), List.of()));
     }
 
     public static IndexPolicy parse(Json policy) {
@@ -205,7 +222,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
         return new Transition(
                 transition.required("state_name").asText(),
                 IndexCondition.parse(conditions.with("cron", null), CONDITIONS),
-                conditions.find("cron").map(Schedule::parse).orElse(null));
+                conditions.members().containsKey("cron") ? Schedule.parse(conditions.required("cron")) : null);
     }
 
     private static Template template(Json template) {

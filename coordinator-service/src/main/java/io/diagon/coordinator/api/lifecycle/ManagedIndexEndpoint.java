@@ -245,7 +245,7 @@ final class ManagedIndexEndpoint implements RestEndpoint {
             json.writeNullProperty("enabled").writeEndObject();
             return;
         }
-        IndexPolicy.State state = IndexPolicy.of(managed.getPolicy()).state(managed.getState());
+        IndexPolicy.State state = IndexPolicy.stateOf(managed);
         boolean isActing = managed.getAction() < state.actions().size();
         boolean isCompleted = !isActing && state.transitions().isEmpty() && !managed.hasNextPolicy();
         json.writeStringProperty("index", index.getName())

@@ -83,8 +83,9 @@ public final class ManagedIndices {
     void attachPolicies(ClusterState state) {
         record Match(IndexPolicy.Template template, Policy policy) {}
         List<Match> templates = state.policies(Policy.Kind.INDEX).stream()
-                .flatMap(policy ->
-                        IndexPolicy.of(policy).templates().stream().map(template -> new Match(template, policy)))
+                .flatMap(policy -> IndexPolicy.ifValid(policy).stream()
+                        .flatMap(valid -> valid.templates().stream())
+                        .map(template -> new Match(template, policy)))
                 .sorted(Comparator.comparingInt(match -> -match.template().priority()))
                 .toList();
         for (IndexMetadata index :
@@ -135,8 +136,7 @@ public final class ManagedIndices {
 
     private static boolean isAtLongAction(IndexMetadata index) {
         ManagedIndex managed = index.getManaged();
-        List<IndexPolicy.Step> actions =
-                IndexPolicy.of(managed.getPolicy()).state(managed.getState()).actions();
+        List<IndexPolicy.Step> actions = IndexPolicy.stateOf(managed).actions();
         return managed.getAction() < actions.size()
                 && LONG_ACTIONS.contains(actions.get(managed.getAction()).name());
     }
@@ -161,7 +161,13 @@ public final class ManagedIndices {
     }
 
     private ManagedIndex.Builder step(IndexMetadata index, ManagedIndex managed) {
-        IndexPolicy.State state = IndexPolicy.of(managed.getPolicy()).state(managed.getState());
+        IndexPolicy policy = IndexPolicy.ifValid(managed.getPolicy()).orElse(null);
+        if (policy == null) {
+            return managed.toBuilder()
+                    .setFailed(true)
+                    .setMessage("The policy is malformed. Remove it from the index, and store it again");
+        }
+        IndexPolicy.State state = policy.state(managed.getState());
         long now = System.currentTimeMillis();
         if (managed.getAction() < state.actions().size()) {
             return act(index, state.actions().get(managed.getAction()), now);

@@ -216,7 +216,7 @@ final class ByQueryEndpoint implements RestEndpoint {
         }
         Map<String, Json> source = new HashMap<>(body.get("source").members());
         Json indices = source.remove("index");
-        if (indices == null) {
+        if (indices == null || indices.asTexts().isEmpty() || indices.asTexts().contains("")) {
             throw SearchException.validation(List.of("use _all if you really want to copy from all existing indexes"));
         }
         RunLimits limits = RunLimits.take(
@@ -235,7 +235,8 @@ final class ByQueryEndpoint implements RestEndpoint {
         SearchRequest search = search(request, String.join(",", indices.asTexts()), source, true);
         if (search.targets().stream()
                 .anyMatch(target -> target.index().getName().equals(destination.index())
-                        || target.index().containsAliases(destination.index()))) {
+                        || target.index().containsAliases(destination.index())
+                        || target.index().getBacking().getDataStream().equals(destination.index()))) {
             throw SearchException.validation(
                     List.of("reindex cannot write into an index its reading from [" + destination.index() + "]"));
         }

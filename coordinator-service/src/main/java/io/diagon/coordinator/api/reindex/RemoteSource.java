@@ -57,12 +57,12 @@ record RemoteSource(RemoteHost host, List<String> indices, Json body) implements
         return body.required("size").asInt();
     }
 
-    /** Those of all indices together. */
     @Override
     public boolean isRestartable() {
         return false;
     }
 
+    /** Those of all indices together. */
     @Override
     public int shards() {
         try (RemoteCluster cluster = host.connect(RemoteCluster.Listener.NONE)) {

@@ -41,7 +41,7 @@ final class SecurityApi {
                     ErrorCode.CONTENT_TOO_LONG, "request body has more than [" + MAX_BODY_BYTES + "] bytes");
         }
         try {
-            return ResourceKind.JSON.readTree(request.json().toBytes().toByteArray());
+            return ResourceKind.JSON.readTree(request.anyJson().toBytes().toByteArray());
         } catch (JacksonException tooLarge) {
             throw ResourceRules.invalid("request body is not valid JSON");
         }

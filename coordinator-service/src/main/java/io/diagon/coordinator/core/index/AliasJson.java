@@ -22,7 +22,7 @@ public final class AliasJson {
     /** Parses the definition of one alias in {@code aliases}. */
     public static AliasMetadata parse(Json definition) {
         AliasMetadata.Builder alias = AliasMetadata.newBuilder();
-        for (Map.Entry<String, Json> member : definition.members().entrySet()) {
+        for (Map.Entry<String, Json> member : definition.asObject("alias").entrySet()) {
             if (!readMember(alias, member.getKey(), member.getValue())) {
                 throw member.getValue().error(ErrorCode.PARSING, "Unknown field [" + member.getKey() + "] in alias");
             }

@@ -109,9 +109,17 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         return Optional.ofNullable(members.get(name)).filter(member -> !member.isNull());
     }
 
-    /** Fails if the object has other members than these. */
+    /** Returns the members. Fails if this is another value with content, which the caller would overlook. */
+    public Map<String, Json> asObject(String name) {
+        if (!elements.isEmpty() || (isScalar() && !isNull())) {
+            throw error(ErrorCode.X_CONTENT_PARSE, "[" + name + "] Expected START_OBJECT but was: " + kind.token());
+        }
+        return members;
+    }
+
+    /** Like {@link #asObject}, and fails if the object has other members than these. */
     public void allowOnly(String object, String... names) {
-        members.forEach((name, value) -> {
+        asObject(object).forEach((name, value) -> {
             if (!List.of(names).contains(name)) {
                 throw value.error(ErrorCode.X_CONTENT_PARSE, "[" + object + "] unknown field [" + name + "]");
             }

@@ -42,7 +42,7 @@ final class TermsLookup {
         if (!missing.isEmpty()) {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Required " + missing);
         }
-        Json query = members.get("query");
+        Json query = lookup.find("query").orElse(null);
         if (members.containsKey("id") == (query != null)) {
             throw lookup.error(
                     ErrorCode.ILLEGAL_ARGUMENT,
