@@ -228,11 +228,6 @@ public final class ShardFiles {
                         .build());
     }
 
-    /** Whether {@link #uploadSnapshot} has written the manifest. */
-    public static boolean isOfSnapshot(String manifest) {
-        return manifest.startsWith(BlobRepository.SHARDS + "/");
-    }
-
     static SearchException malformed(String name) {
         return new SearchException(
                 ErrorCode.REPOSITORY, "manifest is malformed, or has an older format [" + name + "]");
@@ -244,7 +239,7 @@ public final class ShardFiles {
      */
     public Manifest reusable(String name) {
         try {
-            if (isOfSnapshot(name)) {
+            if (name.startsWith(BlobRepository.SHARDS + "/")) {
                 Manifest manifest = manifest(name);
                 if (isComplete(manifest)) {
                     return manifest;

@@ -99,10 +99,10 @@ public final class UploadSweep {
         Map<Verdict, List<BlobStore.Blob>> judged =
                 candidates.stream().collect(Collectors.groupingBy(blob -> judge(state, blob)));
         List<BlobStore.Blob> garbage = new ArrayList<>(judged.getOrDefault(Verdict.GARBAGE, List.of()));
-        if (!garbage.isEmpty()) {
+        Predicate<String> isDangling = uuid -> !isOwn(state, uuid) && !isDeleted(state, uuid);
+        if (!garbage.isEmpty() && uploaded.stream().anyMatch(isDangling)) {
             // The clone of a deleted index may be dangling.
-            Set<String> shared = UploadedIndices.blobs(
-                    repository, candidates, uuid -> !isOwn(state, uuid) && !isDeleted(state, uuid));
+            Set<String> shared = UploadedIndices.blobs(repository, isDangling);
             garbage.removeIf(blob -> shared.contains(blob.name()));
         }
         tombstones.stream()

@@ -191,14 +191,9 @@ public final class UploadedIndices {
     }
 
     /** The blobs that an import of the wanted indices would need. */
-    static Set<String> blobs(BlobRepository repository, List<BlobStore.Blob> listing, Predicate<String> isWanted) {
+    static Set<String> blobs(BlobRepository repository, Predicate<String> isWanted) {
         UploadedIndices indices = new UploadedIndices(repository);
-        return indices
-                .group(listing.stream()
-                        .filter(blob -> isManifest(
-                                blob, name -> isWanted.test(name.shard().indexUuid()))))
-                .values()
-                .stream()
+        return indices.find(name -> isWanted.test(name.shard().indexUuid())).values().stream()
                 .flatMap(shards -> shards.values().stream())
                 .flatMap(uploads -> indices.upToIntact(uploads).stream())
                 .flatMap(Manifest::blobs)

@@ -1,7 +1,9 @@
 package io.diagon.datanode.scrub;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
+import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
 import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.shard.IndexShard;
@@ -55,6 +57,12 @@ public final class ScrubbedCopy {
     private final AtomicReference<@Nullable Long> verifiedNanos = new AtomicReference<>();
     private volatile @Nullable Proof proof;
     private volatile long lastRoundMillis;
+
+    /** The allocation id of the primary that has read its files since this copy was closed. */
+    private volatile String verifiedPrimary = "";
+
+    /** The uuid of the last index for which {@link #requireIntactFor} has passed. */
+    private String verifiedTarget = "";
 
     ScrubbedCopy(Scrubber.Context node, ScrubThreads threads, ShardKey key) {
         this.node = node;
@@ -126,6 +134,7 @@ public final class ScrubbedCopy {
     }
 
     private void whileStarted(IndexShard shard, Duration interval) {
+        verifiedPrimary = "";
         proof = null;
         shard.remote().takeReadFailure().ifPresent(scrub::onReadFailure);
         if (node.store().hasSpare(key) && scrub.damagedBlobs() == 0) {
@@ -222,11 +231,12 @@ public final class ScrubbedCopy {
         }
     }
 
-    /** Whether the disk has a segment or a manifest that could repair another copy or a blob. */
-    boolean canRepair() {
-        return LocalFiles.hasSegments(node.store().engine(key))
-                || node.store().hasSpare(key)
-                || Files.exists(files(false).saved());
+    /** Like {@link #mayDelete}, but search replicas and remote snapshots have nothing for a repair. */
+    boolean mayDrain() {
+        Node own = node.state().get().node(node.nodeId());
+        return (own != null && own.getSearchOnly())
+                || index().filter(Snapshots::isRemote).isPresent()
+                || mayDelete();
     }
 
     /**
@@ -236,9 +246,37 @@ public final class ScrubbedCopy {
      */
     public boolean mayDelete() {
         ShardRecord copy = node.store().record(key);
-        boolean isUploaded = !recorded().getManifest().isEmpty();
-        Optional<Node> successor = isUploaded ? Optional.empty() : onlySuccessor();
-        if (copy == null || (!isUploaded && successor.isEmpty())) {
+        return copy == null || (isPrimaryProven(copy) && areBlobsProven(copy));
+    }
+
+    /** The primary reads its files first, unless a replica or the manifest of an idle shard has all their writes. */
+    private boolean isPrimaryProven(ShardRecord copy) {
+        ClusterState state = node.state().get();
+        ShardRouting primary = state.primary(key.indexUuid(), key.number()).orElse(null);
+        if (primary == null || recorded().getMark().getIdle()) {
+            return true;
+        }
+        Node holder = state.node(primary.getNodeId());
+        if (holder == null || !ShardCopies.isActive(primary)) {
+            return false;
+        }
+        if (index().filter(index -> index.getNumberOfReplicas() == 0).isEmpty()
+                || state.featureLevel() < Uploads.SCRUB_LEVEL
+                || !LocalFiles.hasSegments(node.store().engine(key))
+                || primary.getAllocationId().equals(verifiedPrimary)) {
+            return true;
+        }
+        // The call is short, and must not wait behind the reads for other nodes.
+        proving.start(key, primary, threads.checks, () -> {
+            if (node.peers().verifyCopy(holder, copy.getShard())) {
+                verifiedPrimary = primary.getAllocationId();
+            }
+        });
+        return false;
+    }
+
+    private boolean areBlobsProven(ShardRecord copy) {
+        if (recorded().getManifest().isEmpty()) {
             return true;
         }
         if (scrub.suspectsDamage(recorded())) {
@@ -251,29 +289,14 @@ public final class ScrubbedCopy {
         }
         LocalFiles files = files(false);
         proving.start(key, copy, threads.proofs, () -> {
-            if (successor
-                    .map(peer -> node.peers().verifyCopy(peer, copy.getShard()))
-                    .orElseGet(() -> proveBlobs(files))) {
+            Predicate<ViewFile> mayHave = LocalFiles.mayHave(files.engine())
+                    .or(LocalFiles.mayHave(node.store().spare(key)));
+            CopyStorage storage = new CopyStorage(node, files);
+            if (scrub.prove(storage, recorded(), mayHave.and(storage::mustVerify))) {
                 proof = new Proof(copy, System.nanoTime());
             }
         });
         return false;
-    }
-
-    private boolean proveBlobs(LocalFiles files) {
-        Predicate<ViewFile> mayHave = LocalFiles.mayHave(files.engine())
-                .or(LocalFiles.mayHave(node.store().spare(key)));
-        CopyStorage storage = new CopyStorage(node, files);
-        return scrub.prove(storage, recorded(), mayHave.and(storage::mustVerify));
-    }
-
-    /** The node of the primary, if no third disk has the segments of this one. */
-    private Optional<Node> onlySuccessor() {
-        ClusterState state = node.state().get();
-        return index().filter(index ->
-                        index.getNumberOfReplicas() == 0 && state.featureLevel() >= Uploads.SCRUB_LEVEL && canRepair())
-                .flatMap(_ -> state.primary(key.indexUuid(), key.number()))
-                .map(primary -> state.node(primary.getNodeId()));
     }
 
     /** Whether the files of the open copy were just read. If not, this begins to read them. It does not wait. */
@@ -312,14 +335,26 @@ public final class ScrubbedCopy {
                 storage(false), recorded().toBuilder().setManifest(manifest).build(), _ -> false);
     }
 
-    /** Reads the blobs that the copy has yet to download. Fails with {@link #failure} if one stays damaged. */
-    public void requirePendingDownloads() {
-        if (!scrub.prove(
-                storage(false),
-                recorded(),
-                file -> !Files.exists(node.store().engine(key).resolve(file.getName())))) {
+    /**
+     * Reads and repairs the files of a resize's source, and the blobs that it has yet to download. The other copies go
+     * with the source. The shards of one target share the read.
+     *
+     * @throws SearchException CORRUPT_INDEX or REPOSITORY if damage stays
+     */
+    public synchronized void requireIntactFor(IndexMetadata target, IndexShard source) {
+        if (target.getUuid().equals(verifiedTarget)) {
+            return;
+        }
+        readDisk(source, false);
+        if (!source.settings().isPartial()
+                && source.engine().stats().getRemoteBytes() > 0
+                && !scrub.prove(
+                        storage(false),
+                        recorded(),
+                        file -> !Files.exists(node.store().engine(key).resolve(file.getName())))) {
             throw failure();
         }
+        verifiedTarget = target.getUuid();
     }
 
     /** Tells why {@link #hasBlobs} has returned false. */

@@ -99,7 +99,7 @@ public final class Scrubber implements AutoCloseable {
     public boolean mayDeleteAll(Set<ShardKey> proven) {
         Set<ShardKey> keys = node.store.records().keySet();
         for (ShardKey key : keys) {
-            if (!proven.contains(key) && (!of(key).canRepair() || of(key).mayDelete())) {
+            if (!proven.contains(key) && of(key).mayDrain()) {
                 proven.add(key);
             }
         }

@@ -18,12 +18,14 @@ import io.diagon.protocol.snapshot.SnapshotClone;
 import io.diagon.protocol.snapshot.SnapshotCreation;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 
 /** The last step of an operation on a repository, which one node does. A second node may repeat it. */
 final class OperationEnd {
     private static final int PARALLEL_READS = 16;
+    private static final int READ_ATTEMPTS = 3;
+    private static final String BLOB_IS_MISSING = "a blob of the snapshot is missing";
 
     private OperationEnd() {}
 
@@ -73,14 +75,14 @@ final class OperationEnd {
             if (existing.stream().anyMatch(other -> other.getName().equals(snapshot.getName()))) {
                 throw Snapshots.duplicate(operation.getRepository(), snapshot.getName());
             }
+            failIncompleteShards(repository.files(), snapshot);
             boolean isWhole = Snapshots.shards(snapshot.build())
                     .allMatch(shard -> shard.getFailure().isEmpty());
-            // A primary has checked its upload. But a node without the shared volume copies to a directory of its own.
-            requireBlobs(
-                    repository.files(),
-                    Snapshots.shards(snapshot.build())
-                            .map(ShardSnapshot::getManifest)
-                            .filter(name -> operation.hasClone() || ShardFiles.isOfSnapshot(name)));
+            if (operation.hasClone()
+                    && Snapshots.shards(snapshot.build())
+                            .anyMatch(shard -> shard.getFailure().equals(BLOB_IS_MISSING))) {
+                throw new SearchException(ErrorCode.REPOSITORY, BLOB_IS_MISSING);
+            }
             cluster.claim();
             repository.add(
                     snapshot.setState(isWhole ? Snapshot.State.SUCCESS : Snapshot.State.PARTIAL)
@@ -91,13 +93,29 @@ final class OperationEnd {
         return OperationResult.getDefaultInstance();
     }
 
-    private static void requireBlobs(ShardFiles files, Stream<String> manifests) {
-        if (manifests
-                .gather(Gatherers.mapConcurrent(PARALLEL_READS, name -> files.isComplete(files.manifest(name))))
-                .toList()
-                .contains(false)) {
-            throw new SearchException(ErrorCode.REPOSITORY, "a blob of the snapshot is missing");
+    /** A node without the shared volume writes into a directory of its own, and finds its blobs there. */
+    private static void failIncompleteShards(ShardFiles files, Snapshot.Builder snapshot) {
+        Set<String> complete = Snapshots.shards(snapshot.build())
+                .map(ShardSnapshot::getManifest)
+                .gather(Gatherers.mapConcurrent(PARALLEL_READS, name -> isComplete(files, name) ? name : ""))
+                .collect(Collectors.toSet());
+        snapshot.getIndicesBuilderList().stream()
+                .flatMap(index -> index.getShardsBuilderList().stream())
+                .filter(shard -> !complete.contains(shard.getManifest()))
+                .forEach(shard -> shard.clearManifest().setFailure(BLOB_IS_MISSING));
+    }
+
+    private static boolean isComplete(ShardFiles files, String manifest) {
+        for (int attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
+            try {
+                return files.isComplete(files.manifest(manifest));
+            } catch (SearchException e) {
+                if (e.code() != ErrorCode.REPOSITORY) {
+                    throw e;
+                }
+            }
         }
+        return false;
     }
 
     /** The state is newer than all commits, so its mappings have all their fields. */

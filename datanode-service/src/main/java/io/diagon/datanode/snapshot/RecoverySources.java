@@ -334,16 +334,6 @@ public final class RecoverySources implements ShardSource {
         shard.recovery().received(received.get(), 1 + files.size(), 0);
     }
 
-    private void prepareSource(IndexShard copy) {
-        if (!copy.assignment().primary()) {
-            barrier.await(copy);
-        }
-        // An absent node may have the only intact files. It deletes them when the source is gone.
-        if (!copy.settings().isPartial() && copy.engine().stats().getRemoteBytes() > 0) {
-            scrubber.of(copy.key()).requirePendingDownloads();
-        }
-    }
-
     /** Returns the uploaded segments of the source shards. */
     private List<ViewFile> combine(IndexShard shard, IndexMetadata index, Path directory) {
         shard.recovery().filling(ShardRecovery.Type.LOCAL_SHARDS, 0, 0);
@@ -365,8 +355,11 @@ public final class RecoverySources implements ShardSource {
         try {
             for (int sourceShard : DocumentRouter.overlapping(index, number, source)) {
                 IndexShard copy = shards.get(ShardKey.id(source, sourceShard));
-                prepareSource(copy);
+                if (!copy.assignment().primary()) {
+                    barrier.await(copy);
+                }
                 commits.add(copy.maintenance().holdCommit(shard.assignment().allocationId()));
+                scrubber.of(copy.key()).requireIntactFor(index, copy);
                 request.addSourceDirectories(
                         commits.getLast().directory().toAbsolutePath().toString());
             }

@@ -65,6 +65,10 @@ public final class RepositoryOperations {
         }
         for (String uuid : operation.getDelete().getUuidsList()) {
             checkNotRead(state, uuid);
+            int running = position(next, uuid);
+            if (running >= 0 && next.getOperations(running).getClaims() > 0) {
+                continue; // a node is writing the snapshot's record, so the deletion waits for it
+            }
             end(
                     next,
                     OperationResult.newBuilder()

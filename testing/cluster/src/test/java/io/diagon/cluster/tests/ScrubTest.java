@@ -110,6 +110,20 @@ class ScrubTest {
         assertThat(hash(segment)).isEqualTo(intact);
     }
 
+    @Test
+    @Tag("full")
+    void aCloneInheritsNoDamageThatAReplicaCanRepair() {
+        String node = create("");
+        flipBit(segments(node).getLast());
+        rest.put("/logs/_block/write", "");
+        for (String holder : NODES) {
+            rest.post("/logs/_clone/" + holder, """
+                    {"settings": {"number_of_replicas": 0, "routing.allocation.require._name": "%s"}}""".formatted(holder));
+        }
+        rest.ok("DELETE", "/logs", "");
+        NODES.forEach(this::assertReadable);
+    }
+
     private String failOverWithADamagedBlob() {
         String node = createIdle();
         flipBit(blobs().getLast());
