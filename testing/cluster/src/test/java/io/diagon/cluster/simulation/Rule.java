@@ -15,7 +15,11 @@ enum Rule {
             "datanode/replication/ReplicaSender",
             "boolean removed =",
             "group.removeCopy(allocationId); boolean removed ="),
-    FENCE_BY_TERM("datanode/replication/ReplicaPosition", "if (primaryTerm < term)", "if (false)"),
+    FENCE_BY_TERM("datanode/replication/ReplicaSession", "if (copy.assignment().primary()) {", """
+            var log = copy.replicationState();
+            if (term < assigned) {
+                return work.apply(open, new ReplicaPosition(term, term, log.history(), log.maxSeqNo()));
+            } else if (copy.assignment().primary()) {"""),
     TRUNCATE_DIVERGED_LOG("datanode/replication/ReplicaSession", "lastCommon < position.maxSeqNo()", "lastCommon < -1"),
     SEND_ONLY_ACKNOWLEDGED_VIEWS(
             "datanode/replication/ViewSender", "await(view.checkpoint(), PAUSE)", "await(-1, PAUSE)"),
