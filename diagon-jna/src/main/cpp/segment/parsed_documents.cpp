@@ -94,12 +94,13 @@ class ParsedDocuments::Builder final : public FieldSink {
     std::string stored_fields;
     std::optional<std::string> filtered;
     if (schema.stored_paths()) stored_fields = filter_source(document.source, *schema.stored_paths(), "", true);
-    if (mapping.has_source_enabled() && !mapping.source_enabled()) filtered.emplace();
-    if (mapping.has_source_filter())
-      filtered = filter_source(filtered.value_or(document.source), mapping.source_filter());
+    if (mapping.has_source_enabled() && !mapping.source_enabled())
+      filtered.emplace();
+    else if (mapping.has_source_filter())
+      filtered = filter_source(document.source, mapping.source_filter());
     const std::string& source = filtered ? *filtered : document.source;
     find_column_values(schema);
-    if (stored_fields.empty())
+    if (stored_fields.empty() && !source.ends_with('\0'))
       cut_source(source, column_values_, shape_, record_);
     else
       cut_source(join_stored_fields(source, stored_fields), column_values_, shape_, record_);

@@ -120,6 +120,11 @@ class SourceCutter {
         scalar(at, end);
         at = end;
       } else {
+        if (c == '{') parents_.push_back(key_);
+        if (c == '}' && !parents_.empty()) {
+          key_ = parents_.back();
+          parents_.pop_back();
+        }
         ++at;
       }
     }
@@ -225,10 +230,10 @@ class SourceCutter {
 
   // Whether the elements from `at` on are the floats of this vector, under the name of its field.
   bool is_vector(const ColumnValue& value, size_t at, size_t end) const {
-    const std::string_view name = value.field->name;
-    if (!value.field->vector || value.field->vector->data_type != v1::VectorMapping::FLOAT || !name.ends_with(key_) ||
-        (name.size() > key_.size() && name[name.size() - key_.size() - 1] != '.'))
-      return false;
+    if (!value.field->vector || value.field->vector->data_type != v1::VectorMapping::FLOAT) return false;
+    std::string path;
+    for (size_t i = 1; i < parents_.size(); ++i) (path += parents_[i]) += '.';
+    if ((path += key_) != value.field->name) return false;
     for (size_t offset = 0; offset < value.bytes.size(); offset += sizeof(float)) {
       if (at >= end) return false;
       double number = 0;
@@ -246,7 +251,8 @@ class SourceCutter {
   std::span<const ColumnValue> values_;  // those after the last one that was cut
   std::string &shape_, &record_;
   std::string_view key_;
-  size_t done_ = 0;  // the bytes before are in the shape or the record
+  std::vector<std::string_view> parents_;  // the keys of the open objects; that of the root is empty
+  size_t done_ = 0;                        // the bytes before are in the shape or the record
 };
 
 }  // namespace

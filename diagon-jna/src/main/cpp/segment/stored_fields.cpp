@@ -19,14 +19,15 @@ constexpr uint32_t kFewDocuments = 1024;
 }  // namespace
 
 std::string join_stored_fields(const std::string& source, const std::string& stored_fields) {
-  return stored_fields.empty() ? source : source + '\0' + stored_fields + '\0';
+  // A source may end with a zero byte in a comment.
+  return stored_fields.empty() && !source.ends_with('\0') ? source : source + '\0' + stored_fields + '\0';
 }
 
 void split_stored_fields(std::string& source, std::string& stored_fields) {
   if (!source.ends_with('\0')) return;
   source.pop_back();
   size_t end = source.rfind('\0');
-  if (end == std::string::npos) fail_corrupt("stored fields have no beginning");
+  if (end == std::string::npos) return source.push_back('\0');  // version 1.0 has not marked such a source
   stored_fields = source.substr(end + 1);
   source.resize(end);
 }

@@ -195,7 +195,8 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
     if (current.exists) remove_locked(id);
   } catch (const RemoteFailure& remote) {
     if (is_delete) throw;
-    throw Error(ErrorCode::kIo, remote.what());  // the buffer has half of the document, so only a replay mends it
+    closed_ = true;  // the buffer has half of the document, so no refresh may write it
+    throw Error(ErrorCode::kIo, remote.what());
   }
   if (is_delete) {
     tombstones_.add({id, numbers, batch.now_millis() + std::max<int64_t>(0, gc_millis - kTombstoneMillis)});

@@ -106,10 +106,16 @@ public final class MappingRules {
                         + "] has been exceeded due to object field [" + path + "]");
             }
             addAll(field.getPropertiesList(), path + ".", depth + 1, field.getDisableObjects());
-            for (FieldMapping multiField : field.getFieldsList()) {
-                add(path + "." + multiField.getName(), multiField, false);
-                multiFields.add(path + "." + multiField.getName());
-            }
+            addMultiFields(path, field);
+        }
+    }
+
+    private void addMultiFields(String parent, FieldMapping field) {
+        for (FieldMapping multiField : field.getFieldsList()) {
+            String path = parent + "." + multiField.getName();
+            add(path, multiField, false);
+            multiFields.add(path);
+            addMultiFields(path, multiField);
         }
     }
 

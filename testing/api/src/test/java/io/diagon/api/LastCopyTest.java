@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.testing.ClusterContents;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,33 +50,6 @@ class LastCopyTest extends SharedClusterTest {
                 {"source": {"index": "narrow", "size": 10}, "dest": {"index": "copy"}}""");
         assertThat(rest.get("/copy/_count").get("count"))
                 .isEqualTo(rest.get("/narrow/_count").get("count"));
-    }
-
-    @Test
-    void nestedValuesStayWithTheirDocuments() {
-        rest.put("/deep", """
-                {"settings": {"number_of_shards": 1, "knn": true, "refresh_interval": -1},
-                 "mappings": {"properties": {"a": {"type": "nested", "properties": {"b": {"type": "nested",
-                   "include_in_parent": true, "properties": {"v": {"type": "knn_vector", "dimension": 2}}}}}}}}""");
-        List<String> sources = IntStream.range(0, 50)
-                .mapToObj("{\"a\":{\"b\":[{},{\"v\":[%d.5,2.5]}]}}"::formatted)
-                .toList();
-        rest.bulk(
-                "/deep/_bulk?refresh=true",
-                sources.stream().map("{\"index\": {}}\n%s\n"::formatted).collect(Collectors.joining()));
-        assertThat(rest.get("/deep/_search?size=50&sort=_seq_no").findValues("_source"))
-                .map(Object::toString)
-                .isEqualTo(sources);
-    }
-
-    @Test
-    void aDottedNameSkipsNoNestedObject() {
-        rest.put("/books/_mapping", """
-                {"properties": {"a": {"type": "nested", "properties": {"b": {"type": "nested"}}}}}""");
-        for (String source : List.of("{\"a.b\": {\"x\": 1}}", "{\"a.x\": null}", "{\"a\": {\"b.x\": 1}}")) {
-            assertBadRequest("POST", "/books/_doc", source, "is mapped as a nested object");
-        }
-        rest.post("/books/_doc", "{\"a\": {\"c.x\": 1}}");
     }
 
     @Test

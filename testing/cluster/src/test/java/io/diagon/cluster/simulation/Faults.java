@@ -73,7 +73,7 @@ final class Faults {
             .toList();
     private final int followersInThousand = time.pick(List.of(0, 100, 300));
     private final int aimedInThousand = time.pick(List.of(0, 0, 250));
-private boolean isActive;
+    private boolean isActive;
     private boolean hasRestored;
 
     Faults(SimulatedCluster cluster) {
@@ -112,26 +112,34 @@ private boolean isActive;
      * Returns the delay of a node's command to the masters. Writes and a new primary may overtake it, or the node dies
      * before it hears of the result.
      */
-int onCommand(SimulatedNode node) {
-List<ShardRouting> own = cluster.copies().stream().filter(copy -> cluster.host(copy).equals(node.host)).toList();
-if (!isActive || own.isEmpty() || !time.chance(aimedInThousand)) { return 0; }
-ShardRouting copy = time.pick(own);
-if (time.chance(250)) {
-outside.after(time.draw(8), () -> inject(time.pick(List.of(Kind.HIDDEN_COPY, Kind.POWER_LOSS)), copy, node));
-return 0;
-}
-int millis = time.draw(time.chance(300) ? 14_000 : 5000);
-Simulation.count("late commands", 1);
-outside.spawn(time.draw(1 + millis), cluster.clients::writeAndRead);
-if (time.chance(500)) {
-cluster.nodes.forEach(other -> impair(simulation.network.cut, node, other.host, millis));
-ShardRouting primary = cluster.masters.state().primary(cluster.index().getUuid(), copy.getShard()).orElseThrow();
-outside.spawn(0, () -> operate(Kind.CANCEL, primary, node));
-}
-return millis;
-}
+    int onCommand(SimulatedNode node) {
+        List<ShardRouting> own = cluster.copies().stream()
+                .filter(copy -> cluster.host(copy).equals(node.host))
+                .toList();
+        if (!isActive || own.isEmpty() || !time.chance(aimedInThousand)) {
+            return 0;
+        }
+        ShardRouting copy = time.pick(own);
+        if (time.chance(250)) {
+            outside.after(
+                    time.draw(8), () -> inject(time.pick(List.of(Kind.HIDDEN_COPY, Kind.POWER_LOSS)), copy, node));
+            return 0;
+        }
+        int millis = time.draw(time.chance(300) ? 14_000 : 5000);
+        Simulation.count("late commands", 1);
+        outside.spawn(time.draw(1 + millis), cluster.clients::writeAndRead);
+        if (time.chance(500)) {
+            cluster.nodes.forEach(other -> impair(simulation.network.cut, node, other.host, millis));
+            ShardRouting primary = cluster.masters
+                    .state()
+                    .primary(cluster.index().getUuid(), copy.getShard())
+                    .orElseThrow();
+            outside.spawn(0, () -> operate(Kind.CANCEL, primary, node));
+        }
+        return millis;
+    }
 
-/** The fault often meets a write. */
+    /** The fault often meets a write. */
     private void soon() {
         int delay = time.draw(80);
         if (time.chance(500)) {

@@ -1,9 +1,9 @@
 package io.diagon.cluster.simulation;
 
-import io.diagon.protocol.cluster.ClusterCommand;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.diagon.cluster.simulation.jvm.Scheduler;
 import io.diagon.cluster.simulation.jvm.SimulatedProcess;
+import io.diagon.protocol.cluster.ClusterCommand;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -131,9 +131,9 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
     @Override
     @SuppressWarnings("unchecked")
     public void sendMessage(Q message) {
-if (message instanceof ClusterCommand && client instanceof SimulatedNode.NodeProcess sender) {
-requests.lastArrival = time.millis() + sender.node().cluster.faults.onCommand(sender.node());
-}
+        if (message instanceof ClusterCommand && client instanceof SimulatedNode.NodeProcess sender) {
+            requests.lastArrival = time.millis() + sender.node().cluster.faults.onCommand(sender.node());
+        }
         requests.send(
                 () -> {
                     if (handler == null) {

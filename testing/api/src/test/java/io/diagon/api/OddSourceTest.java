@@ -1,0 +1,72 @@
+package io.diagon.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.testing.ClusterContents;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** An odd document is refused, or comes back as it was written. It harms no other one. */
+class OddSourceTest extends SharedClusterTest {
+    @AfterEach
+    void empty() {
+        ClusterContents.delete(rest);
+    }
+
+    private static void create(String mapping) {
+        rest.put("/odd", "{\"settings\": {\"number_of_shards\": 1, \"knn\": true}, \"mappings\": " + mapping + "}");
+    }
+
+    /** Only frequent shapes of sources take their values from columns. */
+    private static void assertUnchanged(String pattern) {
+        List<String> sources =
+                IntStream.range(0, 50).mapToObj(pattern::formatted).toList();
+        rest.bulk(
+                "/odd/_bulk?refresh=true",
+                sources.stream().map("{\"index\": {}}\n%s\n"::formatted).collect(Collectors.joining()));
+        assertThat(rest.get("/odd/_search?size=50&sort=_seq_no").findValues("_source"))
+                .map(Object::toString)
+                .isEqualTo(sources);
+    }
+
+    @Test
+    void aNestedVectorThatItsParentIncludes() {
+        create("""
+                {"properties": {"a": {"type": "nested", "properties": {"b": {"type": "nested",
+                 "include_in_parent": true, "properties": {"v": {"type": "knn_vector", "dimension": 2}}}}}}}""");
+        assertUnchanged("{\"a\":{\"b\":[{},{\"v\":[%d.5,2.5]}]}}");
+    }
+
+    @Test
+    void anArrayWithTheNameAndTheFloatsOfAVector() {
+        create("{\"dynamic\": false, \"properties\": {\"v\": {\"type\": \"knn_vector\", \"dimension\": 2}}}");
+        assertUnchanged("{\"raw\":{\"v\":[%1$d.5,2.500000000001]},\"v\":[%1$d.5,2.5]}");
+    }
+
+    @Test
+    void aZeroByteInAComment() {
+        create("{}");
+        rest.put("/odd/_doc/1?refresh=true", "{\"a\":1}//\0");
+        assertThat(rest.text("GET", "/odd/_source/1", "")).startsWith("{\"a\":1}");
+    }
+
+    @Test
+    void aDottedNameThatSkipsANestedObject() {
+        create("{\"properties\": {\"a\": {\"type\": \"nested\", \"properties\": {\"b\": {\"type\": \"nested\"}}}}}");
+        for (String source : List.of("{\"a.b\": {\"x\": 1}}", "{\"a.x\": null}", "{\"a\": {\"b.x\": 1}}")) {
+            assertBadRequest("POST", "/odd/_doc", source, "is mapped as a nested object");
+        }
+        assertUnchanged("{\"a\":{\"c.x\":%d}}");
+    }
+
+    @Test
+    void aMultiFieldWithThePathOfAnotherField() {
+        create("{\"disable_objects\": true, \"properties\": {\"a.b.c\": {\"type\": \"long\"}}}");
+        assertBadRequest("PUT", "/odd/_mapping", """
+                {"disable_objects": true, "properties": {"a": {"type": "keyword",
+                 "fields": {"b": {"type": "keyword", "fields": {"c": {"type": "keyword"}}}}}}}""", "more than once");
+    }
+}
