@@ -93,6 +93,20 @@ class IngestPipelineTest extends SharedClusterTest {
     }
 
     @Test
+    void anUpdateRunsThePipelineOnTheMergedDocument() throws Exception {
+        store("status", """
+                {"set": {"field": "status", "value": "new", "override": false}},
+                {"append": {"field": "runs", "value": 1}}""");
+        send("PUT", "/orders", "{\"settings\": {\"default_pipeline\": \"status\"}}");
+        send("PUT", "/orders/_doc/1", "{\"status\": \"paid\"}");
+
+        send("POST", "/orders/_update/1", "{\"doc\": {\"a\": 1}, \"doc_as_upsert\": true}");
+        send("POST", "/orders/_update/1", "{\"doc\": {\"b\": 1}}");
+
+        assertThat(get("/orders/_source/1")).contains("\"status\":\"paid\"", "\"runs\":[1,1,1]");
+    }
+
+    @Test
     void aPipelineChoosesTheIndexAndTheId() throws Exception {
         store("move", """
                 {"date_index_name": {"field": "day", "index_name_prefix": "moved-", "date_rounding": "M", "date_formats": ["yyyy-MM-dd"]}},

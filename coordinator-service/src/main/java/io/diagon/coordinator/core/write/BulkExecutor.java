@@ -65,6 +65,7 @@ public final class BulkExecutor {
     private final WriteMetrics metrics;
     private final CrashingRequests crashes;
     private final RequestBreaker breaker;
+    private final TranslatedUpdates updates;
     private final IngestPhase ingest;
     private final Embeddings embeddings;
     private final BiFunction<Access, RequestMemory, IndexedDocuments> lookups;
@@ -85,7 +86,7 @@ public final class BulkExecutor {
         this.lookups = lookups;
         this.embeddings = embeddings;
         this.breaker = breaker;
-        TranslatedUpdates updates = new TranslatedUpdates(watcher::current, this::executeAll);
+        this.updates = new TranslatedUpdates(watcher::current, this::executeAll);
         this.ingest = new IngestPhase(watcher::current, pipelines, breaker, updates::execute);
         this.watcher = watcher;
         this.creation = new AutoCreation(watcher, master);
@@ -193,7 +194,15 @@ public final class BulkExecutor {
         return open;
     }
 
+    /** As in OpenSearch, the pipelines of an update get the merged document here, but only the upsert in a bulk. */
     public BulkItemResponse execute(BulkItem item, BulkOptions options) {
+        if (item.operation().getType() == WriteOperation.Type.UPDATE
+                && !new IndexPipelines(watcher.current()).of(item.index()).equals(IndexPipelines.Names.NONE)) {
+            return updates.update(
+                    authorized(List.of(item), options).getFirst(),
+                    options,
+                    merged -> ingest.execute(List.of(merged), options).items().getFirst());
+        }
         return execute(List.of(item), options).getFirst();
     }
 

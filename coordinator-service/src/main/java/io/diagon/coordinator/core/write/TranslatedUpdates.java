@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -50,7 +51,7 @@ final class TranslatedUpdates {
                 if (executed < i) {
                     responses.addAll(executor.apply(items.subList(executed, i), options));
                 }
-                responses.add(update(item, options));
+                responses.add(update(item, options, merged -> execute(merged, options)));
                 executed = i + 1;
             }
         }
@@ -77,7 +78,7 @@ final class TranslatedUpdates {
     }
 
     /** Starts again, until the timeout, if the document has changed before the merged one is written. */
-    private BulkItemResponse update(BulkItem item, BulkOptions options) {
+    BulkItemResponse update(BulkItem item, BulkOptions options, Function<BulkItem, BulkItemResponse> writer) {
         long end = System.nanoTime() + options.timeout().toNanos();
         WriteOperation.Builder merge = item.operation().toBuilder();
         merge.getUpdateBuilder().setTranslateOnly(true);
@@ -89,9 +90,12 @@ final class TranslatedUpdates {
                 return merged.to(item, merged.result());
             }
             WriteOperation write = merged.result().getTranslated();
-            BulkItemResponse written = execute(item.with(write), options);
+            BulkItemResponse written = writer.apply(item.with(write));
             boolean hasConflict = written.result().getFailure().getCode() == ErrorCode.VERSION_CONFLICT.number();
-            if (!hasConflict || System.nanoTime() - end >= 0) {
+            // A pipeline may have chosen another document, whose conflict stays.
+            boolean isSameDocument =
+                    written.index().equals(merged.index()) && written.id().equals(merged.id());
+            if (!hasConflict || !isSameDocument || System.nanoTime() - end >= 0) {
                 WriteResult.Builder result = written.result().toBuilder();
                 if (item.operation().getUpdate().getReturnSource() && !written.hasFailed()) {
                     result.setSource(write.getSource());
