@@ -130,6 +130,8 @@ final class IncomingSegments {
         try {
             verify(path(file.getName() + unfinished), file);
             Files.move(path(file.getName() + unfinished), path(file.getName()), StandardCopyOption.ATOMIC_MOVE);
+        } catch (SearchException e) {
+            throw Files.exists(path(file.getName() + unfinished)) ? e : missing(file);
         } catch (IOException e) {
             throw failure(e);
         }

@@ -10,8 +10,12 @@ import java.util.regex.Pattern;
 
 /** Measures the resources of a JVM that runs with {@link #JVM_OPTIONS}. */
 final class Footprint {
-    /** The whole heap is resident, so the rest of the anonymous memory is native. Soft caches count as free. */
-    static final String JVM_OPTIONS = "-XX:InitialRAMPercentage=100 -XX:+AlwaysPreTouch -XX:SoftRefLRUPolicyMSPerMB=0";
+    /**
+     * The whole heap is resident, so the rest of the anonymous memory is native. A full collection leaves neither soft
+     * caches nor dead space.
+     */
+    static final String JVM_OPTIONS = "-XX:InitialRAMPercentage=100 -XX:+AlwaysPreTouch -XX:SoftRefLRUPolicyMSPerMB=0"
+            + " -XX:MarkSweepDeadRatio=0";
 
     private Footprint() {}
 
