@@ -73,6 +73,10 @@ public final class Restore {
         if (Snapshots.isRemote(index)) {
             throw refused(index, "a remote snapshot cannot replace the closed index [" + index.getName() + "]");
         }
+        if (index.getRecoverySource().getShardsCount() < index.getNumberOfShards()) {
+            throw refused(
+                    index, "cannot restore partial index [" + index.getName() + "] because such index already exists");
+        }
         return IndexDeletion.replace(state, existing, index.getUuid());
     }
 

@@ -65,6 +65,7 @@ class KnnTest extends SharedClusterTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         cosine | "k": 2                                                    | 1=1.0 2=0.97434
         cosine | "k": 2, "boost": 2, "rescore": {"oversample_factor": 3}   | 1=2.0 2=1.94868
+        cosine | "k": 2, "boost": 2, "rescore": true                       | 1=2.0 2=1.94868
         cosine | "k": 2, "filter": {"range": {"n": {"gt": 2}}}             | 3=0.94721 4=0.92875
         cosine | "min_score": 0.95, "method_parameters": {"ef_search": 1}  | 1=1.0 2=0.97434
         cosine | "max_distance": 0.11                                      | 1=1.0 2=0.97434 3=0.94721

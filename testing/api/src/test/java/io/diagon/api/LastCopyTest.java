@@ -79,6 +79,32 @@ class LastCopyTest extends SharedClusterTest {
     }
 
     @Test
+    void aPartialRestoreReplacesNoClosedIndex() {
+        rest.put("/later?wait_for_active_shards=0", """
+                {"settings": {"routing.allocation.require._name": "nobody",
+                              "unassigned.node_left.delayed_timeout": "0s"}}""");
+        rest.put("/_snapshot/backup/s?wait_for_completion=true", "{\"indices\": \"later\", \"partial\": true}");
+        rest.post("/books/_close", "");
+        assertThat(rest.send("POST", "/_snapshot/backup/s/_restore", """
+                {"partial": true, "rename_pattern": ".+", "rename_replacement": "books"}""").text())
+                .contains("cannot restore partial index");
+    }
+
+    @Test
+    void aRestoredIndexKeepsTheAliasesAndTheDataStreamOfTheClosedOne() {
+        rest.put("/_index_template/logs", "{\"index_patterns\": [\"logs\"], \"data_stream\": {}}");
+        rest.post("/logs/_doc", "{\"@timestamp\": \"2026-01-01\"}");
+        rest.post("/logs/_rollover", "");
+        rest.put("/_snapshot/backup/s?wait_for_completion=true", "");
+        rest.put("/books/_alias/shelf", "");
+        rest.post("/books,.ds-logs-000001/_close", "");
+        rest.post("/_snapshot/backup/s/_restore?wait_for_completion=true", """
+                {"indices": "books,.ds-logs-000001", "include_aliases": false}""");
+        assertThat(rest.get("/logs/_count").get("count").asInt()).isOne();
+        rest.get("/shelf");
+    }
+
+    @Test
     void aWriteThatWaitsDuringTheStartOfABlockIsRefused() {
         rest.put("/routed", "{\"settings\": {\"number_of_replicas\": 0}}");
         rest.put("/books/_settings", "{\"number_of_replicas\": 1}");

@@ -64,6 +64,8 @@ class UnaskedDeletionTest extends SharedClusterTest {
             POST | /_reindex | {"source": {"index": []}, "dest": {"index": "everything"}}
             PUT  | /_plugins/_ism/policies/at-once | {"policy": {"default_state": "a", "states": [{"name": "a", \
                    "transitions": [{"state_name": "a", "conditions": [{"min_index_age": "30d"}]}]}]}}
+            PUT  | /_plugins/_ism/policies/unset | {"policy": {"default_state": "a", "states": [{"name": "a", \
+                   "transitions": [{"state_name": "a", "conditions": {}}]}]}}
             """)
     void aMalformedRequestIsNotWidened(String method, String path, String body) {
         rest.put("/meant/_doc/1?refresh=true", "{\"n\": 1}");

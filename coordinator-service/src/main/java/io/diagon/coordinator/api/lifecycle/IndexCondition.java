@@ -28,6 +28,10 @@ public record IndexCondition(Measure measure, long threshold, String text) {
         PRIMARY_SHARD_SIZE
     }
 
+    boolean isZeroAmount() {
+        return threshold <= 0 && (measure == Measure.DOCUMENTS || measure == Measure.SIZE);
+    }
+
     /** @param names the conditions that the object may have */
     static List<IndexCondition> parse(Json conditions, Map<String, Measure> names) {
         conditions.allowOnly("conditions", names.keySet().toArray(String[]::new));

@@ -115,6 +115,22 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
                 .orElse(new State(List.of(), List.of()));
     }
 
+    /** Also refuses conditions that always hold. They come from unset variables, but stored policies may have them. */
+    static IndexPolicy parseNew(Json policy) {
+        IndexPolicy parsed = parse(policy);
+        for (Json transition : policy.valuesAt("states.transitions")) {
+            boolean isEmpty = transition
+                    .find("conditions")
+                    .filter(given -> given.members().isEmpty())
+                    .isPresent();
+            if (isEmpty || transition(transition).conditions.stream().anyMatch(IndexCondition::isZeroAmount)) {
+                throw transition.error(
+                        ErrorCode.ILLEGAL_ARGUMENT, "[conditions] needs one condition, and a count or size above 0");
+            }
+        }
+        return parsed;
+    }
+
     public static IndexPolicy parse(Json policy) {
         policy.allowOnly(
                 "policy",

@@ -39,7 +39,7 @@ public final class Policies {
     /** @param seqNo of the policy that this one replaces; negative: there must be none */
     public Policy put(Policy.Kind kind, String name, Json definition, long seqNo) {
         if (kind == Policy.Kind.INDEX) {
-            checkTemplates(name, IndexPolicy.parse(definition));
+            checkTemplates(name, IndexPolicy.parseNew(definition));
         } else {
             SnapshotPolicy.parse(name, definition);
         }

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.reindex;
 
+import io.diagon.cluster.DataStreams;
 import io.diagon.coordinator.api.tasks.TaskRunner;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
@@ -236,7 +237,8 @@ final class ByQueryEndpoint implements RestEndpoint {
         if (search.targets().stream()
                 .anyMatch(target -> target.index().getName().equals(destination.index())
                         || target.index().containsAliases(destination.index())
-                        || target.index().getBacking().getDataStream().equals(destination.index()))) {
+                        || (target.index().getBacking().getDataStream().equals(destination.index())
+                                && DataStreams.isWriteIndex(watcher.current(), target.index())))) {
             throw SearchException.validation(
                     List.of("reindex cannot write into an index its reading from [" + destination.index() + "]"));
         }

@@ -99,7 +99,7 @@ public final class Restores {
                 throw refused("several indices are renamed into the same index [" + index.getName() + "]");
             }
             authorize(Objects.requireNonNull(saved.get(source.getName())), index, access);
-            command.addIndices(index);
+            command.addIndices(withNamesOfReplaced(index, body));
         }
         // Users and roles are a change of their own. They are checked first and stored last, so that a refusal of
         // either change leaves nothing behind.
@@ -112,6 +112,17 @@ public final class Restores {
             NamedResources.require(security).restore(resources);
         }
         return List.copyOf(names);
+    }
+
+    /** A closed index passes its data stream on to its successor, and its aliases unless the snapshot brings them. */
+    private IndexMetadata withNamesOfReplaced(IndexMetadata index, Json body) {
+        IndexMetadata replaced = commands.state().indices().getOrDefault(index.getName(), index);
+        if (replaced.hasBacking()) {
+            return index.toBuilder().setBacking(replaced.getBacking()).build();
+        }
+        return body.flag("include_aliases", true)
+                ? index
+                : index.toBuilder().putAllAliases(replaced.getAliasesMap()).build();
     }
 
     /** A remote snapshot is an index of idle shards that never wake. */

@@ -173,6 +173,7 @@ final class VectorQueries {
     private static void readRescore(Json rescore, KnnQuery.Builder knn) {
         if (!rescore.isObject()) {
             var _ = rescore.asBoolean();
+            return;
         }
         rescore.allowOnly("rescore", "oversample_factor");
         rescore.find("oversample_factor").ifPresent(factor -> {
