@@ -253,14 +253,23 @@ public final class ScrubbedCopy {
     private boolean isPrimaryProven(ShardRecord copy) {
         ClusterState state = node.state().get();
         ShardRouting primary = state.primary(key.indexUuid(), key.number()).orElse(null);
-        if (primary == null || recorded().getMark().getIdle()) {
+        boolean hasStarted = state.indexByUuid(key.indexUuid()).stream()
+                .flatMap(index ->
+                        index.getInSyncList().stream().skip(key.number()).limit(1))
+                .anyMatch(inSync -> inSync.getAllocationIdsCount() > 0);
+        if (primary == null || !hasStarted || recorded().getMark().getIdle()) {
             return true;
         }
         Node holder = state.node(primary.getNodeId());
         if (holder == null || !ShardCopies.isActive(primary)) {
             return false;
         }
-        if (index().filter(index -> index.getNumberOfReplicas() == 0).isEmpty()
+        boolean hasReplica = state.shards(key.indexUuid()).stream()
+                .anyMatch(other -> other.getShard() == key.number()
+                        && !other.getPrimary()
+                        && !other.getSearchOnly()
+                        && ShardCopies.isActive(other));
+        if (hasReplica
                 || state.featureLevel() < Uploads.SCRUB_LEVEL
                 || !LocalFiles.hasSegments(node.store().engine(key))
                 || primary.getAllocationId().equals(verifiedPrimary)) {
@@ -307,6 +316,9 @@ public final class ScrubbedCopy {
         }
         started()
                 .ifPresent(shard -> proving.start(key, shard.assignment(), threads.proofs, () -> {
+                    if (shard.maintenance().uncommitted()) {
+                        shard.maintenance().flush();
+                    }
                     readDisk(shard, false);
                     verifiedNanos.set(System.nanoTime());
                 }));

@@ -2,9 +2,10 @@ package io.diagon.datanode.snapshot;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Snapshots;
+import io.diagon.datanode.repository.BlobRanges;
 import io.diagon.datanode.repository.BlobRepository;
 import io.diagon.datanode.repository.BlobUsage;
-import io.diagon.datanode.repository.ShardFiles;
+import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.repository.UploadSweep;
 import io.diagon.datanode.repository.UploadedIndices;
 import io.diagon.error.ErrorCode;
@@ -16,7 +17,10 @@ import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.protocol.snapshot.SnapshotClone;
 import io.diagon.protocol.snapshot.SnapshotCreation;
+import io.diagon.protocol.view.ViewFile;
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -24,7 +28,7 @@ import java.util.stream.Gatherers;
 /** The last step of an operation on a repository, which one node does. A second node may repeat it. */
 final class OperationEnd {
     private static final int PARALLEL_READS = 16;
-    private static final int READ_ATTEMPTS = 3;
+
     private static final String BLOB_IS_MISSING = "a blob of the snapshot is missing";
 
     private OperationEnd() {}
@@ -75,7 +79,7 @@ final class OperationEnd {
             if (existing.stream().anyMatch(other -> other.getName().equals(snapshot.getName()))) {
                 throw Snapshots.duplicate(operation.getRepository(), snapshot.getName());
             }
-            failIncompleteShards(repository.files(), snapshot);
+            failIncompleteShards(repository, snapshot);
             boolean isWhole = Snapshots.shards(snapshot.build())
                     .allMatch(shard -> shard.getFailure().isEmpty());
             if (operation.hasClone()
@@ -94,10 +98,11 @@ final class OperationEnd {
     }
 
     /** A node without the shared volume writes into a directory of its own, and finds its blobs there. */
-    private static void failIncompleteShards(ShardFiles files, Snapshot.Builder snapshot) {
+    private static void failIncompleteShards(BlobRepository repository, Snapshot.Builder snapshot) {
         Set<String> complete = Snapshots.shards(snapshot.build())
                 .map(ShardSnapshot::getManifest)
-                .gather(Gatherers.mapConcurrent(PARALLEL_READS, name -> isComplete(files, name) ? name : ""))
+                .gather(Gatherers.mapConcurrent(
+                        PARALLEL_READS, name -> !name.isEmpty() && isComplete(repository, name) ? name : ""))
                 .collect(Collectors.toSet());
         snapshot.getIndicesBuilderList().stream()
                 .flatMap(index -> index.getShardsBuilderList().stream())
@@ -105,17 +110,18 @@ final class OperationEnd {
                 .forEach(shard -> shard.clearManifest().setFailure(BLOB_IS_MISSING));
     }
 
-    private static boolean isComplete(ShardFiles files, String manifest) {
-        for (int attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
-            try {
-                return files.isComplete(files.manifest(manifest));
-            } catch (SearchException e) {
-                if (e.code() != ErrorCode.REPOSITORY) {
-                    throw e;
-                }
-            }
+    /** An outage is no damage, so it makes the node repeat this step. */
+    private static boolean isComplete(BlobRepository repository, String manifest) {
+        ViewFile file = Manifest.file(manifest);
+        try {
+            Optional<byte[]> bytes = new BlobRanges(repository, () -> {}, _ -> {}).read(file);
+            return bytes.isPresent()
+                    && repository.files().isComplete(repository.files().parse(manifest, bytes.get()));
+        } catch (IOException damaged) {
+            return false;
+        } catch (SearchException e) {
+            throw new SearchException(ErrorCode.NODE_NOT_CONNECTED, "snapshot is not verified yet", e);
         }
-        return false;
     }
 
     /** The state is newer than all commits, so its mappings have all their fields. */

@@ -16,6 +16,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
@@ -189,7 +190,10 @@ public final class PrimaryWriter {
     private void requireUnblocked(IndexShard shard) {
         if (state.get()
                 .indexByUuid(shard.id().getIndexUuid())
-                .filter(ClusterBlocks::forbidsWrites)
+
+                // The target of a split takes writes when this node has stored the state that makes it the index.
+                .filter(index ->
+                        ClusterBlocks.forbidsWrites(index) || index.getSplit().getPhase() == Split.Phase.TARGET)
                 .isPresent()) {
             throw new SearchException(ErrorCode.UNAVAILABLE_SHARDS, "index has a write block");
         }
