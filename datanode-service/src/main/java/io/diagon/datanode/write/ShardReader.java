@@ -100,7 +100,12 @@ public final class ShardReader {
         if (response.getDocumentsCount() == 1) {
             shortTasks.record(kind(get), System.nanoTime() - start);
         }
-        if (group == null || group.isAcknowledged(newest(response))) {
+        if (group == null
+                && newest(response)
+                        > shard.replicationState().globalCheckpoint().get()) {
+            waiting.execute(() ->
+                    complete(get, result, () -> result.complete(result(get, afterPromotion(shard, response)))));
+        } else if (group == null || group.isAcknowledged(newest(response))) {
             result.complete(result(get, response));
         } else {
             waiting.execute(() ->
@@ -115,7 +120,15 @@ public final class ShardReader {
                 shard.assignment().primary() ? Optional.of(groups.of(shard, WAIT_MILLIS)) : Optional.empty();
         GetResponse response =
                 pool.orRemote(shard.remote().mayWait()).call(() -> read(shard, get.getRequest(), memory));
-        return result(get, primary.isPresent() ? acknowledged(primary.get(), response) : response);
+        return result(
+                get, primary.isPresent() ? acknowledged(primary.get(), response) : afterPromotion(shard, response));
+    }
+
+    /** A promotion may have begun before the read. It indexes operations that other copies may lack. */
+    private GetResponse afterPromotion(IndexShard shard, GetResponse response) {
+        shard.awaitRunningWrite();
+        shard.awaitStarted(0);
+        return shard.assignment().primary() ? acknowledged(groups.of(shard, WAIT_MILLIS), response) : response;
     }
 
     private static ShardResult result(ShardGet get, GetResponse response) {

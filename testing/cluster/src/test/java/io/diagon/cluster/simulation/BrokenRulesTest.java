@@ -20,6 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 class BrokenRulesTest {
     private static final int RUNS = Integer.getInteger("diagon.simulation.runs", 5000);
 
+    /** They could only repeat the rule. They also change the order of threads, so both JVMs run without them. */
+    private static final String NO_ASSERTIONS = "-da:io.diagon...";
+
     @Test
     void everyChangeFitsTheProduct() throws IOException {
         for (Rule rule : Rule.values()) {
@@ -31,7 +34,7 @@ class BrokenRulesTest {
     @TestFactory
     @Tag("full")
     Stream<DynamicTest> aBrokenRuleIsFound(@TempDir Path directory) throws IOException {
-        SimulationJvm jvm = new SimulationJvm(SimulationJvm.FEW_RUNS);
+        SimulationJvm jvm = new SimulationJvm(SimulationJvm.FEW_RUNS, NO_ASSERTIONS);
         return Stream.of(Rule.values())
                 .filter(rule -> rule.name().matches(System.getProperty("diagon.rules", ".*")))
                 .map(rule ->
@@ -46,8 +49,8 @@ class BrokenRulesTest {
                         .run(null, null, null, "-proc:none", "-d", directory.toString(), source.toString()))
                 .isZero();
         String classPath = directory + File.pathSeparator + System.getProperty("java.class.path");
-        // Without assertions, which could only repeat the rule.
-        try (SimulationJvm broken = new SimulationJvm(SimulationJvm.FEW_RUNS, "-da:io.diagon...", "-cp", classPath)) {
+
+        try (SimulationJvm broken = new SimulationJvm(SimulationJvm.FEW_RUNS, NO_ASSERTIONS, "-cp", classPath)) {
             Optional<SimulationJvm.Result> found = LongStream.range(0, RUNS)
                     .mapToObj(broken::run)
                     .filter(result -> !result.violation().isEmpty()

@@ -79,7 +79,7 @@ final class SimulatedClients {
     boolean write(ClusterState known, int shard, RefreshPolicy refresh) {
         ShardBulk bulk = ShardBulk.newBuilder()
                 .setShard(cluster.shard(shard))
-                .setWaitForActiveShards(time.chance(30) ? -1 : 1)
+                .setWaitForActiveShards(time.chance(30) ? -1 : time.draw(2))
                 .addAllOperations(Stream.generate(() -> operation(shard))
                         .limit(1 + time.draw(3))
                         .toList())
