@@ -44,6 +44,11 @@ public interface IndexedDocuments {
     @Nullable
     ByteString read(Reference document);
 
+    /** Like {@link #read}, but the result has the fields with {@code store}, even if the source lacks them. */
+    default @Nullable ByteString readStored(Reference document) {
+        return read(document);
+    }
+
     /** Returns the {@code _source} of all documents that match. Fails if they are too many. Blocks. */
     default List<ByteString> search(String indices, Json query) {
         throw new SearchException(

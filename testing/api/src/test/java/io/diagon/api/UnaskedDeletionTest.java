@@ -74,6 +74,34 @@ class UnaskedDeletionTest extends SharedClusterTest {
     }
 
     @Test
+    void aDeletionThatLosesItsScrollSparesLaterDocuments() {
+        rest.bulk("/again/_bulk?refresh=true", "{\"index\": {}}\n{}\n".repeat(3));
+        String task = rest.post(
+                        "/again/_delete_by_query?q=*:*&refresh=true&scroll_size=1&requests_per_second=1&wait_for_completion=false",
+                        "")
+                .get("task")
+                .asString();
+        Poll.until(
+                "the run has begun",
+                () -> rest.get("/_tasks/" + task).at("/task/status/deleted").asInt() > 0);
+        rest.put("/again/_doc/later?refresh=true", "{}");
+        rest.send("DELETE", "/_search/scroll/_all", "");
+        rest.get("/_tasks/" + task + "?wait_for_completion=true");
+        assertThat(rest.get("/again/_search").findValuesAsString("_id")).containsExactly("later");
+    }
+
+    @Test
+    void aLookupFindsStoredTermsWithoutASource() {
+        rest.put("/wanted", """
+                {"mappings": {"_source": {"enabled": false}, "properties": {"n": {"type": "long", "store": true}}}}""");
+        rest.put("/wanted/_doc/1?refresh=true", "{\"n\": 1}");
+        assertThat(rest.post("/wanted/_delete_by_query", """
+                {"query": {"bool": {"must_not": {"terms": {
+                  "n": {"index": "wanted", "id": "1", "path": "n", "store": true}}}}}}""").get("deleted").asInt())
+                .isZero();
+    }
+
+    @Test
     void aChangeOfThePolicyKeepsTheState() {
         rest.put(ISM + "policies/old", """
                 {"policy": {"default_state": "kept", "states": [{"name": "kept"}, {"name": "own"}, {"name": "hot"}]}}""");

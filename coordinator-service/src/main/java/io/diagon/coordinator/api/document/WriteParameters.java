@@ -56,8 +56,7 @@ final class WriteParameters {
     }
 
     /**
-     * Some clients send -3 for any version, and -4 for a document that must not exist, which {@code _create} checks
-     * anyway.
+     * Some clients send -3 for any version, and -4 for a document that must not exist.
      */
     static void setVersion(RestRequest request, LongConsumer setter) {
         long version = request.get(VERSION, ANY_VERSION);
@@ -70,6 +69,9 @@ final class WriteParameters {
     static void apply(RestRequest request, WriteOperation.Builder operation) {
         operation.setRouting(request.get(ROUTING, ""));
         setVersion(request, operation::setVersion);
+        if (request.get(VERSION, ANY_VERSION) == DELETED_VERSION && operation.getType() == WriteOperation.Type.INDEX) {
+            operation.setType(WriteOperation.Type.CREATE);
+        }
         request.find(VERSION_TYPE).ifPresent(operation::setVersionType);
         request.find(IF_SEQ_NO).ifPresent(operation::setIfSeqNo);
         request.find(IF_PRIMARY_TERM).ifPresent(operation::setIfPrimaryTerm);

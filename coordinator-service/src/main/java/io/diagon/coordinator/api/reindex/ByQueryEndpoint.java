@@ -1,9 +1,11 @@
 package io.diagon.coordinator.api.reindex;
 
 import io.diagon.cluster.DataStreams;
+import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.api.tasks.TaskRunner;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
+import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.search.Caller;
 import io.diagon.coordinator.core.search.SearchPhaseException;
@@ -44,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
@@ -90,6 +93,7 @@ final class ByQueryEndpoint implements RestEndpoint {
     private final TaskRunner tasks;
     private final ScriptThreads scripts;
     private final Searches searches;
+    private final StatsCollector stats;
     private final RemoteSettings remoteSettings;
 
     ByQueryEndpoint(
@@ -101,7 +105,9 @@ final class ByQueryEndpoint implements RestEndpoint {
             TaskRunner tasks,
             TaskRegistry registry,
             ScriptThreads scripts,
+            StatsCollector stats,
             Environment environment) {
+        this.stats = stats;
         this.scripts = scripts;
         this.tasks = tasks;
         this.watcher = watcher;
@@ -156,7 +162,7 @@ final class ByQueryEndpoint implements RestEndpoint {
                         : "indices:data/write/update/byquery",
                 type == WriteOperation.Type.DELETE ? Set.of(Outcome.CREATED, Outcome.UPDATED) : Set.of(Outcome.CREATED),
                 request,
-                new LocalSource(searches, search),
+                new LocalSource(searches, search, lastSeqNos(search)),
                 limits,
                 new ByQueryOperations(
                         hit -> item(hit, type, request.find(PIPELINE).orElse(null)),
@@ -164,6 +170,18 @@ final class ByQueryEndpoint implements RestEndpoint {
                         script,
                         false,
                         scripts));
+    }
+
+    /** A replica answers for a primary that is moving: its view has the documents that a search finds there. */
+    private Map<ShardKey, Long> lastSeqNos(SearchRequest search) {
+        List<IndexMetadata> indices =
+                search.targets().stream().map(SearchRequest.Target::index).toList();
+        return stats.ofIndices(watcher.current(), indices).byIndex().values().stream()
+                .flatMap(List::stream)
+                .collect(Collectors.toMap(
+                        copy -> ShardKey.of(copy.getShard()),
+                        copy -> copy.getEngine().getMaxSeqNo(),
+                        Math::max));
     }
 
     private static Map<String, Json> body(RestRequest request) {
@@ -246,7 +264,7 @@ final class ByQueryEndpoint implements RestEndpoint {
                 REINDEX,
                 Set.of(),
                 request,
-                new LocalSource(searches, search),
+                new LocalSource(searches, search, null),
                 limits,
                 new ByQueryOperations(destination::item, search.body().getSource(), script, true, scripts));
     }

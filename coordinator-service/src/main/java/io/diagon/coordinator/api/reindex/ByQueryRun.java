@@ -137,7 +137,7 @@ final class ByQueryRun {
                             || System.nanoTime() - lastProgress > PATIENCE_NANOS) {
                         throw failure;
                     }
-                    isRestarted = written > 0;
+                    isRestarted = true;
                     counts.searchRetries.incrementAndGet();
                     LOG.info(
                             "[{}] starts a new scroll after [{}] documents: {}",
@@ -163,7 +163,7 @@ final class ByQueryRun {
                     try (RequestMemory memory = task.track(services.breaker().open())) {
                         List<FoundDocument> page = pages.next(memory);
                         left -= page.size();
-                        goesOn = !page.isEmpty() && write(page, task);
+                        goesOn = !page.isEmpty() && write(source, page, task);
                     }
                 }
                 if (left > 0 && task.isCancelled()) {
@@ -173,9 +173,10 @@ final class ByQueryRun {
         }
 
         /** Writes the operations of one page. Returns whether the slice may go on. */
-        private boolean write(List<FoundDocument> page, Task task) {
+        private boolean write(DocumentSource source, List<FoundDocument> page, Task task) {
+            boolean mayRepeat = isRestarted && source.isRestartable();
             List<FoundDocument> hits = page.stream()
-                    .filter(hit -> !isRestarted || !done.contains(hit))
+                    .filter(hit -> !(mayRepeat && done.contains(hit)) && !(isRestarted && source.isTooNew(hit)))
                     .limit(limit - written)
                     .toList();
             if (hits.isEmpty()) {
@@ -189,7 +190,9 @@ final class ByQueryRun {
             for (int i = 0; i < hits.size(); i++) {
                 BulkItemResponse response = items.get(i).isPresent() ? responses.next() : null;
                 count(response, counts);
-                done.add(hits.get(i), response);
+                if (hits.get(i).shard() != null) {
+                    done.add(hits.get(i));
+                }
             }
             written += hits.size();
             counts.batches.incrementAndGet();

@@ -67,6 +67,7 @@ record ByQuerySearch(RestRequest request, Map<String, Json> members, boolean wit
 
     @Override
     public void writeTo(SearchBody.Builder body, QueryContext context) {
+        body.clearTimeoutMillis(); // a page that ends early would skip documents
         Json query = members.get("query");
         if (query != null) {
             SearchBodyParser.parseQuery(query, body, context);

@@ -26,6 +26,11 @@ sealed interface DocumentSource permits LocalSource, RemoteSource {
     /** Whether a new scroll can tell the documents of an earlier one by their shards and sequence numbers. */
     boolean isRestartable();
 
+    /** Whether a new scroll must skip the document, because it was written after the run began. */
+    default boolean isTooNew(FoundDocument hit) {
+        return false;
+    }
+
     /** The number for {@code slices=auto}. */
     int shards();
 

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.reindex;
 
+import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.core.search.Caller;
 import io.diagon.coordinator.core.search.ScrollPage;
 import io.diagon.coordinator.core.search.SearchOptions;
@@ -8,16 +9,26 @@ import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.dsl.Queries;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.settings.IndexSettings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** The hits of a search in this cluster. */
-record LocalSource(Searches searches, SearchRequest search) implements DocumentSource {
+/**
+ * The hits of a search in this cluster.
+ *
+ * @param lastSeqNos of the shards at the start; null: the run only copies, so later documents do no harm
+ */
+record LocalSource(
+        Searches searches, SearchRequest search, @Nullable Map<ShardKey, Long> lastSeqNos) implements DocumentSource {
     @Override
     public String describe() {
         return search.targets().stream()
@@ -37,6 +48,19 @@ record LocalSource(Searches searches, SearchRequest search) implements DocumentS
                 .noneMatch(target -> target.index().containsSettings(IndexSettings.ROUTING_SHARDS.name()));
     }
 
+    @Override
+    public boolean isTooNew(FoundDocument hit) {
+        if (lastSeqNos == null) {
+            return false;
+        }
+        Long last = lastSeqNos.get(ShardKey.of(Objects.requireNonNull(hit.shard())));
+        if (last == null) {
+            throw new SearchException(
+                    ErrorCode.UNAVAILABLE_SHARDS, "the scroll was lost, and a shard had not answered at the start");
+        }
+        return hit.document().getSeqNo() > last;
+    }
+
     /** Those of the smallest index. */
     @Override
     public int shards() {
@@ -50,7 +74,7 @@ record LocalSource(Searches searches, SearchRequest search) implements DocumentS
     public DocumentSource slice(int id, int slices) {
         SearchBody.Builder body = search.body().toBuilder();
         body.getShardBuilder().setQuery(Queries.filtered(body.getShard().getQuery(), Queries.slice(id, slices, "")));
-        return new LocalSource(searches, search.withBody(body.build()));
+        return new LocalSource(searches, search.withBody(body.build()), lastSeqNos);
     }
 
     @Override

@@ -36,19 +36,29 @@ record Lookups(
 
     @Override
     public @Nullable ByteString read(Reference wanted) {
+        GetResponse.Document found = get(wanted);
+        return found.getFound() ? found.getSource() : null;
+    }
+
+    @Override
+    public ByteString readStored(Reference wanted) {
+        GetResponse.Document found = get(wanted);
+        return found.getStoredFields().isEmpty() ? found.getSource() : found.getStoredFields();
+    }
+
+    private GetResponse.Document get(Reference wanted) {
         BlockingRequiredException.checkThread();
         GetRequest.Document.Builder document =
                 GetRequest.Document.newBuilder().setId(wanted.id()).setSource(true);
         if (wanted.version() != null) {
             document.setVersion(wanted.version());
         }
-        GetResponse.Document found = reader.start(
+        return reader.start(
                         new DocumentReader.GetItem(wanted.index(), wanted.routing(), document.build()),
                         DocumentReader.ReadOptions.of(access.to(Action.GET), true, false, wanted.preference()),
                         memory)
                 .finish()
                 .orThrow();
-        return found.getFound() ? found.getSource() : null;
     }
 
     @Override
@@ -63,6 +73,7 @@ record Lookups(
                                 Caller.ofTask(access.to(Action.SEARCH), memory),
                                 indices,
                                 (body, context) -> {
+                                    body.clearTimeoutMillis(); // a query needs all of its terms
                                     SearchBodyParser.parseQuery(query, body, context);
                                     body.getShardBuilder()
                                             .setSize(IndexResolver.resolve(

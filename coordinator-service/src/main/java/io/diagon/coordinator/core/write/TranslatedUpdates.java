@@ -93,8 +93,9 @@ final class TranslatedUpdates {
             BulkItemResponse written = writer.apply(item.with(write));
             boolean hasConflict = written.result().getFailure().getCode() == ErrorCode.VERSION_CONFLICT.number();
             // A pipeline may have chosen another document, whose conflict stays.
-            boolean isSameDocument =
-                    written.index().equals(merged.index()) && written.id().equals(merged.id());
+            boolean isSameDocument = written.index().equals(merged.index())
+                    && written.id().equals(merged.id())
+                    && written.item().operation().getRouting().equals(write.getRouting());
             if (!hasConflict || !isSameDocument || System.nanoTime() - end >= 0) {
                 WriteResult.Builder result = written.result().toBuilder();
                 if (item.operation().getUpdate().getReturnSource() && !written.hasFailed()) {

@@ -32,7 +32,7 @@ final class TermsLookup {
                     }
                 }
                 case "query" -> {}
-                case "store" -> value.asBoolean(); // the source has the stored values too
+                case "store" -> value.asBoolean();
                 default -> throw malformed(value, "unknown field [" + key + "]");
             }
         });
@@ -54,9 +54,11 @@ final class TermsLookup {
                     .flatMap(source -> Json.parse(source, context.memory()).valuesAt(text(members, "path")).stream())
                     .toList();
         }
-        ByteString source = context.documents()
-                .read(new IndexedDocuments.Reference(
-                        text(members, "index"), text(members, "id"), text(members, "routing"), "", null));
+        IndexedDocuments.Reference document = new IndexedDocuments.Reference(
+                text(members, "index"), text(members, "id"), text(members, "routing"), "", null);
+        ByteString source = lookup.flag("store", false)
+                ? context.documents().readStored(document)
+                : context.documents().read(document);
         return source == null || source.isEmpty()
                 ? List.of()
                 : Json.parse(source, context.memory()).valuesAt(text(members, "path"));
