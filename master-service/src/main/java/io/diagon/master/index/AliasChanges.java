@@ -2,6 +2,7 @@ package io.diagon.master.index;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
+import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
@@ -66,6 +67,10 @@ public final class AliasChanges {
                 case REMOVE_INDEX -> {
                     DataStreamChanges.checkNotWriteIndex(state, index);
                     IndexDeletion.checkRemovable(state, List.of(index), "delete");
+                    if (Snapshots.replacedBy(state, index).isPresent()) {
+                        throw Resize.illegalState(
+                                "an alias action cannot remove the unfinished restore [" + index.getName() + "]");
+                    }
                     indices.remove(index.getUuid());
                     names.remove(index.getName());
                     records.add(ClusterRecord.newBuilder()

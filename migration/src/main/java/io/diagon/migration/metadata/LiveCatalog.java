@@ -24,7 +24,10 @@ public final class LiveCatalog {
         PluginApi plugins = new PluginApi(cluster, new ArrayList<>());
         ClusterMetadata global = new ClusterMetadata(metadata);
         List<Definition> definitions = global.definitions();
+        Map<String, JsonNode> versions = new HashMap<>();
         for (JsonNode page : pages(plugins, "/_plugins/_ism/policies", "total_policies")) {
+            page.path("policies")
+                    .forEach(policy -> versions.put(policy.path("_id").asString(), policy.path("_seq_no")));
             page.path("policies")
                     .forEach(policy -> definitions.add(new Definition(
                             Kind.POLICY,
@@ -33,7 +36,17 @@ public final class LiveCatalog {
         }
         Map<String, JsonNode> managed = new HashMap<>();
         pages(plugins, "/_plugins/_ism/explain", "total_managed_indices")
-                .forEach(page -> page.forEachEntry(managed::put));
+                .forEach(page -> page.forEachEntry((name, explanation) -> {
+                    if (runsNewestVersion(explanation, versions)) {
+                        managed.put(name, explanation);
+                    } else {
+                        plugins.findings()
+                                .add(Finding.skipped(
+                                        Kind.POLICY,
+                                        "of " + name,
+                                        "the index runs an older version of it, or has failed"));
+                    }
+                }));
         definitions.addAll(SecurityDefinitions.read(plugins, selection.usersFile()));
         List<OldIndex> indices = new ArrayList<>();
         metadata.path("indices")
@@ -52,6 +65,15 @@ public final class LiveCatalog {
             pages.add(plugins.get(Kind.POLICY, path + "?size=" + PAGE + "&from=" + pages.size() * PAGE, null));
         } while (pages.getLast().path(total).asInt(0) > pages.size() * PAGE);
         return pages;
+    }
+
+    /** Diagon gets only the newest version, which may delete the index earlier. */
+    private static boolean runsNewestVersion(JsonNode explanation, Map<String, JsonNode> versions) {
+        JsonNode version = explanation.path("policy_seq_no");
+        return !explanation.at("/action/failed").asBoolean(false)
+                && (!version.isNumber()
+                        || version.equals(
+                                versions.get(explanation.path("policy_id").asString(""))));
     }
 
     private static JsonNode policy(JsonNode explanation) {

@@ -31,7 +31,8 @@ class MigrationTest extends MigrationCases {
                  "error_notification": null, "default_state": "hot", "ism_template": null,
                  "states": [{"name": "hot", "actions": [], "transitions": []}, {"name": "warm", "actions": [], "transitions": []}]}}]}""",
             "/_plugins/_ism/explain", """
-                {".ds-logs-000002": {"policy_id": "ages", "state": {"name": "warm", "start_time": 5000}}, "total_managed_indices": 1}""",
+                {".ds-logs-000002": {"policy_id": "ages", "state": {"name": "warm", "start_time": 5000}},
+             ".ds-logs-000003": {"policy_id": "ages", "policy_seq_no": 3}, "total_managed_indices": 2}""",
             "/_plugins/_alerting/monitors/_search", "{\"hits\": {\"total\": {\"value\": 2}}}");
 
     @Override
@@ -83,7 +84,7 @@ class MigrationTest extends MigrationCases {
         try (Relay relay = withPlugins(PLUGINS, text -> text)) {
             assertThat(MigrateProcess.run(
                             0, home, "copy", "--from", relay.url(), "--to", diagon.base(), "--index", "logs"))
-                    .contains("monitors");
+                    .contains("monitors", "an older version");
         }
         assertEqualDocuments(List.of("logs"));
         for (String path : List.of(

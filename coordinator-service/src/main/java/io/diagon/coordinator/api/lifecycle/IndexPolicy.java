@@ -108,6 +108,14 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
         }
     }
 
+    /** A malformed policy keeps its indices away from the templates of other policies. */
+    static List<Template> templatesOf(Policy policy) {
+        return each(
+                Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition()),
+                "ism_template",
+                IndexPolicy::template);
+    }
+
     /** The state of the index. That of a malformed policy does nothing. */
     static State stateOf(ManagedIndex managed) {
         return ifValid(managed.getPolicy())

@@ -73,7 +73,12 @@ public final class ManagedIndices {
     public static ManagedIndex.Builder begin(Policy policy, String state, long nowMillis) {
         return ManagedIndex.newBuilder()
                 .setPolicy(policy)
-                .setState(state.isEmpty() ? IndexPolicy.of(policy).defaultState() : state)
+                .setState(
+                        state.isEmpty()
+                                ? IndexPolicy.ifValid(policy)
+                                        .map(IndexPolicy::defaultState)
+                                        .orElse("")
+                                : state)
                 .setStateMillis(nowMillis)
                 .setActionMillis(nowMillis)
                 .setMessage("Successfully initialized policy: " + policy.getName());
@@ -83,9 +88,8 @@ public final class ManagedIndices {
     void attachPolicies(ClusterState state) {
         record Match(IndexPolicy.Template template, Policy policy) {}
         List<Match> templates = state.policies(Policy.Kind.INDEX).stream()
-                .flatMap(policy -> IndexPolicy.ifValid(policy).stream()
-                        .flatMap(valid -> valid.templates().stream())
-                        .map(template -> new Match(template, policy)))
+                .flatMap(
+                        policy -> IndexPolicy.templatesOf(policy).stream().map(template -> new Match(template, policy)))
                 .sorted(Comparator.comparingInt(match -> -match.template().priority()))
                 .toList();
         for (IndexMetadata index :

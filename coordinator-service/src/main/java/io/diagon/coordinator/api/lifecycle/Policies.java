@@ -92,8 +92,7 @@ public final class Policies {
                     "finish the upgrade first: older nodes ignore the exclusions of [ism_template]");
         }
         for (Policy other : commands.state().policies(Policy.Kind.INDEX)) {
-            boolean overlaps = IndexPolicy.ifValid(other).stream()
-                    .flatMap(valid -> valid.templates().stream())
+            boolean overlaps = IndexPolicy.templatesOf(other).stream()
                     .anyMatch(theirs -> policy.templates().stream()
                             .anyMatch(own -> own.priority() == theirs.priority()
                                     && own.included()

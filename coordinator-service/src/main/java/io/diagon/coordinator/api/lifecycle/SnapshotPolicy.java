@@ -45,8 +45,8 @@ public record SnapshotPolicy(
     }
 
     /**
-     * Only successful snapshots count towards the minimum. So a series of partial snapshots never displaces the last
-     * whole one.
+     * The minimum keeps the newest snapshots, and also the newest successful ones. So a series of partial snapshots
+     * never displaces the last whole one.
      */
     public record Retention(int minCount, int maxCount, long maxAgeMillis) {
         /** @param snapshots oldest first */
@@ -58,7 +58,8 @@ public record SnapshotPolicy(
                 if (snapshot.getState() == Snapshot.State.IN_PROGRESS) {
                     continue;
                 }
-                boolean isNeeded = snapshot.getState() == Snapshot.State.SUCCESS && ++successful <= minCount;
+                boolean isNeeded =
+                        (snapshot.getState() == Snapshot.State.SUCCESS && ++successful <= minCount) || newer < minCount;
                 if ((++newer > maxCount || nowMillis - snapshot.getStartMillis() > maxAgeMillis) && !isNeeded) {
                     expired.add(snapshot);
                 }
