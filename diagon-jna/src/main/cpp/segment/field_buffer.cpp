@@ -179,6 +179,7 @@ void FieldBuffer::write_log(std::string_view name, uint32_t max_doc, const std::
       if (options_.freqs && !options_.positions && !options_.features) {
         constexpr uint32_t kMark = ParsedDocuments::kFrequencyMark;
         for (uint32_t entry : positions) count += (entry & kMark) != 0 ? (entry & ~kMark) - 1 : 0;
+        count = std::min<uint32_t>(count, INT32_MAX);  // the limit of tokens does not count overlapping ones
       }
       writer.add_posting(doc, options_.features ? positions.front() : count, positions.data());
     }

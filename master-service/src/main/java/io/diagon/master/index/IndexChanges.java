@@ -38,6 +38,13 @@ public final class IndexChanges {
             if (merged.equals(index.getMapping())) {
                 continue;
             }
+            // The target has copied the mapping, and has yet to take the segments.
+            if (state.indices().values().stream()
+                    .anyMatch(
+                            target -> target.getRecoverySource().getIndexUuid().equals(index.getUuid()))) {
+                throw Resize.illegalState(
+                        "the mapping of [" + index.getName() + "] cannot change during an unfinished resize");
+            }
             addedBytes += StateLimits.heap(merged) - StateLimits.heap(index.getMapping());
             StateLimits.requireRoomToDecide(addedBytes);
             long version = index.getMappingVersion() + 1;

@@ -71,7 +71,7 @@ public final class MappingRules {
         MappingRules rules = new MappingRules(settings);
         for (FieldMapping field : mapping.getPropertiesList()) {
             if (METADATA.contains(field.getName())) {
-                throw parsingError("Field [" + field.getName() + "] is defined more than once");
+                throw definedTwice(field.getName());
             }
         }
         if (mapping.getDynamicTemplatesList().stream()
@@ -113,7 +113,13 @@ public final class MappingRules {
     private void addMultiFields(String parent, FieldMapping field) {
         for (FieldMapping multiField : field.getFieldsList()) {
             String path = parent + "." + multiField.getName();
-            add(path, multiField, false);
+            // Version 1.0 has stored, and ignores, copy_to in deeper multi-fields.
+            add(
+                    path,
+                    multiFields.contains(parent)
+                            ? multiField.toBuilder().clearCopyTo().build()
+                            : multiField,
+                    false);
             multiFields.add(path);
             addMultiFields(path, multiField);
         }
@@ -147,7 +153,7 @@ public final class MappingRules {
 
     private void put(String path, FieldMapping field) {
         if (fields.put(path, field) != null) {
-            throw parsingError("Field [" + path + "] is defined more than once");
+            throw definedTwice(path);
         }
     }
 
@@ -159,6 +165,14 @@ public final class MappingRules {
             throw illegalArgument("[copy_to] may not be used to copy from a multi-field: [" + path + "]");
         }
         field.getCopyToList().forEach(this::checkCopyTo);
+        // The engine adds hidden fields: NAME._index_prefix, and others of the form NAME.SUFFIX. with a last dot.
+        if (field.getType() == FieldType.SEARCH_AS_YOU_TYPE && fields.containsKey(path + "._index_prefix")) {
+            throw definedTwice(path + "._index_prefix");
+        }
+        if (path.endsWith(".")
+                && fields.containsKey(path.substring(0, Math.max(0, path.lastIndexOf('.', path.length() - 2))))) {
+            throw definedTwice(path);
+        }
     }
 
     private void checkAlias(String alias, String path) {
@@ -193,6 +207,10 @@ public final class MappingRules {
                 throw illegalArgument("[copy_to] may not be used to copy to a multi-field: [" + target + "]");
             }
         }
+    }
+
+    private static SearchException definedTwice(String path) {
+        return parsingError("Field [" + path + "] is defined more than once");
     }
 
     private static SearchException parsingError(String reason) {

@@ -34,6 +34,8 @@ class LastCopyTest extends SharedClusterTest {
         rest.post("/books/_clone/clone?wait_for_active_shards=0", "{\"settings\": " + NOWHERE + "}");
         assertBadRequest("DELETE", "/books", "", "unfinished resize");
         assertBadRequest("POST", "/_aliases", REMOVE, "unfinished resize");
+        assertBadRequest(
+                "PUT", "/books/_mapping", "{\"properties\": {\"x\": {\"type\": \"ip\"}}}", "unfinished resize");
         rest.ok("DELETE", "/books,clone", "");
     }
 

@@ -8,6 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An odd document is refused, or comes back as it was written. It harms no other one. */
 class OddSourceTest extends SharedClusterTest {
@@ -62,11 +64,15 @@ class OddSourceTest extends SharedClusterTest {
         assertUnchanged("{\"a\":{\"c.x\":%d}}");
     }
 
-    @Test
-    void aMultiFieldWithThePathOfAnotherField() {
-        create("{\"disable_objects\": true, \"properties\": {\"a.b.c\": {\"type\": \"long\"}}}");
-        assertBadRequest("PUT", "/odd/_mapping", """
-                {"disable_objects": true, "properties": {"a": {"type": "keyword",
-                 "fields": {"b": {"type": "keyword", "fields": {"c": {"type": "keyword"}}}}}}}""", "more than once");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a.b.c           | "keyword", "fields": {"b": {"type": "keyword", "fields": {"c": {"type": "keyword"}}}}
+            a._index_prefix | "search_as_you_type"
+            a#x             | "join", "relations": {"x.millis.": "c"}
+            """)
+    void aNewFieldThatTakesThePathOfAnother(String path, String type) {
+        String mapping = "{\"disable_objects\": true, \"properties\": {\"%s\": {\"type\": %s}}}";
+        create(mapping.formatted(path, "\"date_nanos\""));
+        assertBadRequest("PUT", "/odd/_mapping", mapping.formatted("a", type), "more than once");
     }
 }
