@@ -29,11 +29,34 @@ int64_t Shard::flush() {
   return commit(*view());
 }
 
+namespace {
+
+// Whether the commit point and the files of live documents match their checksums. They take one bit for each document.
+bool has_intact_commit(const std::string& directory) {
+  try {
+    for (const std::string& name : list_directory(directory)) {
+      if (name.ends_with(".live")) SectionFile::map(directory + "/" + name)->verify();
+    }
+    return describe_commit(directory).generation() > 0;
+  } catch (const Error&) {
+    return false;
+  }
+}
+
+}  // namespace
+
 int64_t Shard::commit(const View& view) {
   const std::lock_guard committing(commit_mutex_);
+  const bool is_intact = has_intact_commit(directory_);
   std::unique_lock state(state_mutex_);
   check_open_locked();
   if (view.generation < committed_view_) return committed_;
+  if (!is_intact) {  // the memory has their content, so this commit writes all of them again
+    is_commit_stale_ = true;
+    for (const Segment& segment : view.segments) {
+      if (segment.core()->committed()) segment.core()->mark_committed({});
+    }
+  }
   is_commit_stale_ |= tombstones_.prune(wall_millis() - kTombstoneMillis);
   if (view.generation == committed_view_ && !is_commit_stale_) return committed_;
   const Commit commit{commit_generation_ + 1, next_segment_, view.checkpoint, view.segments,

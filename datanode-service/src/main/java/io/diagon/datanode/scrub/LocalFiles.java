@@ -63,7 +63,7 @@ record LocalFiles(ShardStore store, ShardKey key, Budget budget) {
                 .toList();
     }
 
-    static boolean hasSegments(Path directory) {
+    private static boolean hasSegments(Path directory) {
         return names(directory).anyMatch(name -> name.endsWith(".seg"));
     }
 

@@ -199,14 +199,22 @@ public final class ScrubbedCopy {
         }
     }
 
+    /** A commit repairs the commit point and the files of live documents. Damage that outlasts one fails the copy. */
     private void readDisk(IndexShard shard, boolean isPaced) {
-        try {
-            new DiskScrub(node, files(isPaced)).run(_ -> true);
-        } catch (SearchException e) {
-            if (e.code() == ErrorCode.CORRUPT_INDEX) {
-                shard.fail(e);
+        for (boolean isRetry = false; ; isRetry = true) {
+            try {
+                new DiskScrub(node, files(isPaced)).run(_ -> true);
+                return;
+            } catch (SearchException e) {
+                if (e.code() != ErrorCode.CORRUPT_INDEX) {
+                    throw e;
+                }
+                if (isRetry) {
+                    shard.fail(e);
+                    throw e;
+                }
+                shard.maintenance().flush();
             }
-            throw e;
         }
     }
 
@@ -231,12 +239,14 @@ public final class ScrubbedCopy {
         }
     }
 
+    private boolean isSearchNode() {
+        Node own = node.state().get().node(node.nodeId());
+        return own != null && own.getSearchOnly();
+    }
+
     /** Like {@link #mayDelete}, but search replicas and remote snapshots have nothing for a repair. */
     boolean mayDrain() {
-        Node own = node.state().get().node(node.nodeId());
-        return (own != null && own.getSearchOnly())
-                || index().filter(Snapshots::isRemote).isPresent()
-                || mayDelete();
+        return isSearchNode() || index().filter(Snapshots::isRemote).isPresent() || mayDelete();
     }
 
     /**
@@ -271,7 +281,7 @@ public final class ScrubbedCopy {
                         && ShardCopies.isActive(other));
         if (hasReplica
                 || state.featureLevel() < Uploads.SCRUB_LEVEL
-                || !LocalFiles.hasSegments(node.store().engine(key))
+                || isSearchNode()
                 || primary.getAllocationId().equals(verifiedPrimary)) {
             return true;
         }
@@ -348,7 +358,7 @@ public final class ScrubbedCopy {
     }
 
     /**
-     * Reads and repairs the files of a resize's source, and the blobs that it has yet to download. The other copies go
+     * Reads and repairs the files of a resize's source, and the blobs of its remote segments. The other copies go
      * with the source. The shards of one target share the read.
      *
      * @throws SearchException CORRUPT_INDEX or REPOSITORY if damage stays
@@ -358,7 +368,10 @@ public final class ScrubbedCopy {
             return;
         }
         readDisk(source, false);
-        if (!source.settings().isPartial()
+        // The blobs of such a shard were read when its files went, and a second read could take hours.
+        boolean isProven =
+                source.settings().isPartial() && source.remote().isIdle() && !scrub.suspectsDamage(recorded());
+        if (!isProven
                 && source.engine().stats().getRemoteBytes() > 0
                 && !scrub.prove(
                         storage(false),

@@ -47,7 +47,8 @@ final class ShardOpener {
             if (marker.getCause() == CorruptionMarker.Cause.QUARANTINED) {
                 throw markedFailure(ErrorCode.ILLEGAL_STATE, "shard is quarantined on this node", marker);
             }
-            if (!assignment.mayBeEmpty(createEmpty)) {
+            // The masters may count this allocation id as in sync by now, so no empty copy takes it.
+            if (!assignment.mayBeEmpty(createEmpty) || marker.getAllocationId().equals(assignment.allocationId())) {
                 throw markedFailure(ErrorCode.CORRUPT_INDEX, "copy was found damaged", marker);
             }
             store.moveAside(key);

@@ -22,12 +22,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /** The last step of an operation on a repository, which one node does. A second node may repeat it. */
 final class OperationEnd {
     private static final int PARALLEL_READS = 16;
+    private static final int READ_ATTEMPTS = 6;
 
     private static final String BLOB_IS_MISSING = "a blob of the snapshot is missing";
 
@@ -110,17 +113,22 @@ final class OperationEnd {
                 .forEach(shard -> shard.clearManifest().setFailure(BLOB_IS_MISSING));
     }
 
-    /** An outage is no damage, so it makes the node repeat this step. */
+    /** An outage is no damage, so a long one fails the operation, and not the shard. */
     private static boolean isComplete(BlobRepository repository, String manifest) {
         ViewFile file = Manifest.file(manifest);
-        try {
-            Optional<byte[]> bytes = new BlobRanges(repository, () -> {}, _ -> {}).read(file);
-            return bytes.isPresent()
-                    && repository.files().isComplete(repository.files().parse(manifest, bytes.get()));
-        } catch (IOException damaged) {
-            return false;
-        } catch (SearchException e) {
-            throw new SearchException(ErrorCode.NODE_NOT_CONNECTED, "snapshot is not verified yet", e);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                Optional<byte[]> bytes = new BlobRanges(repository, () -> {}, _ -> {}).read(file);
+                return bytes.isPresent()
+                        && repository.files().isComplete(repository.files().parse(manifest, bytes.get()));
+            } catch (IOException damaged) {
+                return false;
+            } catch (SearchException e) {
+                if (e.code() != ErrorCode.REPOSITORY || attempt == READ_ATTEMPTS) {
+                    throw e;
+                }
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(attempt));
+            }
         }
     }
 

@@ -8,10 +8,11 @@ import io.diagon.memory.MemoryAccount;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
-import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -33,7 +34,6 @@ final class JsonMerge {
                             .maxNumberLength(MAX_NUMBER_LENGTH)
                             .build())
                     .build())
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
@@ -65,8 +65,25 @@ final class JsonMerge {
         return 6L * json.size() + VALUE_BYTES * values;
     }
 
+    /** A decimal keeps all digits, but has no negative zero. */
+    private static final class ExactNumbers extends JsonParserDelegate {
+        ExactNumbers(JsonParser parser) {
+            super(parser);
+        }
+
+        @Override
+        public NumberTypeFP getNumberTypeFP() {
+            return getString().startsWith("-0") && getString().matches("-[0.]+")
+                    ? NumberTypeFP.DOUBLE64
+                    : NumberTypeFP.BIG_DECIMAL;
+        }
+    }
+
     private ObjectNode object(ByteString json) {
-        JsonNode node = mapper.readTree(json.newInput());
+        JsonNode node;
+        try (JsonParser parser = new ExactNumbers(mapper.createParser(json.newInput()))) {
+            node = mapper.readTree(parser);
+        }
         if (node instanceof ObjectNode object) {
             return object;
         }

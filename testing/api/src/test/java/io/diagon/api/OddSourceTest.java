@@ -49,6 +49,15 @@ class OddSourceTest extends SharedClusterTest {
     }
 
     @Test
+    void theNumbersThatAnUpdateLeavesAlone() {
+        create("{\"dynamic\": false}");
+        rest.put("/odd/_doc/1", "{\"a\":-0.0,\"b\":0.10000000000000000000010}");
+        rest.post("/odd/_update/1", "{\"doc\": {\"c\": 1}}");
+        assertThat(rest.text("GET", "/odd/_source/1", ""))
+                .isEqualTo("{\"a\":-0.0,\"b\":0.10000000000000000000010,\"c\":1}");
+    }
+
+    @Test
     void aZeroByteInAComment() {
         create("{}");
         rest.put("/odd/_doc/1?refresh=true", "{\"a\":1}//\0");

@@ -299,6 +299,16 @@ class ScrubTest {
         assertReadable("logs");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/commit", ".live"})
+    void theOnlyCopyWritesItsCommitAgainFromMemory(String name) {
+        String node = create("\"number_of_replicas\": 0");
+        flipBit(bySize(directory(node), name).getFirst());
+        scrubEvery("1s");
+        Poll.until("a round has passed", () -> Files.exists(directory(node).resolve("scrubbed")));
+        assertReadable("logs");
+    }
+
     private void awaitScrubRepairs(Path... files) {
         List<Integer> intact = Stream.of(files).map(ScrubTest::flipBit).toList();
         scrubEvery("1s");
