@@ -17,6 +17,25 @@ int64_t wall_millis() {
   return duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
 }
 
+// Whether the commit point and the files of live documents are present and intact. They take one bit for each document.
+bool has_intact_commit(const std::string& directory, const std::vector<Segment>& segments) {
+  try {
+    const std::vector<std::string> names = list_directory(directory);
+    for (const Segment& segment : segments) {
+      bool is_missing = segment.core()->committed_deletions().generation != 0;
+      for (const std::string& name : names) {
+        if (!name.starts_with(segment.name()) || !name.ends_with(".live")) continue;
+        SectionFile::map(directory + "/" + name)->verify();
+        is_missing = false;
+      }
+      if (is_missing) return false;
+    }
+    return describe_commit(directory).generation() > 0;
+  } catch (const Error&) {
+    return false;
+  }
+}
+
 }  // namespace
 
 std::shared_ptr<const View> Shard::view() const {
@@ -29,25 +48,9 @@ int64_t Shard::flush() {
   return commit(*view());
 }
 
-namespace {
-
-// Whether the commit point and the files of live documents match their checksums. They take one bit for each document.
-bool has_intact_commit(const std::string& directory) {
-  try {
-    for (const std::string& name : list_directory(directory)) {
-      if (name.ends_with(".live")) SectionFile::map(directory + "/" + name)->verify();
-    }
-    return describe_commit(directory).generation() > 0;
-  } catch (const Error&) {
-    return false;
-  }
-}
-
-}  // namespace
-
 int64_t Shard::commit(const View& view) {
   const std::lock_guard committing(commit_mutex_);
-  const bool is_intact = has_intact_commit(directory_);
+  const bool is_intact = has_intact_commit(directory_, view.segments);
   std::unique_lock state(state_mutex_);
   check_open_locked();
   if (view.generation < committed_view_) return committed_;

@@ -201,6 +201,10 @@ public final class ScrubbedCopy {
 
     /** A commit repairs the commit point and the files of live documents. Damage that outlasts one fails the copy. */
     private void readDisk(IndexShard shard, boolean isPaced) {
+        shard.replicationState().repairRecord();
+        if (!shard.maintenance().uncommitted()) {
+            shard.maintenance().commitAgain(); // only the engine notices a missing file
+        }
         for (boolean isRetry = false; ; isRetry = true) {
             try {
                 new DiskScrub(node, files(isPaced)).run(_ -> true);

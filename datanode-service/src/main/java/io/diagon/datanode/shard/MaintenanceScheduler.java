@@ -127,7 +127,7 @@ public final class MaintenanceScheduler {
         if (isStale.test(Kind.PRUNE_TOMBSTONES)
                 && !isStale.test(Kind.FLUSH)
                 && work.nanosSinceLastWrite() > PRUNE_AFTER.toNanos()) {
-            run(shard, Kind.PRUNE_TOMBSTONES, now, IDLE, work::pruneTombstones);
+            run(shard, Kind.PRUNE_TOMBSTONES, now, IDLE, work::commitAgain);
         }
         // The release of the log syncs it too.
         if (Stream.of(Kind.FLUSH, Kind.STATS, Kind.MERGE, Kind.RELEASE, Kind.PRUNE_TOMBSTONES)

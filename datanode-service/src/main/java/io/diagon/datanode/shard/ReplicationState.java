@@ -1,5 +1,6 @@
 package io.diagon.datanode.shard;
 
+import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.translog.TermHistory;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.ShardRecord;
@@ -98,6 +99,11 @@ public final class ReplicationState {
         if (seqNo >= 0 && !record.committed()) {
             record.require(assignment, true);
         }
+    }
+
+    /** Writes the record again if its file is damaged or missing. Needs no lock. */
+    public void repairRecord() {
+        record.repair();
     }
 
     public TermHistory history() {
@@ -202,6 +208,10 @@ public final class ReplicationState {
             content = content.toBuilder().setAllocationId(as.allocationId()).build();
             history = terms;
             write(as);
+        }
+
+        private synchronized void repair() {
+            store.repairRecord(ShardKey.of(shard));
         }
 
         private synchronized void forget(ShardAssignment as) {

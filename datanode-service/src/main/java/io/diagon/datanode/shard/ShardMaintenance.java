@@ -246,10 +246,10 @@ public final class ShardMaintenance {
     }
 
     /**
-     * Lets the engine commit again if its last commit has expired tombstones. They may take more space than the deleted
-     * documents did.
+     * Lets the engine write its last commit again, if that is damaged or has expired tombstones. Tombstones may take more
+     * space than the deleted documents did.
      */
-    void pruneTombstones() {
+    public void commitAgain() {
         flushLock.lock();
         try {
             var _ = guarded(this::commit);

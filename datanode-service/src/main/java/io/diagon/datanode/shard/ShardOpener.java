@@ -63,6 +63,12 @@ final class ShardOpener {
             }
             known = null;
         }
+        if (known == null
+                && createEmpty
+                && !shard.remote().recorded().getManifest().isEmpty()
+                && Files.exists(store.translog(key))) {
+            store.discard(key); // an interrupted deletion has left the log of another history
+        }
         assignment.requireUsable(known, createEmpty);
         return known;
     }

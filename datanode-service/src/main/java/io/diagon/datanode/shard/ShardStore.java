@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -206,9 +207,21 @@ public final class ShardStore {
     /** Makes the record durable. One thread at a time writes the record of a shard. */
     void write(ShardRecord record) {
         ShardKey key = ShardKey.of(record.getShard());
-        if (record.equals(records.get(key))) {
-            return;
+        if (!record.equals(records.get(key))) {
+            write(key, record);
         }
+    }
+
+    /** Writes the record from the memory if its file is damaged or missing. It counts as a {@link #write}. */
+    void repairRecord(ShardKey key) {
+        try {
+            ChecksummedFile.read(directory(key).resolve(RECORD), ShardRecord.parser());
+        } catch (IOException | SearchException damaged) {
+            Optional.ofNullable(records.get(key)).ifPresent(record -> write(key, record));
+        }
+    }
+
+    private void write(ShardKey key, ShardRecord record) {
         Path directory = directory(key);
         try {
             Files.createDirectories(directory);

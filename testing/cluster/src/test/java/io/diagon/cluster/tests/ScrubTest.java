@@ -300,13 +300,21 @@ class ScrubTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/commit", ".live"})
-    void theOnlyCopyWritesItsCommitAgainFromMemory(String name) {
+    @ValueSource(booleans = {true, false})
+    void theOnlyCopyWritesItsCommitAndItsRecordAgainFromMemory(boolean areMissing) {
         String node = create("\"number_of_replicas\": 0");
-        flipBit(bySize(directory(node), name).getFirst());
+        Path record = directory(node).resolve("shard");
+        int intact = hash(record);
+        Stream.of(
+                        record,
+                        bySize(directory(node), areMissing ? ".live" : "/commit")
+                                .getFirst())
+                .forEach(areMissing ? Directories::remove : ScrubTest::flipBit);
         scrubEvery("1s");
         Poll.until("a round has passed", () -> Files.exists(directory(node).resolve("scrubbed")));
         assertReadable("logs");
+        assertThat(hash(record)).isEqualTo(intact);
+        assertThat(bySize(directory(node), ".live")).hasSize(1);
     }
 
     private void awaitScrubRepairs(Path... files) {
