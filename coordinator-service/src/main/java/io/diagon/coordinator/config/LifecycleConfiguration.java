@@ -107,7 +107,7 @@ class LifecycleConfiguration {
             policy.ifPresent(
                     body -> { // first, so that a repository which never works raises the alert about old snapshots
                         Policy known = cluster.commands().state().policy(Policy.Kind.SNAPSHOT, name);
-                        Json wanted = known == null ? body : keepingStop(body, known);
+                        Json wanted = known == null ? body : SnapshotPolicy.keepingStop(body, known);
                         if (known == null || !known.getDefinition().equals(wanted.toBytes())) {
                             policies.put(Policy.Kind.SNAPSHOT, name, wanted, known == null ? -1 : known.getSeqNo());
                         }
@@ -115,14 +115,6 @@ class LifecycleConfiguration {
             repository.ifPresent(definition -> cluster.repositories().put(definition, true, Duration.ofSeconds(30)));
         });
         return scheduler;
-    }
-
-    /** An operator may have stopped the policy, so that it deletes no snapshot during an accident. */
-    private static Json keepingStop(Json configured, Policy known) {
-        Json stored = Json.parse(known.getDefinition(), MemoryAccount.ofDefinition());
-        return configured.with(
-                "enabled",
-                configured.find("enabled").or(() -> stored.find("enabled")).orElse(null));
     }
 
     private static Optional<Json> json(String text) {

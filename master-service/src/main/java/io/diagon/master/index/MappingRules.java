@@ -58,7 +58,7 @@ public final class MappingRules {
     /** Leaves out the limits of the index's settings, which may have been lowered after the mapping had grown. */
     public static void checkRestored(IndexMapping mapping) {
         String unlimited = Integer.toString(Integer.MAX_VALUE);
-        check(
+        checkStored(
                 mapping,
                 Map.of(
                         IndexSettings.TOTAL_FIELDS_LIMIT.name(), unlimited,
@@ -68,6 +68,11 @@ public final class MappingRules {
 
     /** @param settings the flat index settings */
     static void check(IndexMapping mapping, Map<String, String> settings) {
+        MappingRules rules = checkStored(mapping, settings);
+        rules.fields.forEach(rules::checkHiddenPaths);
+    }
+
+    private static MappingRules checkStored(IndexMapping mapping, Map<String, String> settings) {
         MappingRules rules = new MappingRules(settings);
         for (FieldMapping field : mapping.getPropertiesList()) {
             if (METADATA.contains(field.getName())) {
@@ -92,6 +97,7 @@ public final class MappingRules {
             throw illegalArgument("Limit of nested fields [" + IndexSettings.NESTED_FIELDS_LIMIT.in(settings)
                     + "] has been exceeded");
         }
+        return rules;
     }
 
     private void addAll(List<FieldMapping> siblings, String prefix, int depth, boolean isFlat) {
@@ -106,22 +112,10 @@ public final class MappingRules {
                         + "] has been exceeded due to object field [" + path + "]");
             }
             addAll(field.getPropertiesList(), path + ".", depth + 1, field.getDisableObjects());
-            addMultiFields(path, field);
-        }
-    }
-
-    private void addMultiFields(String parent, FieldMapping field) {
-        for (FieldMapping multiField : field.getFieldsList()) {
-            String path = parent + "." + multiField.getName();
-            // Version 1.0 has stored, and ignores, copy_to in deeper multi-fields.
-            add(
-                    path,
-                    multiFields.contains(parent)
-                            ? multiField.toBuilder().clearCopyTo().build()
-                            : multiField,
-                    false);
-            multiFields.add(path);
-            addMultiFields(path, multiField);
+            for (FieldMapping multiField : field.getFieldsList()) {
+                add(path + "." + multiField.getName(), multiField, false);
+                multiFields.add(path + "." + multiField.getName());
+            }
         }
     }
 
@@ -165,7 +159,20 @@ public final class MappingRules {
             throw illegalArgument("[copy_to] may not be used to copy from a multi-field: [" + path + "]");
         }
         field.getCopyToList().forEach(this::checkCopyTo);
-        // The engine adds hidden fields: NAME._index_prefix, and others of the form NAME.SUFFIX. with a last dot.
+    }
+
+    /**
+     * The engine has more fields than {@link #fields}: deeper multi-fields, {@code NAME._index_prefix}, and some of the
+     * form {@code NAME.SUFFIX.}. Version 1.0 has accepted their paths twice, so a restore skips this check.
+     */
+    private void checkHiddenPaths(String path, FieldMapping field) {
+        for (FieldMapping multiField : field.getFieldsList()) {
+            String inner = path + "." + multiField.getName();
+            if (!fields.getOrDefault(inner, multiField).equals(multiField)) {
+                throw definedTwice(inner);
+            }
+            checkHiddenPaths(inner, multiField);
+        }
         if (field.getType() == FieldType.SEARCH_AS_YOU_TYPE && fields.containsKey(path + "._index_prefix")) {
             throw definedTwice(path + "._index_prefix");
         }

@@ -80,7 +80,7 @@ public record Target(RemoteCluster diagon, Journal journal) {
     /** Deletes the installed definitions that the old cluster no longer has. A kind that could not be listed stays. */
     public void deleteOthers(Catalog all) {
         for (Kind kind : List.of(Kind.values()).reversed()) {
-            if (all.findings().stream().anyMatch(finding -> finding.kind() == kind)) {
+            if (all.findings().stream().anyMatch(finding -> finding.kind() == kind && finding.isBlocking())) {
                 continue;
             }
             for (String key : journal.keys(definitionKey(all.cluster(), kind))) {

@@ -97,8 +97,7 @@ final class PolicyEndpoint implements RestEndpoint {
         policies.put(
                 policy.getKind(),
                 policy.getName(),
-                Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition())
-                        .with("enabled", Json.scalar(Json.Kind.BOOLEAN, Boolean.toString(isEnabled))),
+                SnapshotPolicy.enabled(Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition()), isEnabled),
                 policy.getSeqNo());
         return RestResponse.acknowledged(true);
     }

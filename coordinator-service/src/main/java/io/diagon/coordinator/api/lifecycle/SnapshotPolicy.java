@@ -44,6 +44,9 @@ public record SnapshotPolicy(
         }
     }
 
+    /** This member is null after {@code _stop}, as in OpenSearch. A configuration does not have it. */
+    private static final String STOP_MARK = "enabled_time";
+
     /**
      * The minimum keeps the newest snapshots, and also the newest successful ones. So a series of partial snapshots
      * never displaces the last whole one.
@@ -66,6 +69,24 @@ public record SnapshotPolicy(
             }
             return expired;
         }
+    }
+
+    /**
+     * Returns the configured definition, but stopped if an operator has stopped the stored one. The operator may want to
+     * keep its snapshots during an accident.
+     */
+    public static Json keepingStop(Json configured, Policy stored) {
+        Json known = Json.parse(stored.getDefinition(), MemoryAccount.ofDefinition());
+        return known.members().containsKey(STOP_MARK) && !known.flag("enabled", true)
+                ? enabled(configured, false)
+                : configured;
+    }
+
+    /** The definition after {@code _start} or {@code _stop}. */
+    static Json enabled(Json definition, boolean isEnabled) {
+        return definition
+                .with("enabled", Json.scalar(Json.Kind.BOOLEAN, Boolean.toString(isEnabled)))
+                .with(STOP_MARK, isEnabled ? null : Json.scalar(Json.Kind.NULL, "null"));
     }
 
     public static SnapshotPolicy of(Policy policy) {

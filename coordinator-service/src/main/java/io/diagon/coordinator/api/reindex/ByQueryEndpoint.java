@@ -36,6 +36,7 @@ import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
+import io.diagon.protocol.shard.ShardStats;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult.Outcome;
 import io.diagon.script.ScriptThreads;
@@ -178,6 +179,7 @@ final class ByQueryEndpoint implements RestEndpoint {
                 search.targets().stream().map(SearchRequest.Target::index).toList();
         return stats.ofIndices(watcher.current(), indices).byIndex().values().stream()
                 .flatMap(List::stream)
+                .filter(ShardStats::hasEngine)
                 .collect(Collectors.toMap(
                         copy -> ShardKey.of(copy.getShard()),
                         copy -> copy.getEngine().getMaxSeqNo(),

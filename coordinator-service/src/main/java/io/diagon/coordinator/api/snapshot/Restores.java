@@ -18,10 +18,12 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.GlobalState;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.RestoreCommand;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.lifecycle.ManagedIndex;
+import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.RecoverySource;
 import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.security.SecurityResource;
@@ -84,7 +86,8 @@ public final class Restores {
         Snapshot snapshot = repositories.readable(repository, name);
         SnapshotMetadata metadata = repositories.metadata(repository, snapshot);
         SnapshotMetadata named = NamedResources.select(metadata, body, access);
-        RestoreCommand.Builder command = RestoreCommand.newBuilder().setGlobal(named.getGlobal());
+        RestoreCommand.Builder command =
+                RestoreCommand.newBuilder().setGlobal(withoutPresentSnapshotPolicies(named.getGlobal(), body));
         Map<String, Snapshot.Index> entries =
                 snapshot.getIndicesList().stream().collect(Collectors.toMap(Snapshot.Index::getName, entry -> entry));
         Map<String, IndexMetadata> saved =
@@ -112,6 +115,19 @@ public final class Restores {
             NamedResources.require(security).restore(resources);
         }
         return List.copyOf(names);
+    }
+
+    /** An old definition could lift a stop, or shorten a retention. So only a request for this kind replaces one. */
+    private GlobalState withoutPresentSnapshotPolicies(GlobalState global, Json body) {
+        boolean isAsked = !body.valuesAt("resources.sm_policies").isEmpty();
+        return global.toBuilder()
+                .clearPolicies()
+                .addAllPolicies(global.getPoliciesList().stream()
+                        .filter(policy -> isAsked
+                                || policy.getKind() != Policy.Kind.SNAPSHOT
+                                || commands.state().policy(policy.getKind(), policy.getName()) == null)
+                        .toList())
+                .build();
     }
 
     /** A closed index passes its data stream on to its successor, and its aliases unless the snapshot brings them. */
