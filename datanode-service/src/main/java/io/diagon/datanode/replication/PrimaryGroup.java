@@ -1,6 +1,7 @@
 package io.diagon.datanode.replication;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Uploads;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.cluster.MasterGateway;
 import io.diagon.datanode.shard.IndexShard;
@@ -100,6 +101,10 @@ public final class PrimaryGroup {
         if (stopped != null || !state.newerThan(applied)) {
             return;
         }
+        // A search replica may have started by an earlier primary or by the idle mark, and its report may be under way.
+        boolean inheritsSearchReplicas = applied.indexByUuid(shard.id().getIndexUuid())
+                .map(index -> Uploads.isIdle(index, shard.id().getNumber()))
+                .orElse(true);
         applied = state;
         active.set(started, copies, state.dataNodes(false).size());
         tracker.apply(
@@ -121,7 +126,7 @@ public final class PrimaryGroup {
             return gone;
         });
         for (Follower follower : followers) {
-            if (follower.searchOnly() && follower.started()) {
+            if (follower.searchOnly() && (follower.started() || inheritsSearchReplicas)) {
                 searching.add(follower.allocationId());
             }
             if (follower.searchOnly() || tracker.isTracked(follower.allocationId())) {

@@ -60,6 +60,9 @@ final class SimulatedClients {
     }
 
     void writeAndRead() {
+        if (!cluster.keepsPromises()) {
+            return;
+        }
         int shard = time.draw(cluster.index().getNumberOfShards());
         RefreshPolicy refresh = !time.chance(refreshesInThousand)
                 ? RefreshPolicy.NONE

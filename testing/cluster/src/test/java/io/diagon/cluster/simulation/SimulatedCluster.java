@@ -95,9 +95,9 @@ final class SimulatedCluster {
         return wasOwner;
     }
 
-    void takeOver() {
+    boolean takeOver() {
         wasOwner = true;
-        execute(command -> command.getStartOperationBuilder()
+        return execute(command -> command.getStartOperationBuilder()
                 .setId("take-over-" + time.millis())
                 .setRepository(SimulatedBucket.REPOSITORY.getName())
                 .getTakeOverBuilder()
@@ -120,17 +120,20 @@ final class SimulatedCluster {
         }
     }
 
-    /** Sends the command of an operator once. The masters may refuse it. */
-    void execute(Consumer<ClusterCommand.Builder> content) {
+    /** Sends the command of an operator once. Returns whether the masters have answered without a refusal. */
+    boolean execute(Consumer<ClusterCommand.Builder> content) {
         ClusterCommand.Builder command =
                 ClusterCommand.newBuilder().setClusterUuid(masters.state().clusterUuid());
         content.accept(command);
         try {
-            MasterServiceGrpc.newBlockingStub(Simulation.current().network.channel(masters.address()))
+            return !MasterServiceGrpc.newBlockingStub(
+                            Simulation.current().network.channel(masters.address()))
                     .withDeadlineAfter(Duration.ofSeconds(10))
-                    .execute(command.build());
+                    .execute(command.build())
+                    .hasFailure();
         } catch (StatusRuntimeException e) {
             Simulation.note("command failed", e.getMessage());
+            return false;
         }
     }
 

@@ -91,12 +91,14 @@ final class Simulation {
 
     /** The blobs of a deleted index go, unless a snapshot may name them. */
     private void requireSweep(SimulatedCluster cluster) {
-        cluster.takeOver();
-        cluster.deleteIndex();
-        for (long end = time.millis() + SimulatedCluster.HEALING_MILLIS;
-                bucket.has("indices") && !bucket.has("snapshots");
-                time.sleep(1000)) {
+        long end = time.millis() + SimulatedCluster.HEALING_MILLIS;
+        while (cluster.keepsPromises() || (bucket.has("indices") && !bucket.has("snapshots"))) {
             Invariant.require(time.millis() < end, "the blobs of a deleted index stay");
+            // The masters refuse these commands during an election or a snapshot.
+            if (cluster.keepsPromises() && cluster.takeOver()) {
+                cluster.deleteIndex();
+            }
+            time.sleep(1000);
         }
     }
 
