@@ -269,10 +269,13 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
      * @param policy missing: the index has none, and gets none from a template
      */
     public void startPolicy(JsonNode policy) {
-        String wanted = policy.toString();
-        if (get("policy").isString() && wanted.equals(get("policy").asString())) {
-            return;
+        if (!get("policy").isString() || !policy.toString().equals(get("policy").asString())) {
+            restartPolicy(policy);
         }
+    }
+
+    /** Also if the index has this policy already, because it keeps the definition of the time when it got it. */
+    public void restartPolicy(JsonNode policy) {
         diagon.call("POST", "/_plugins/_ism/remove" + Kind.INDEX.path(name), null);
         if (!policy.isMissingNode()) {
             Response response = diagon.send("POST", "/_plugins/_ism/add" + Kind.INDEX.path(name), policy);
@@ -281,6 +284,6 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
                 return;
             }
         }
-        put("policy", wanted);
+        put("policy", policy.toString());
     }
 }

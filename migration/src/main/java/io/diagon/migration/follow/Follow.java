@@ -114,7 +114,7 @@ public final class Follow {
         workers.forEach(target.indices(), TargetIndex::resume);
         workers.forEach(
                 catalog.indices().stream().filter(this::isFollowed).toList(),
-                index -> target.index(index.name()).startPolicy(index.policy()));
+                index -> target.index(index.name()).restartPolicy(index.policy()));
         target.resumePolicies();
         Objects.requireNonNull(ledger).delete();
         target.journal().removeAll("");

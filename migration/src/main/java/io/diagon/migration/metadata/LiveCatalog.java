@@ -24,10 +24,10 @@ public final class LiveCatalog {
         PluginApi plugins = new PluginApi(cluster, new ArrayList<>());
         ClusterMetadata global = new ClusterMetadata(metadata);
         List<Definition> definitions = global.definitions();
-        Map<String, JsonNode> versions = new HashMap<>();
+        ObjectNode policies = Response.JSON.createObjectNode();
         for (JsonNode page : pages(plugins, "/_plugins/_ism/policies", "total_policies")) {
             page.path("policies")
-                    .forEach(policy -> versions.put(policy.path("_id").asString(), policy.path("_seq_no")));
+                    .forEach(policy -> policies.set(policy.path("_id").asString(), policy.deepCopy()));
             page.path("policies")
                     .forEach(policy -> definitions.add(new Definition(
                             Kind.POLICY,
@@ -37,14 +37,18 @@ public final class LiveCatalog {
         Map<String, JsonNode> managed = new HashMap<>();
         pages(plugins, "/_plugins/_ism/explain", "total_managed_indices")
                 .forEach(page -> page.forEachEntry((name, explanation) -> {
-                    if (runsNewestVersion(explanation, versions)) {
+                    if (!isHalted(explanation)
+                            && runsNewestVersion(
+                                    explanation,
+                                    policies,
+                                    metadata.path("indices").path(name))) {
                         managed.put(name, explanation);
                     } else {
                         plugins.findings()
                                 .add(Finding.skipped(
                                         Kind.POLICY,
                                         "of " + name,
-                                        "the index runs an older version of it, or has failed"));
+                                        "the index runs an older version of it, or is halted"));
                     }
                 }));
         definitions.addAll(SecurityDefinitions.read(plugins, selection.usersFile()));
@@ -68,12 +72,21 @@ public final class LiveCatalog {
     }
 
     /** Diagon gets only the newest version, which may delete the index earlier. */
-    private static boolean runsNewestVersion(JsonNode explanation, Map<String, JsonNode> versions) {
+    private static boolean runsNewestVersion(JsonNode explanation, JsonNode policies, JsonNode index) {
+        JsonNode policy = policies.path(explanation.path("policy_id").asString(""));
         JsonNode version = explanation.path("policy_seq_no");
-        return !explanation.at("/action/failed").asBoolean(false)
-                && (!version.isNumber()
-                        || version.equals(
-                                versions.get(explanation.path("policy_id").asString(""))));
+        if (version.asLong(0) < 0) { // older versions of OpenSearch show this for a policy from a template
+            return policy.at("/policy/last_updated_time").asLong(Long.MAX_VALUE)
+                    <= index.at("/settings/index/creation_date").asLong(0);
+        }
+        return !version.isNumber() || version.equals(policy.path("_seq_no"));
+    }
+
+    private static boolean isHalted(JsonNode explanation) {
+        return explanation.at("/action/failed").asBoolean(false)
+                || explanation.at("/retry_info/failed").asBoolean(false)
+                || (!explanation.path("enabled").asBoolean(true)
+                        && !explanation.path("policy_completed").asBoolean(false));
     }
 
     private static JsonNode policy(JsonNode explanation) {

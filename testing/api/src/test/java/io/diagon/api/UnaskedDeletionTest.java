@@ -66,6 +66,8 @@ class UnaskedDeletionTest extends SharedClusterTest {
                    "transitions": [{"state_name": "a", "conditions": [{"min_index_age": "30d"}]}]}]}}
             PUT  | /_plugins/_ism/policies/unset | {"policy": {"default_state": "a", "states": [{"name": "a", \
                    "transitions": [{"state_name": "a", "conditions": {}}]}]}}
+            PUT  | /_plugins/_ism/policies/late | {"policy": {"default_state": "a", "states": [{"name": "a", \
+                   "actions": [{"delete": {}}, {"snapshot": {"repository": "unasked", "snapshot": "s"}}]}]}}
             """)
     void aMalformedRequestIsNotWidened(String method, String path, String body) {
         rest.put("/meant/_doc/1?refresh=true", "{\"n\": 1}");

@@ -123,9 +123,17 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
                 .orElse(new State(List.of(), List.of()));
     }
 
-    /** Also refuses conditions that always hold. They come from unset variables, but stored policies may have them. */
+    /** Also refuses the mistakes that delete an index too early. Stored policies may have them. */
     static IndexPolicy parseNew(Json policy) {
         IndexPolicy parsed = parse(policy);
+        parsed.states.forEach((name, state) -> {
+            int deletion = state.actions.stream().map(Step::name).toList().indexOf("delete");
+            if (deletion >= 0 && (deletion < state.actions.size() - 1 || !state.transitions.isEmpty())) {
+                throw policy.error(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "State=" + name + " must have no action or transition after a delete action");
+            }
+        });
         for (Json transition : policy.valuesAt("states.transitions")) {
             boolean isEmpty = transition
                     .find("conditions")

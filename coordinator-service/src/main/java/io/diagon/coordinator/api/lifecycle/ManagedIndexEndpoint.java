@@ -151,7 +151,8 @@ final class ManagedIndexEndpoint implements RestEndpoint {
         body.allowOnly("retry", "state");
         resolve(request).stream()
                 .filter(index -> index.getManaged().hasPolicy())
-                .forEach(index -> IndexPolicy.of(index.getManaged().getPolicy()).authorize(index, request.access()));
+                .forEach(index -> IndexPolicy.ifValid(index.getManaged().getPolicy())
+                        .ifPresent(policy -> policy.authorize(index, request.access())));
         return update(request, _ -> true, managed -> {
             require(managed.getFailed(), "This index is not in failed state.");
             ManagedIndex.Builder next = managed.toBuilder()

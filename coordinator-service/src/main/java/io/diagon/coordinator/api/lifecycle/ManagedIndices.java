@@ -166,7 +166,9 @@ public final class ManagedIndices {
 
     private ManagedIndex.Builder step(IndexMetadata index, ManagedIndex managed) {
         IndexPolicy policy = IndexPolicy.ifValid(managed.getPolicy()).orElse(null);
-        if (policy == null) {
+        if (policy == null
+                || (managed.hasNextPolicy()
+                        && IndexPolicy.ifValid(managed.getNextPolicy()).isEmpty())) {
             return managed.toBuilder()
                     .setFailed(true)
                     .setMessage("The policy is malformed. Remove it from the index, and store it again");

@@ -197,7 +197,9 @@ public final class BulkExecutor {
     /** As in OpenSearch, the pipelines of an update get the merged document here, but only the upsert in a bulk. */
     public BulkItemResponse execute(BulkItem item, BulkOptions options) {
         if (item.operation().getType() == WriteOperation.Type.UPDATE
-                && !new IndexPipelines(watcher.current()).of(item.index()).equals(IndexPipelines.Names.NONE)) {
+                && !new IndexPipelines(watcher.current())
+                        .of(options.access().inTenant(item.index()))
+                        .equals(IndexPipelines.Names.NONE)) {
             return updates.update(
                     authorized(List.of(item), options).getFirst(),
                     options,
