@@ -6,7 +6,9 @@ import io.diagon.protocol.view.ViewFile;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Functions on the files of a view. */
@@ -52,5 +54,14 @@ public final class ViewFiles {
     /** The random part of the name. A resize changes only the number before it. */
     private static String contentId(ViewFile file) {
         return file.getName().substring(file.getName().indexOf('-') + 1);
+    }
+
+    /** Whether a copy's view has the operations of the uploaded one, and needs no blob that the sweep may delete. */
+    public static boolean mayStandFor(ShardView own, ShardView uploaded) {
+        Set<BlobLocation> named =
+                uploaded.getSegmentsList().stream().map(ViewFile::getLocation).collect(Collectors.toSet());
+        return own.getCheckpoint() == uploaded.getCheckpoint()
+                && own.getSegmentsList().stream()
+                        .allMatch(file -> !file.hasLocation() || named.contains(file.getLocation()));
     }
 }

@@ -180,7 +180,7 @@ final class UploadSchedule {
                             shard.maintenance().refreshUncounted();
                         }
                     }
-                    return shard.maintenance().share();
+                    return shard.maintenance().shareCommitted();
                 },
                 List.of());
         behindSince =

@@ -212,9 +212,14 @@ public final class ShardMaintenance {
      * flush lock.
      */
     private long commit() {
-        assert flushLock.isHeldByCurrentThread();
         long seen = segmentChanges.get();
         refreshUncounted();
+        return commitView(seen);
+    }
+
+    /** @param seen the changes of segments that the current view has */
+    private long commitView(long seen) {
+        assert flushLock.isHeldByCurrentThread();
         try (EngineView view = engine.acquireView()) {
             awaitGlobalCheckpoint(view.checkpoint());
             engine.commit(view);
@@ -302,6 +307,26 @@ public final class ShardMaintenance {
             view.close();
             throw e;
         }
+    }
+
+    /**
+     * Like {@link #share}, and commits without a refresh. A crash deletes uncommitted segments, and the copy may then
+     * start from their blobs, which nobody has read. On a full disk it only shares, because an upload can free space.
+     */
+    public SharedView shareCommitted() {
+        SharedView view = share();
+        flushLock.lock();
+        try {
+            var _ = guarded(() -> commitView(committedSegmentChanges));
+        } catch (RuntimeException e) {
+            if (!(e instanceof SearchException known && known.code() == ErrorCode.DISK_FULL)) {
+                view.close();
+                throw e;
+            }
+        } finally {
+            flushLock.unlock();
+        }
+        return view;
     }
 
     /** Deletes the files of the segments that have a location in the view. Reads then take their pages from there. */

@@ -51,7 +51,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Opens the engine of a copy from the newest of its sources: its commit, the recorded manifest, or the
@@ -172,24 +172,11 @@ public final class RecoverySources implements ShardSource {
                             .build());
         }
         ShardView view = recordedManifest(shard.index(), shard.id().getNumber()).view();
-        if (isCommitted(view, commit)) {
+        if (ViewFiles.mayStandFor(commit, view)) {
             return engines.open(directory, config); // it writes nothing, so a cold search works on a full disk
         }
         return cache.withTemporaryDirectory(
                 incoming -> openView(shard, config, prepareFor(shard, view, incoming), incoming));
-    }
-
-    /** Whether the commit has the same operations in the same segments, and its remote ones are in the same blobs. */
-    private static boolean isCommitted(ShardView view, ShardView commit) {
-        return commit.getCheckpoint() == view.getCheckpoint()
-                && commit.getSegmentsCount() == view.getSegmentsCount()
-                && IntStream.range(0, view.getSegmentsCount()).allMatch(i -> {
-                    ViewFile own = commit.getSegments(i);
-                    return own.getName().equals(view.getSegments(i).getName())
-                            && (!own.hasLocation()
-                                    || own.getLocation()
-                                            .equals(view.getSegments(i).getLocation()));
-                });
     }
 
     /** Commits the view, so that the log can continue after it. */
@@ -220,9 +207,15 @@ public final class RecoverySources implements ShardSource {
     private ShardView prepareFor(IndexShard shard, ShardView view, Path incoming) {
         Set<String> names =
                 view.getSegmentsList().stream().map(ViewFile::getName).collect(Collectors.toSet());
-        if (!shard.assignment().searchOnly()
-                && NativeShardEngine.describeCommit(shard.store().engine(shard.key())).getSegmentsList().stream()
-                        .anyMatch(own -> !own.hasLocation() && !names.contains(own.getName()))) {
+        Path engine = shard.store().engine(shard.key());
+        ShardView commit = NativeShardEngine.describeCommit(engine);
+        boolean dropsSegments = commit.getGeneration() == 0
+                ? Stream.ofNullable(engine.toFile().list())
+                        .flatMap(Stream::of)
+                        .anyMatch(names::contains) // its commit is lost
+                : commit.getSegmentsList().stream()
+                        .anyMatch(own -> !own.hasLocation() && !names.contains(own.getName()));
+        if (dropsSegments && !shard.assignment().searchOnly()) {
             shard.store().keepSpare(shard.key());
         }
         if (view.hasDeletions()) {

@@ -65,7 +65,9 @@ enum Rule {
             "LOG.debug(\"report was not delivered [{}]\", key, e);",
             "new java.util.concurrent.Semaphore(0).acquireUninterruptibly();"),
     UPLOAD_ONLY_ACKNOWLEDGED_VIEWS(
-            "datanode/shard/ShardMaintenance", "awaitGlobalCheckpoint(view.summary().getCheckpoint());", ""),
+            "datanode/remote/UploadSchedule",
+            "return shard.maintenance().shareCommitted()",
+            "shard.remote().resume(); return io.diagon.datanode.shard.SharedView.of(shard.engine())"),
     RECORD_ONLY_IN_THE_TERM("master/index/UploadChanges", "&& index.getPrimaryTerms(shard) == term", ""),
     START_FROM_THE_NEWER_VIEW(
             "datanode/shard/ShardAssignment",

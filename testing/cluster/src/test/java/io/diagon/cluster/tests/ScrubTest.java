@@ -124,6 +124,23 @@ class ScrubTest {
         NODES.forEach(this::assertReadable);
     }
 
+    @Test
+    @Tag("full")
+    void anUploadedSegmentOutlivesACrashUntilItsBlobIsRead() {
+        String node = createIdle();
+        rest.put("/logs/_settings", "{\"store.data_locality\": \"partial\"}");
+        awaitNoSegments(node);
+        rest.put("/logs/_settings", "{\"remote_store.idle_after\": \"-1\"}");
+        rest.post("/logs/_update_by_query?refresh=true&max_docs=150", "");
+        expected = documents("logs");
+        List<Path> earlier = blobs();
+        snapshot("uploads");
+        cluster.killNode(node);
+        blobs().stream().filter(blob -> !earlier.contains(blob)).forEach(ScrubTest::flipBit);
+        cluster.startNodes(node);
+        assertReadable("logs");
+    }
+
     private String failOverWithADamagedBlob() {
         String node = createIdle();
         flipBit(blobs().getLast());
