@@ -213,8 +213,9 @@ final class Faults {
             case RESTORED_MASTERS -> {
                 if (!hasRestored && time.chance(500)) {
                     hasRestored = true;
-                    cluster.masters.restore(cluster.masters.someBackup(), Duration.ofMinutes(2), millis / 3);
-                    outside.spawn(millis + 2000, () -> {
+                    // A restore takes longer than the last message of the lost masters.
+                    cluster.masters.restore(cluster.masters.someBackup(), Duration.ofMinutes(2), 3000 + millis / 3);
+                    outside.spawn(millis + 5000, () -> {
                         if (isActive) {
                             cluster.takeOver();
                         }
