@@ -7,6 +7,7 @@ import io.diagon.membership.Membership;
 import io.diagon.protocol.cluster.WatchStateRequest;
 import io.diagon.protocol.cluster.WatchStateResponse;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -87,8 +88,15 @@ public final class ClusterStateWatcher implements AutoCloseable {
                     .setPosition(membership.position(known))
                     .setWaitMillis(POLL.toMillis())
                     .build();
-            WatchStateResponse response =
-                    master.call(POLL.plus(RESPONSE_TIME), Duration.ZERO, stub -> stub.watchState(request));
+            WatchStateResponse response = master.call(POLL.plus(RESPONSE_TIME), Duration.ZERO, stub -> {
+                WatchStateResponse answer = stub.watchState(request);
+                // After a pause, the answer may come from masters that are lost. Their successors would refuse this
+                // node for it.
+                return Objects.requireNonNull(stub.getCallOptions().getDeadline())
+                                .isExpired()
+                        ? WatchStateResponse.getDefaultInstance()
+                        : answer;
+            });
             ClusterState newest = known.updated(response).orElse(null);
             if (newest == null) {
                 store.accept(known);

@@ -213,9 +213,9 @@ final class Faults {
             case RESTORED_MASTERS -> {
                 if (!hasRestored && time.chance(500)) {
                     hasRestored = true;
-                    // A restore takes longer than the last message of the lost masters.
-                    cluster.masters.restore(cluster.masters.someBackup(), Duration.ofMinutes(2), 3000 + millis / 3);
-                    outside.spawn(millis + 5000, () -> {
+                    // A restore takes longer than a poll of the lost masters.
+                    cluster.masters.restore(cluster.masters.someBackup(), Duration.ofMinutes(2), 6000);
+                    outside.spawn(millis + 7000, () -> {
                         if (isActive) {
                             cluster.takeOver();
                         }
