@@ -163,6 +163,9 @@ public final class RecoverySources implements ShardSource {
             return engines.open(directory, config);
         }
         ShardView commit = NativeShardEngine.describeCommit(directory);
+        if (config.getCommitted() && !recorded.getMark().getIdle() && isLost(commit, directory)) {
+            throw new SearchException(ErrorCode.CORRUPT_INDEX, "commit is missing [" + directory + "]");
+        }
         if (!shard.assignment().needsManifest(commit, maxSeqNo, recorded)) {
             // A copy that was never resumed has no commit.
             return engines.open(
@@ -173,10 +176,24 @@ public final class RecoverySources implements ShardSource {
         }
         ShardView view = recordedManifest(shard.index(), shard.id().getNumber()).view();
         if (ViewFiles.mayStandFor(commit, view)) {
-            return engines.open(directory, config); // it writes nothing, so a cold search works on a full disk
+            // It writes nothing, so a cold search works on a full disk.
+            ShardEngine own = engines.open(directory, config);
+            if (config.getDropDamagedSegments()
+                    || own.stats().getDocs() >= recorded.getSummary().getDocs()) {
+                return own;
+            }
+            own.close(); // a salvage has dropped a segment that the manifest has
         }
         return cache.withTemporaryDirectory(
                 incoming -> openView(shard, config, prepareFor(shard, view, incoming), incoming));
+    }
+
+    /** Whether the directory has files of a commit, but no commit point. They may be newer than the manifest. */
+    private static boolean isLost(ShardView commit, Path directory) {
+        return commit.getGeneration() == 0
+                && Stream.ofNullable(directory.toFile().list())
+                        .flatMap(Stream::of)
+                        .anyMatch(name -> name.endsWith(".seg") || name.endsWith(".live"));
     }
 
     /** Commits the view, so that the log can continue after it. */
@@ -209,11 +226,8 @@ public final class RecoverySources implements ShardSource {
                 view.getSegmentsList().stream().map(ViewFile::getName).collect(Collectors.toSet());
         Path engine = shard.store().engine(shard.key());
         ShardView commit = NativeShardEngine.describeCommit(engine);
-        boolean dropsSegments = commit.getGeneration() == 0
-                ? Stream.ofNullable(engine.toFile().list())
-                        .flatMap(Stream::of)
-                        .anyMatch(names::contains) // its commit is lost
-                : commit.getSegmentsList().stream()
+        boolean dropsSegments = isLost(commit, engine)
+                || commit.getSegmentsList().stream()
                         .anyMatch(own -> !own.hasLocation() && !names.contains(own.getName()));
         if (dropsSegments && !shard.assignment().searchOnly()) {
             shard.store().keepSpare(shard.key());
@@ -351,8 +365,10 @@ public final class RecoverySources implements ShardSource {
                 if (!copy.assignment().primary()) {
                     barrier.await(copy);
                 }
-                commits.add(copy.maintenance().holdCommit(shard.assignment().allocationId()));
+                // The read skips a segment that a merge replaces meanwhile, so only a later commit is proven.
+                copy.maintenance().holdCommit(shard.assignment().allocationId()).close();
                 scrubber.of(copy.key()).requireIntactFor(index, copy);
+                commits.add(copy.maintenance().holdCommit(shard.assignment().allocationId()));
                 request.addSourceDirectories(
                         commits.getLast().directory().toAbsolutePath().toString());
             }

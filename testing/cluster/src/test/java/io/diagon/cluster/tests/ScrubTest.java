@@ -141,6 +141,19 @@ class ScrubTest {
         assertReadable("logs");
     }
 
+    @Test
+    @Tag("full")
+    void aCopyWithoutItsCommitDoesNotGoBackToItsLastUpload() {
+        String node = create(BUCKET + ", \"number_of_replicas\": 0");
+        snapshot("uploads");
+        rest.put("/logs/_doc/later", "{}");
+        rest.post("/logs/_flush", "");
+        cluster.killNode(node);
+        Directories.remove(directory(node).resolve("engine/commit"));
+        cluster.startNodes(node);
+        assertThat(health("logs")).isEqualTo("red");
+    }
+
     private String failOverWithADamagedBlob() {
         String node = createIdle();
         flipBit(blobs().getLast());
