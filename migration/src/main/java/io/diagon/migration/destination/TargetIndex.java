@@ -276,6 +276,11 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
 
     /** Also if the index has this policy already, because it keeps the definition of the time when it got it. */
     public void restartPolicy(JsonNode policy) {
+        if (policy.isMissingNode()
+                && get("policy").isString()
+                && get("policy").asString().isEmpty()) {
+            return; // any policy that the index has now comes from the user
+        }
         diagon.call("POST", "/_plugins/_ism/remove" + Kind.INDEX.path(name), null);
         if (!policy.isMissingNode()) {
             Response response = diagon.send("POST", "/_plugins/_ism/add" + Kind.INDEX.path(name), policy);

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
@@ -165,6 +166,18 @@ public final class Follow {
         return new Round(operations, hasChanged || operations > 0, differences);
     }
 
+    /** The journal also has the indices of earlier copies, which the user may have deleted in the old cluster since. */
+    private Stream<TargetIndex> selectedCopies(Catalog all) {
+        return target.indices().stream().filter(copy -> {
+            var start = copy.start().orElseThrow();
+            List<String> names = Stream.of(copy.name(), start.dataStream())
+                    .filter(name -> !name.isEmpty())
+                    .toList();
+            return start.cluster().equals(all.cluster())
+                    && selection.skips(names).isEmpty();
+        });
+    }
+
     private boolean isFollowed(OldIndex index) {
         return target.index(index.name())
                         .start()
@@ -233,16 +246,15 @@ public final class Follow {
         Set<String> aliasNames = catalog.indices().stream()
                 .flatMap(index -> index.aliases().propertyNames().stream())
                 .collect(Collectors.toSet());
-        target.indices().stream()
-                .filter(copy -> aliasNames.contains(copy.name())
-                        && copy.start().orElseThrow().cluster().equals(all.cluster()))
+        selectedCopies(all)
+                .filter(copy -> aliasNames.contains(copy.name()))
                 .forEach(copy -> delete(copy, "has replaced it by an alias"));
-        deleted = target.indices().stream()
-                .filter(copy -> !names.contains(copy.name())
-                        && copy.start().orElseThrow().cluster().equals(all.cluster()))
-                .toList();
+        deleted =
+                selectedCopies(all).filter(copy -> !names.contains(copy.name())).toList();
         deleted.forEach(copy -> report.add(Finding.skipped(
-                Kind.INDEX, copy.name(), "the old cluster has deleted it. --finish deletes it in Diagon")));
+                Kind.INDEX,
+                copy.name(),
+                "the old cluster has deleted it. --finish deletes it in Diagon, unless --exclude names it")));
         target.install(catalog, this::follow, report);
         target.deleteOthers(all);
         Map<String, JsonNode> aliases = new HashMap<>();

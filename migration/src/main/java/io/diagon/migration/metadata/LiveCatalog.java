@@ -90,12 +90,17 @@ public final class LiveCatalog {
     }
 
     private static JsonNode policy(JsonNode explanation) {
-        if (!explanation.path("policy_id").isString()) {
+        // OpenSearch shows no state for a completed policy, and during a transition.
+        if (!explanation.path("policy_id").isString()
+                || explanation.path("policy_completed").asBoolean(false)) {
             return MissingNode.getInstance();
         }
         ObjectNode policy = Response.JSON.createObjectNode().set("policy_id", explanation.path("policy_id"));
         explanation.at("/state/name").asOptional().ifPresent(state -> policy.set("state", state));
         explanation.at("/state/start_time").asOptional().ifPresent(time -> policy.set("start_time", time));
+        if (explanation.path("transition_to").isString()) {
+            policy.set("state", explanation.path("transition_to"));
+        }
         return policy;
     }
 }

@@ -37,10 +37,15 @@ public record Selection(List<String> indices, List<String> excluded, List<String
 
     /** A backing index goes with its data stream. */
     public Optional<String> skips(OldIndex index) {
-        if (!indices.isEmpty() && index.names().noneMatch(name -> matches(indices, name))) {
+        return skips(index.names().toList());
+    }
+
+    /** @param names of an index, and of its data stream */
+    public Optional<String> skips(List<String> names) {
+        if (!indices.isEmpty() && names.stream().noneMatch(name -> matches(indices, name))) {
             return Optional.of("--index does not name it");
         }
-        return index.names().flatMap(name -> skips(Kind.INDEX, name).stream()).findFirst();
+        return names.stream().flatMap(name -> skips(Kind.INDEX, name).stream()).findFirst();
     }
 
     public boolean allowsPartial(OldIndex index) {

@@ -32,7 +32,8 @@ class MigrationTest extends MigrationCases {
                  "states": [{"name": "hot", "actions": [], "transitions": []}, {"name": "warm", "actions": [], "transitions": []}]}}]}""",
             "/_plugins/_ism/explain", """
                 {".ds-logs-000002": {"policy_id": "ages", "state": {"name": "warm", "start_time": 5000}},
-             ".ds-logs-000003": {"policy_id": "ages", "policy_seq_no": 3}, "total_managed_indices": 2}""",
+             ".ds-logs-000003": {"policy_id": "ages", "policy_seq_no": 3},
+             ".ds-logs-000004": {"policy_id": "ages", "policy_completed": true}, "total_managed_indices": 3}""",
             "/_plugins/_alerting/monitors/_search", "{\"hits\": {\"total\": {\"value\": 2}}}");
 
     @Override
@@ -97,6 +98,10 @@ class MigrationTest extends MigrationCases {
         }
         assertThat(diagon.text("GET", "/_plugins/_ism/explain/.ds-logs-000002", ""))
                 .contains("\"warm\"", "\"rolled_over\":true");
+        assertThat(diagon.get("/_plugins/_ism/explain/.ds-logs-*")
+                        .path("total_managed_indices")
+                        .asInt())
+                .isOne();
         assertThat(diagon.post("/logs/_rollover", "").path("new_index").asString())
                 .isEqualTo(".ds-logs-000005");
     }
@@ -207,10 +212,13 @@ class MigrationTest extends MigrationCases {
 
     @Tag("full")
     @Test
-    void followHidesNoRejectedUpdateAndLeavesNoUnaskedPolicy() throws Exception {
+    void followHidesNoRejectedUpdateAndDeletesNothingUnasked() throws Exception {
         diagon.put("/_plugins/_ism/policies/all", """
                 {"policy": {"default_state": "a", "states": [{"name": "a"}],
                             "ism_template": {"index_patterns": ["strict"]}}}""");
+        old.put("/archive/_doc/1?refresh", "{}");
+        MigrateProcess.run(0, home, "copy", "--from", old.base(), "--to", diagon.base(), "--index", "archive");
+        old.ok("DELETE", "/archive", "");
         old.put("/strict", "{\"mappings\": {\"dynamic\": false}}");
         old.put("/strict/_doc/1?refresh", "{}");
         MigrateProcess.run(0, home, "copy", "--from", old.base(), "--to", diagon.base(), "--index", "strict");
@@ -223,6 +231,7 @@ class MigrationTest extends MigrationCases {
                         .path("total_managed_indices")
                         .asInt())
                 .isZero();
+        diagon.get("/archive/_doc/1");
         old.ok("DELETE", "/strict", "");
     }
 
