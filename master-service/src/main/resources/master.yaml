@@ -25,6 +25,7 @@ spring:
         message:
           max-size: 64MB
       keepalive:
+        time: 60s # closes the connections that a client has given up during a partition
         permit:
           time: 5s
           without-calls: true
