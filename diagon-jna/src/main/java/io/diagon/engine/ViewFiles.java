@@ -56,11 +56,15 @@ public final class ViewFiles {
         return file.getName().substring(file.getName().indexOf('-') + 1);
     }
 
-    /** Whether a copy's view has the operations of the uploaded one, and needs no blob that the sweep may delete. */
-    public static boolean mayStandFor(ShardView own, ShardView uploaded) {
+    /**
+     * Whether a copy has the operations of the uploaded view, and needs no blob that the sweep may delete.
+     *
+     * @param maxSeqNo of its log, which continues its view
+     */
+    public static boolean mayStandFor(ShardView own, long maxSeqNo, ShardView uploaded) {
         Set<BlobLocation> named =
                 uploaded.getSegmentsList().stream().map(ViewFile::getLocation).collect(Collectors.toSet());
-        return own.getCheckpoint() == uploaded.getCheckpoint()
+        return Math.max(own.getCheckpoint(), maxSeqNo) >= uploaded.getCheckpoint()
                 && own.getSegmentsList().stream()
                         .allMatch(file -> !file.hasLocation() || named.contains(file.getLocation()));
     }

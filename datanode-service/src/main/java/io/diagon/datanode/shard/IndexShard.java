@@ -217,7 +217,7 @@ public final class IndexShard {
             if (!remote.recorded().getManifest().isEmpty()
                     && wanted.needsManifest(open.engine().describe(), replicationState.maxSeqNo(), remote.recorded())) {
                 ShardView uploaded = source.fetchRecorded(this, store.incoming(key()));
-                if (!ViewFiles.mayStandFor(open.engine().describe(), uploaded)) {
+                if (!ViewFiles.mayStandFor(open.engine().describe(), replicationState.maxSeqNo(), uploaded)) {
                     open.maintenance().install(0, uploaded);
                 }
             }

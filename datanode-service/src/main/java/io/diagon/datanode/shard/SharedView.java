@@ -27,13 +27,18 @@ public record SharedView(ViewTransfer files, ViewSummary summary) implements Aut
         }
     }
 
+    /** With the nested ones, as a summary counts them. */
+    public static long allDocs(EngineStats stats) {
+        return stats.getDocs()
+                + stats.getSearchableSegmentsList().stream()
+                        .mapToLong(SegmentStats::getNestedDocs)
+                        .sum();
+    }
+
     private static ViewSummary summary(EngineView view, EngineStats stats) {
         return ViewSummary.newBuilder()
                 .setCheckpoint(view.checkpoint())
-                .setDocs(stats.getDocs()
-                        + stats.getSearchableSegmentsList().stream()
-                                .mapToLong(SegmentStats::getNestedDocs)
-                                .sum())
+                .setDocs(allDocs(stats))
                 .setDeletedDocs(stats.getDeletedDocs())
                 .setSegments(stats.getSegments())
                 .setBytes(stats.getStoreBytes())

@@ -175,11 +175,12 @@ public final class RecoverySources implements ShardSource {
                             .build());
         }
         ShardView view = recordedManifest(shard.index(), shard.id().getNumber()).view();
-        if (ViewFiles.mayStandFor(commit, view)) {
+        if (ViewFiles.mayStandFor(commit, maxSeqNo, view)) {
             // It writes nothing, so a cold search works on a full disk.
             ShardEngine own = engines.open(directory, config);
             if (config.getDropDamagedSegments()
-                    || own.stats().getDocs() >= recorded.getSummary().getDocs()) {
+                    || commit.getCheckpoint() < view.getCheckpoint()
+                    || SharedView.allDocs(own.stats()) >= recorded.getSummary().getDocs()) {
                 return own;
             }
             own.close(); // a salvage has dropped a segment that the manifest has
