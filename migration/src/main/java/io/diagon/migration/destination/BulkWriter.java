@@ -129,7 +129,7 @@ public final class BulkWriter {
                     created += status == 201 ? 1 : 0;
                 } else if (status == 409) {
                     conflicts.add(open.get(i));
-                } else if (status == 400) {
+                } else if (status == 400 && !item.at("/error/type").asString("").equals("index_closed_exception")) {
                     reject(open.get(i), Response.reason(item.path("error")));
                     if (open.get(i).source().length > 0) {
                         outdated.add(open.get(i));

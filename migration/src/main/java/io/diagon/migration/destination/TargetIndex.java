@@ -162,6 +162,10 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
             throw new MigrationFailure(
                     "the masters of Diagon are older than this command, and lose the age of an index");
         }
+        if (existing.isEmpty() && index.mappings().path("_source").isEmpty() && filtersSource()) {
+            new Installer(diagon).deleteIndex(name, index.dataStream());
+            return Finding.blocks(Kind.INDEX, name, "a template of Diagon filters its _source");
+        }
         put("settings", index.wantedSettings());
         put("mappings", Definition.fingerprint(index.mappings()));
         put("suspended", index.wantedSettings().retain(OldSettings.WRITE_BLOCKS));
@@ -176,6 +180,13 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
                         shards,
                         finding));
         return finding;
+    }
+
+    private boolean filtersSource() {
+        JsonNode source = diagon.get(path("_mapping")).path(name).at("/mappings/_source");
+        return !source.path("enabled").asBoolean(true)
+                || !source.path("excludes").isEmpty()
+                || !source.path("includes").isEmpty();
     }
 
     /** Lifts the blocks and overrides these settings, until {@link #resume}. */
@@ -281,7 +292,12 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
                 && get("policy").asString().isEmpty()) {
             return; // any policy that the index has now comes from the user
         }
-        diagon.call("POST", "/_plugins/_ism/remove" + Kind.INDEX.path(name), null);
+        String failure = diagon.call("POST", "/_plugins/_ism/remove" + Kind.INDEX.path(name), null)
+                .at("/failed_indices/0/reason")
+                .asString("");
+        if (!failure.isEmpty() && !failure.contains("does not have a policy")) {
+            throw new MigrationFailure("the policy of [" + name + "] cannot be removed: " + failure);
+        }
         if (!policy.isMissingNode()) {
             Response response = diagon.send("POST", "/_plugins/_ism/add" + Kind.INDEX.path(name), policy);
             if (!response.isOk()) {

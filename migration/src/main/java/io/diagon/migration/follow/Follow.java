@@ -52,6 +52,10 @@ public final class Follow {
     private final Set<String> writable = new HashSet<>();
     private final Set<String> printed = new HashSet<>();
     private Catalog catalog = new Catalog("", List.of(), List.of(), List.of());
+
+    /** The copies whose originals are deleted. Only those of {@link #deleted} go too. */
+    private List<TargetIndex> gone = List.of();
+
     private List<TargetIndex> deleted = List.of();
     private Report report = new Report();
     private String stateUuid = "";
@@ -116,6 +120,7 @@ public final class Follow {
         workers.forEach(
                 catalog.indices().stream().filter(this::isFollowed).toList(),
                 index -> target.index(index.name()).restartPolicy(index.policy()));
+        gone.stream().filter(TargetIndex::isIntact).forEach(kept -> kept.restartPolicy(MissingNode.getInstance()));
         target.resumePolicies();
         Objects.requireNonNull(ledger).delete();
         target.journal().removeAll("");
@@ -167,15 +172,17 @@ public final class Follow {
     }
 
     /** The journal also has the indices of earlier copies, which the user may have deleted in the old cluster since. */
-    private Stream<TargetIndex> selectedCopies(Catalog all) {
-        return target.indices().stream().filter(copy -> {
-            var start = copy.start().orElseThrow();
-            List<String> names = Stream.of(copy.name(), start.dataStream())
-                    .filter(name -> !name.isEmpty())
-                    .toList();
-            return start.cluster().equals(all.cluster())
-                    && selection.skips(names).isEmpty();
-        });
+    private boolean isSelected(TargetIndex copy) {
+        return selection
+                .skips(Stream.of(copy.name(), copy.start().orElseThrow().dataStream())
+                        .filter(name -> !name.isEmpty())
+                        .toList())
+                .isEmpty();
+    }
+
+    private Stream<TargetIndex> copiesOf(Catalog all) {
+        return target.indices().stream()
+                .filter(copy -> copy.start().orElseThrow().cluster().equals(all.cluster()));
     }
 
     private boolean isFollowed(OldIndex index) {
@@ -246,11 +253,15 @@ public final class Follow {
         Set<String> aliasNames = catalog.indices().stream()
                 .flatMap(index -> index.aliases().propertyNames().stream())
                 .collect(Collectors.toSet());
-        selectedCopies(all)
-                .filter(copy -> aliasNames.contains(copy.name()))
+        copiesOf(all)
+                .filter(copy -> aliasNames.contains(copy.name()) && isSelected(copy))
                 .forEach(copy -> delete(copy, "has replaced it by an alias"));
-        deleted =
-                selectedCopies(all).filter(copy -> !names.contains(copy.name())).toList();
+        gone = copiesOf(all).filter(copy -> !names.contains(copy.name())).toList();
+        deleted = gone.stream().filter(this::isSelected).toList();
+        all.indices().stream()
+                .filter(index -> selection.overlooks(index) && isFollowed(index))
+                .forEach(index -> report.add(Finding.blocks(
+                        Kind.INDEX, index.name(), "an earlier copy has it. Name it in copy --index, or in --exclude")));
         deleted.forEach(copy -> report.add(Finding.skipped(
                 Kind.INDEX,
                 copy.name(),

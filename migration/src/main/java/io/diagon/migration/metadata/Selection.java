@@ -48,6 +48,12 @@ public record Selection(List<String> indices, List<String> excluded, List<String
         return names.stream().flatMap(name -> skips(Kind.INDEX, name).stream()).findFirst();
     }
 
+    /** Whether neither {@link #indices} nor {@link #excluded} names the index. */
+    public boolean overlooks(OldIndex index) {
+        return skips(index).isPresent()
+                && index.names().allMatch(name -> skips(Kind.INDEX, name).isEmpty());
+    }
+
     public boolean allowsPartial(OldIndex index) {
         return index.names().anyMatch(name -> matches(partial, name));
     }

@@ -66,7 +66,9 @@ public record LiveIndex(
     private SearchPage search(String preference, Map<String, ?> body) {
         return SearchPage.of(cluster.send(
                 "POST",
-                path("_search?allow_partial_search_results=false&request_cache=false&preference=")
+                // Elasticsearch 7 would skip a frozen index, even if the request names it.
+                path("_search?ignore_throttled=false&allow_partial_search_results=false&request_cache=false")
+                        + "&preference="
                         + RemoteCluster.escape(preference)
                         + (hasSearchPipeline ? "&search_pipeline=_none" : ""),
                 body));
