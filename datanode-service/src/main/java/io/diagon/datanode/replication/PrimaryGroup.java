@@ -62,7 +62,7 @@ public final class PrimaryGroup {
     /** One for each write request that waits. */
     private final List<Waiter> waiters = new ArrayList<>();
 
-    private ClusterState applied = ClusterState.UNKNOWN;
+    private volatile ClusterState applied = ClusterState.UNKNOWN;
     private final ActiveCopies active;
     private final IdlePrimary idle;
     /** The search replicas that refreshes wait for. The tracker does not know them, because writes do not wait. */
@@ -142,6 +142,11 @@ public final class PrimaryGroup {
             }
         }
         inSyncChanged();
+    }
+
+    /** Before the first {@link #apply}, a refresh would wait for no search replica. */
+    boolean knowsItsCopies() {
+        return applied.known();
     }
 
     /** A write request, which {@link #replicate} carries out. */

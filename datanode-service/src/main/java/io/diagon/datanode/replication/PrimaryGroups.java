@@ -91,7 +91,7 @@ public final class PrimaryGroups {
     private synchronized @Nullable PrimaryGroup await(IndexShard shard, long millis) {
         BooleanSupplier isCurrent = () -> {
             PrimaryGroup group = groupOf(shard);
-            return group != null && group.term() == shard.assignment().primaryTerm();
+            return group != null && group.term() == shard.assignment().primaryTerm() && group.knowsItsCopies();
         };
         return Monitors.await(this, Duration.ofMillis(millis), isCurrent) ? groupOf(shard) : null;
     }
@@ -149,6 +149,9 @@ public final class PrimaryGroups {
                     inSync,
                     started(current, shard),
                     index.getNumberOfReplicas() + 1);
+            synchronized (this) {
+                notifyAll();
+            }
             group.signalSenders();
             PrimaryHandoff.relocationTarget(
                             current, shard.id(), shard.assignment().allocationId(), inSync)
@@ -224,7 +227,6 @@ public final class PrimaryGroups {
                 if (replaced != null) {
                     replaced.stop("shard is closed");
                 }
-                notifyAll();
                 return group;
             }
         } finally {
