@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
@@ -43,6 +44,9 @@ public record Copy(Source source, Target target, Workers workers) {
      * @return whether Diagon has everything
      */
     public boolean run(Report report) {
+        Set<String> names =
+                source.catalog().indices().stream().map(OldIndex::name).collect(Collectors.toSet());
+        target.indices().forEach(copy -> copy.setOfEarlierCopy(!names.contains(copy.name())));
         if (!blocks(report)) {
             target.install(source.catalog(), this::begin, report);
         }

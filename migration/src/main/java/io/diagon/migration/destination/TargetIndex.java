@@ -182,6 +182,17 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
         return finding;
     }
 
+    /** Whether the last copy has left it out. The user may then have deleted its original to free space. */
+    public boolean isOfEarlierCopy() {
+        return get("earlier").asBoolean(false);
+    }
+
+    public void setOfEarlierCopy(boolean isEarlier) {
+        if (isEarlier != isOfEarlierCopy()) {
+            put("earlier", isEarlier);
+        }
+    }
+
     private boolean filtersSource() {
         JsonNode source = diagon.get(path("_mapping")).path(name).at("/mappings/_source");
         return !source.path("enabled").asBoolean(true)

@@ -45,6 +45,8 @@ public final class Follow {
     /** The key of an index whose count was equal after its last change. */
     private static final String COUNTED = "counted";
 
+    private static final String GONE_BACK = "gone_back";
+
     private final RemoteCluster old;
     private final Target target;
     private final Workers workers;
@@ -100,6 +102,7 @@ public final class Follow {
      * @return whether they are equal
      */
     public boolean finish(boolean isForced) throws InterruptedException {
+        target.indices().forEach(copy -> copy.put(COUNTED, false));
         Round round;
         do {
             long start = System.nanoTime();
@@ -153,6 +156,10 @@ public final class Follow {
                 differences.add(index.name() + ": " + unreadable.get().reason());
                 continue;
             }
+            if (hasGoneBack(index, shards)) {
+                differences.add(index.name() + ": the old cluster has lost operations that Diagon has");
+                continue;
+            }
             readable.add(index);
             IndexRound round = new IndexRound(
                     target, LiveIndex.of(old, index), Objects.requireNonNull(ledger), ledgerUuid, shards.values());
@@ -171,13 +178,13 @@ public final class Follow {
         return new Round(operations, hasChanged || operations > 0, differences);
     }
 
-    /** The journal also has the indices of earlier copies, which the user may have deleted in the old cluster since. */
     private boolean isSelected(TargetIndex copy) {
-        return selection
-                .skips(Stream.of(copy.name(), copy.start().orElseThrow().dataStream())
-                        .filter(name -> !name.isEmpty())
-                        .toList())
-                .isEmpty();
+        return !copy.isOfEarlierCopy()
+                && selection
+                        .skips(Stream.of(copy.name(), copy.start().orElseThrow().dataStream())
+                                .filter(name -> !name.isEmpty())
+                                .toList())
+                        .isEmpty();
     }
 
     private Stream<TargetIndex> copiesOf(Catalog all) {
@@ -191,6 +198,18 @@ public final class Follow {
                         .filter(start -> start.identity().equals(index.identity()))
                         .isPresent()
                 && !report.blocks(Kind.INDEX, index.name());
+    }
+
+    /** Such a shard uses sequence numbers again, so the mark stays when it has passed the position once more. */
+    private boolean hasGoneBack(OldIndex index, Map<Integer, ShardPosition> shards) {
+        TargetIndex copy = target.index(index.name());
+        List<Long> positions = IndexRound.positions(copy);
+        if (!copy.get(GONE_BACK).asBoolean(false)
+                && shards.entrySet().stream()
+                        .anyMatch(shard -> shard.getValue().maxSeqNo() < positions.get(shard.getKey()))) {
+            copy.put(GONE_BACK, true);
+        }
+        return copy.get(GONE_BACK).asBoolean(false);
     }
 
     private boolean isAhead(OldIndex index, Map<Integer, ShardPosition> shards) {

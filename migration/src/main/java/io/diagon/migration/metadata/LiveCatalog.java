@@ -34,10 +34,14 @@ public final class LiveCatalog {
                             policy.path("_id").asString(),
                             policy.asObject().retain("policy"))));
         }
+        boolean isDisabled = cluster.get("/_cluster/settings?flat_settings")
+                .findValuesAsString("plugins.index_state_management.enabled")
+                .contains("false");
         Map<String, JsonNode> managed = new HashMap<>();
         pages(plugins, "/_plugins/_ism/explain", "total_managed_indices")
                 .forEach(page -> page.forEachEntry((name, explanation) -> {
-                    if (!isHalted(explanation)
+                    if (!(isDisabled && explanation.isObject())
+                            && !isHalted(explanation)
                             && runsNewestVersion(
                                     explanation,
                                     policies,

@@ -73,7 +73,9 @@ public record Source(Catalog catalog, Map<String, IndexSource> documents) {
             snapshot.catalog().indices().stream()
                     .filter(index -> !live.contains(index.name()))
                     .forEach(index -> report.add(Finding.skipped(
-                            Kind.INDEX, index.name(), "only the snapshot has it. A copy without --from takes it")));
+                            Kind.INDEX,
+                            index.name(),
+                            "only the snapshot has it. A copy without --from, and with another --state, takes it")));
         }
         return new Source(catalog, documents);
     }
