@@ -122,6 +122,7 @@ public final class PrimaryGroup {
             boolean gone = !tracker.isTracked(entry.getKey()) && !searchReplicas.contains(entry.getKey());
             if (gone) {
                 entry.getValue().close();
+                views.forget(entry.getKey());
             }
             return gone;
         });

@@ -137,6 +137,10 @@ public final class PrimaryViews implements ViewListener {
         notifyAll();
     }
 
+    synchronized void forget(String copy) {
+        installed.remove(copy);
+    }
+
     synchronized void onInstalled(String copy, EngineView view) {
         installed.merge(
                 copy,

@@ -55,7 +55,7 @@ final class BlobScrub {
      * @param intact the files that were read and are intact, or were not read and are present
      * @param damaged the files that stay damaged, unless a newer manifest has dropped their blobs
      * @param isWhole whether all files are in {@code intact}
-     * @param isManifestLost whether the manifest or its deletions are neither in the repository nor on this disk
+     * @param isManifestLost whether the manifest or its deletions are damaged, and this disk cannot repair their blob
      */
     record Result(List<ViewFile> intact, List<ViewFile> damaged, boolean isWhole, boolean isManifestLost) {
         /** Sorted. */
@@ -102,7 +102,11 @@ final class BlobScrub {
                 }
             }
         });
-        boolean isLost = damaged.stream().anyMatch(file -> !isSegment(file) && !isOnDisk(file));
+        boolean isLost = damaged.stream()
+                .anyMatch(file -> (!isSegment(file)
+                                || (damaged.contains(manifestFile)
+                                        && blobOf(file).equals(blobOf(manifestFile))))
+                        && !isOnDisk(file));
         return new Result(intact, damaged, intact.size() == files.size(), isLost);
     }
 

@@ -375,15 +375,25 @@ public final class ScrubbedCopy {
         // The blobs of such a shard were read when its files went, and a second read could take hours.
         boolean isProven =
                 source.settings().isPartial() && source.remote().isIdle() && !scrub.suspectsDamage(recorded());
-        if (!isProven
-                && source.engine().stats().getRemoteBytes() > 0
-                && !scrub.prove(
-                        storage(false),
-                        recorded(),
-                        file -> !Files.exists(node.store().engine(key).resolve(file.getName())))) {
-            throw failure();
+        if (!isProven && source.engine().stats().getRemoteBytes() > 0) {
+            requireBlobs();
         }
         verifiedTarget = target.getUuid();
+    }
+
+    /** Reads the blobs of the segments that are not on this disk. Fails with {@link #failure} if one stays damaged. */
+    public void requireBlobs() {
+        if (!scrub.prove(
+                storage(false),
+                recorded(),
+                file -> !Files.exists(node.store().engine(key).resolve(file.getName())))) {
+            throw failure();
+        }
+    }
+
+    /** The view of the manifest, if this disk has saved it. */
+    public Optional<ShardView> savedView(String manifest) {
+        return storage(false).savedManifest(manifest);
     }
 
     /** Tells why {@link #hasBlobs} has returned false. */

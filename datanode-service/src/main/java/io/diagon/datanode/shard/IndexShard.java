@@ -4,7 +4,6 @@ import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.recovery.RecoveryProgress;
 import io.diagon.datanode.translog.Translog;
 import io.diagon.engine.ShardEngine;
-import io.diagon.engine.ViewFiles;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
@@ -16,7 +15,6 @@ import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.ShardRecord;
 import io.diagon.protocol.shard.ShardRecovery;
-import io.diagon.protocol.view.ShardView;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -216,10 +214,8 @@ public final class IndexShard {
             OpenedShard open = openedCopy();
             if (!remote.recorded().getManifest().isEmpty()
                     && wanted.needsManifest(open.engine().describe(), replicationState.maxSeqNo(), remote.recorded())) {
-                ShardView uploaded = source.fetchRecorded(this, store.incoming(key()));
-                if (!ViewFiles.mayStandFor(open.engine().describe(), replicationState.maxSeqNo(), uploaded)) {
-                    open.maintenance().install(0, uploaded);
-                }
+                source.fetchIfNeeded(this, open.engine().describe(), store.incoming(key()))
+                        .ifPresent(uploaded -> open.maintenance().install(0, uploaded));
             }
             open.maintenance().withoutCommits(new LogReplay(this, open, writes)::run);
             becomePrimary(wanted);

@@ -32,7 +32,7 @@ public final class RemoteState {
         return recorded().getMark().getIdle();
     }
 
-    void onReadFailure(SearchException failure) {
+    public void onReadFailure(SearchException failure) {
         readFailure.set(failure);
     }
 

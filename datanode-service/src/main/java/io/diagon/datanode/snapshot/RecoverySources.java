@@ -97,9 +97,13 @@ public final class RecoverySources implements ShardSource {
                                 .view()
                                 .getSegmentsList());
         if (isNew
-                && recorded.getManifest().isEmpty()
                 && index.getRecoverySource().getShardsList().contains(shard.id().getNumber())) {
-            fill(shard, index, config);
+            if (recorded.getManifest().isEmpty()) {
+                fill(shard, index, config);
+            } else if (index.getRecoverySource().hasIndexUuid()) {
+                scrubber.of(shard.key())
+                        .requireBlobs(); // an earlier attempt of the resize has proven only its own disk
+            }
         }
         if (shard.assignment().searchOnly()) {
             peers.warm(shard);
@@ -174,7 +178,7 @@ public final class RecoverySources implements ShardSource {
                             .setCommitted(config.getCommitted() && maxSeqNo >= 0)
                             .build());
         }
-        ShardView view = recordedManifest(shard.index(), shard.id().getNumber()).view();
+        ShardView view = recordedView(shard);
         if (ViewFiles.mayStandFor(commit, maxSeqNo, view)) {
             // It writes nothing, so a cold search works on a full disk.
             ShardEngine own = engines.open(directory, config);
@@ -216,9 +220,23 @@ public final class RecoverySources implements ShardSource {
     }
 
     @Override
-    public ShardView fetchRecorded(IndexShard shard, Path incoming) {
-        return prepareFor(
-                shard, recordedManifest(shard.index(), shard.id().getNumber()).view(), incoming);
+    public Optional<ShardView> fetchIfNeeded(IndexShard shard, ShardView own, Path incoming) {
+        return Optional.of(recordedView(shard))
+                .filter(view ->
+                        !ViewFiles.mayStandFor(own, shard.replicationState().maxSeqNo(), view))
+                .map(view -> prepareFor(shard, view, incoming));
+    }
+
+    /** A copy may need nothing else from the blob of its manifest. So it also opens if that blob is lost. */
+    private ShardView recordedView(IndexShard shard) {
+        try {
+            return recordedManifest(shard.index(), shard.id().getNumber()).view();
+        } catch (SearchException unreadable) {
+            shard.remote().onReadFailure(unreadable);
+            return scrubber.of(shard.key())
+                    .savedView(shard.remote().recorded().getManifest())
+                    .orElseThrow(() -> unreadable);
+        }
     }
 
     /** Fetches the deletions of the view. The local segments that it replaces stay until its blobs are proven. */
