@@ -436,7 +436,7 @@ public final class DataNode implements AutoCloseable {
                 .setDiskFreeBytes(diskSpace.freeBytes());
     }
 
-    /** Restored masters take the newest stored state. So the node acknowledges no write by a state that it may forget. */
+    /** Restored masters take the newest stored state. So the node stores each state before it acts on it. */
     private void storeState(ClusterState newest) {
         if (newest.known() && !stateFile.has(newest)) {
             applyFeatureLevel(newest.featureLevel());

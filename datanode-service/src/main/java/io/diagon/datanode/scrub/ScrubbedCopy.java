@@ -1,7 +1,5 @@
 package io.diagon.datanode.scrub;
 
-import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
@@ -11,7 +9,6 @@ import io.diagon.datanode.shard.ShardState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.ShardRecord;
@@ -50,6 +47,7 @@ public final class ScrubbedCopy {
     private final ScrubThreads threads;
     private final ShardKey key;
     private final CopyScrub scrub;
+    private final PrimaryProof primaryProof;
     private final ScrubTask checking = new ScrubTask();
     private final ScrubTask proving = new ScrubTask();
     private final ScrubTask reading = new ScrubTask();
@@ -58,9 +56,6 @@ public final class ScrubbedCopy {
     private volatile @Nullable Proof proof;
     private volatile long lastRoundMillis;
 
-    /** The allocation id of the primary that has read its files since this copy was closed. */
-    private volatile String verifiedPrimary = "";
-
     /** The uuid of the last index for which {@link #requireIntactFor} has passed. */
     private String verifiedTarget = "";
 
@@ -68,6 +63,7 @@ public final class ScrubbedCopy {
         this.node = node;
         this.threads = threads;
         this.key = key;
+        this.primaryProof = new PrimaryProof(node, threads, key);
         String manifest = recorded().getManifest();
         boolean isSaved =
                 !manifest.isEmpty() && Files.exists(files(false).saved().resolve(Manifest.fileName(manifest)));
@@ -134,7 +130,7 @@ public final class ScrubbedCopy {
     }
 
     private void whileStarted(IndexShard shard, Duration interval) {
-        verifiedPrimary = "";
+        primaryProof.reset();
         proof = null;
         shard.remote().takeReadFailure().ifPresent(scrub::onReadFailure);
         if (node.store().hasSpare(key) && scrub.damagedBlobs() == 0) {
@@ -243,14 +239,9 @@ public final class ScrubbedCopy {
         }
     }
 
-    private boolean isSearchNode() {
-        Node own = node.state().get().node(node.nodeId());
-        return own != null && own.getSearchOnly();
-    }
-
     /** Like {@link #mayDelete}, but search replicas and remote snapshots have nothing for a repair. */
     boolean mayDrain() {
-        return isSearchNode() || index().filter(Snapshots::isRemote).isPresent() || mayDelete();
+        return node.isSearchNode() || index().filter(Snapshots::isRemote).isPresent() || mayDelete();
     }
 
     /**
@@ -260,42 +251,7 @@ public final class ScrubbedCopy {
      */
     public boolean mayDelete() {
         ShardRecord copy = node.store().record(key);
-        return copy == null || (isPrimaryProven(copy) && areBlobsProven(copy));
-    }
-
-    /** The primary reads its files first, unless a replica or the manifest of an idle shard has all their writes. */
-    private boolean isPrimaryProven(ShardRecord copy) {
-        ClusterState state = node.state().get();
-        ShardRouting primary = state.primary(key.indexUuid(), key.number()).orElse(null);
-        boolean hasStarted = state.indexByUuid(key.indexUuid()).stream()
-                .flatMap(index ->
-                        index.getInSyncList().stream().skip(key.number()).limit(1))
-                .anyMatch(inSync -> inSync.getAllocationIdsCount() > 0);
-        if (primary == null || !hasStarted || recorded().getMark().getIdle()) {
-            return true;
-        }
-        Node holder = state.node(primary.getNodeId());
-        if (holder == null || !ShardCopies.isActive(primary)) {
-            return false;
-        }
-        boolean hasReplica = state.shards(key.indexUuid()).stream()
-                .anyMatch(other -> other.getShard() == key.number()
-                        && !other.getPrimary()
-                        && !other.getSearchOnly()
-                        && ShardCopies.isActive(other));
-        if (hasReplica
-                || state.featureLevel() < Uploads.SCRUB_LEVEL
-                || isSearchNode()
-                || primary.getAllocationId().equals(verifiedPrimary)) {
-            return true;
-        }
-        // The call is short, and must not wait behind the reads for other nodes.
-        proving.start(key, primary, threads.checks, () -> {
-            if (node.peers().verifyCopy(holder, copy.getShard())) {
-                verifiedPrimary = primary.getAllocationId();
-            }
-        });
-        return false;
+        return copy == null || (primaryProof.isDone() && areBlobsProven(copy));
     }
 
     private boolean areBlobsProven(ShardRecord copy) {

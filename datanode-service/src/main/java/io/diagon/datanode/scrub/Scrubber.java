@@ -43,7 +43,12 @@ public final class Scrubber implements AutoCloseable {
             FileCache cache,
             DiskSpace disk,
             Peers peers,
-            LongAdder repairs) {}
+            LongAdder repairs) {
+        boolean isSearchNode() {
+            Node own = state.get().node(nodeId);
+            return own != null && own.getSearchOnly();
+        }
+    }
 
     /** Calls the methods of the same names on another node. Each fails with a {@code SearchException}. */
     public interface Peers {

@@ -251,8 +251,8 @@ public final class ShardMaintenance {
     }
 
     /**
-     * Lets the engine write its last commit again, if that is damaged or has expired tombstones. Tombstones may take more
-     * space than the deleted documents did.
+     * Lets the engine write its last commit again, if that is damaged or has expired tombstones. Tombstones may
+     * take more space than the deleted documents did.
      */
     public void commitAgain() {
         flushLock.lock();

@@ -14,8 +14,8 @@ public interface ShardSource {
     ShardEngine open(IndexShard shard, IndexMetadata index, boolean isNew, ShardConfig config);
 
     /**
-     * Returns the view of the recorded manifest, and puts its deletions into the directory. Empty: the copy's own view and
-     * its log may stand for it.
+     * Returns the view of the recorded manifest, and puts its deletions into the directory. Empty: the copy's own
+     * view and its log may stand for it.
      */
     default Optional<ShardView> fetchIfNeeded(IndexShard shard, ShardView own, Path incoming) {
         throw new UnsupportedOperationException("source has no repositories");

@@ -2,11 +2,9 @@ package io.diagon.datanode.snapshot;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
-import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
 import io.diagon.datanode.admission.WorkerPool;
-import io.diagon.datanode.recovery.CommitSnapshot;
 import io.diagon.datanode.remote.PeerCaches;
 import io.diagon.datanode.remote.RemoteShards;
 import io.diagon.datanode.repository.FileCache;
@@ -18,7 +16,6 @@ import io.diagon.datanode.scrub.Scrubber;
 import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.OnDemandEngine;
-import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardSource;
 import io.diagon.datanode.shard.SharedView;
 import io.diagon.engine.NativeShardEngine;
@@ -26,10 +23,8 @@ import io.diagon.engine.ShardEngine;
 import io.diagon.engine.ViewFiles;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.RecoverySource;
-import io.diagon.protocol.shard.CombineRequest;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.protocol.shard.ShardRecovery;
@@ -59,7 +54,7 @@ import java.util.stream.Stream;
  */
 public final class RecoverySources implements ShardSource {
     private final Supplier<ClusterState> state;
-    private final ShardRegistry shards;
+
     private final Repositories repositories;
     private final FileCache cache;
     private final WorkerPool pool;
@@ -67,7 +62,7 @@ public final class RecoverySources implements ShardSource {
     private final RemoteShards remote;
     private final PeerCaches peers;
     private final Scrubber scrubber;
-    private final WriteBarrier barrier;
+    private final ResizeSources resizes;
 
     public RecoverySources(
             RemoteShards.Context node,
@@ -75,9 +70,9 @@ public final class RecoverySources implements ShardSource {
             RemoteShards remote,
             PeerCaches peers,
             WriteBarrier barrier) {
-        this.barrier = barrier;
+        this.resizes = new ResizeSources(node, barrier, this::recordedManifest);
         this.state = node.state();
-        this.shards = node.shards();
+
         this.repositories = node.repositories();
         this.cache = node.cache();
         this.pool = node.pools().remoteStart();
@@ -283,7 +278,7 @@ public final class RecoverySources implements ShardSource {
     private void fill(IndexShard shard, IndexMetadata index, ShardConfig config) {
         List<ViewFile> inherited = new ArrayList<>();
         if (index.getRecoverySource().hasIndexUuid()) {
-            install(shard, incoming -> inherited.addAll(combine(shard, index, incoming)));
+            install(shard, incoming -> inherited.addAll(resizes.combine(shard, index, incoming)));
         } else {
             inherited.addAll(restore(shard, index, config));
         }
@@ -358,48 +353,5 @@ public final class RecoverySources implements ShardSource {
             });
         }
         shard.recovery().received(received.get(), 1 + files.size(), 0);
-    }
-
-    /** Returns the uploaded segments of the source shards. */
-    private List<ViewFile> combine(IndexShard shard, IndexMetadata index, Path directory) {
-        shard.recovery().filling(ShardRecovery.Type.LOCAL_SHARDS, 0, 0);
-        IndexMetadata source = state.get()
-                .indexByUuid(index.getRecoverySource().getIndexUuid())
-                .orElseThrow(() ->
-                        SearchException.noSuchIndex(index.getRecoverySource().getIndexUuid()));
-        int number = shard.id().getNumber();
-        CombineRequest.Builder request = CombineRequest.newBuilder()
-                .setCache(cache.handle())
-                .setDirectory(directory.toAbsolutePath().toString());
-        if (index.getNumberOfShards() > source.getNumberOfShards()) {
-            int slots = DocumentRouter.routingShards(index) / index.getNumberOfShards();
-            request.setRoutingShards(DocumentRouter.routingShards(index))
-                    .setFirstSlot(number * slots)
-                    .setEndSlot((number + 1) * slots);
-        }
-        List<CommitSnapshot> commits = new ArrayList<>();
-        try {
-            for (int sourceShard : DocumentRouter.overlapping(index, number, source)) {
-                IndexShard copy = shards.get(ShardKey.id(source, sourceShard));
-                if (!copy.assignment().primary()) {
-                    barrier.await(copy);
-                }
-                // The read skips a segment that a merge replaces meanwhile, so only a later commit is proven.
-                copy.maintenance().holdCommit(shard.assignment().allocationId()).close();
-                scrubber.of(copy.key()).requireIntactFor(index, copy);
-                commits.add(copy.maintenance().holdCommit(shard.assignment().allocationId()));
-                request.addSourceDirectories(
-                        commits.getLast().directory().toAbsolutePath().toString());
-            }
-            NativeShardEngine.combine(request.build());
-            IndexMetadata newest = state.get()
-                    .indexByUuid(source.getUuid())
-                    .orElseThrow(() -> SearchException.noSuchIndex(source.getName()));
-            return DocumentRouter.overlapping(index, number, source).stream()
-                    .flatMap(each -> recordedManifest(newest, each).view().getSegmentsList().stream())
-                    .toList();
-        } finally {
-            commits.forEach(CommitSnapshot::close);
-        }
     }
 }

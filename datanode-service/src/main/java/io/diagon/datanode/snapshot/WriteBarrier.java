@@ -14,8 +14,8 @@ import io.diagon.protocol.replication.AwaitWritesResponse;
 import java.util.function.BiFunction;
 
 /**
- * Lets a resize read a replica. The write block of its source does not wait for running writes, and the primary may hear
- * of it later than the replica. Thread-safe.
+ * Lets a resize read a replica. The write block of its source does not wait for running writes, and the primary may
+ * hear of it later than the replica. Thread-safe.
  *
  * @param peers calls {@link #answer} on another node
  */

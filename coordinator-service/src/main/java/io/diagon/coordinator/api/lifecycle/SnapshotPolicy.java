@@ -72,8 +72,8 @@ public record SnapshotPolicy(
     }
 
     /**
-     * Returns the configured definition, but stopped if an operator has stopped the stored one. The operator may want to
-     * keep its snapshots during an accident.
+     * Returns the configured definition, but stopped if an operator has stopped the stored one. The operator may want
+     * to keep its snapshots during an accident.
      */
     public static Json keepingStop(Json configured, Policy stored) {
         Json known = Json.parse(stored.getDefinition(), MemoryAccount.ofDefinition());

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files and blobs are damaged behind the back of a cluster. Its answers stay the same, or it is not green. */
+/**
+ * Files and blobs are damaged behind the back of a cluster. Its answers stay the same, or it is not green. The file has
+ * over 400 lines because all cases damage the same index.
+ */
 @UsesCluster(dataNodes = 2)
 class ScrubTest {
     private static final List<String> NODES = List.of("data-node-0", "data-node-1");

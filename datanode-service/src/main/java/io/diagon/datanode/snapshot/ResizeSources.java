@@ -1,0 +1,72 @@
+package io.diagon.datanode.snapshot;
+
+import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.recovery.CommitSnapshot;
+import io.diagon.datanode.remote.RemoteShards;
+import io.diagon.datanode.repository.Manifest;
+import io.diagon.datanode.shard.IndexShard;
+import io.diagon.engine.NativeShardEngine;
+import io.diagon.error.SearchException;
+import io.diagon.index.DocumentRouter;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.shard.CombineRequest;
+import io.diagon.protocol.shard.ShardRecovery;
+import io.diagon.protocol.view.ViewFile;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+
+/**
+ * Makes the first commit of a shrunk, split or cloned shard from the copies of its source on this node. Needs a
+ * platform thread.
+ *
+ * @param manifests reads the recorded manifest of a shard
+ */
+record ResizeSources(
+        RemoteShards.Context node, WriteBarrier barrier, BiFunction<IndexMetadata, Integer, Manifest> manifests) {
+    /** Returns the uploaded segments of the source shards. */
+    List<ViewFile> combine(IndexShard shard, IndexMetadata index, Path directory) {
+        shard.recovery().filling(ShardRecovery.Type.LOCAL_SHARDS, 0, 0);
+        IndexMetadata source = node.state()
+                .get()
+                .indexByUuid(index.getRecoverySource().getIndexUuid())
+                .orElseThrow(() ->
+                        SearchException.noSuchIndex(index.getRecoverySource().getIndexUuid()));
+        int number = shard.id().getNumber();
+        CombineRequest.Builder request = CombineRequest.newBuilder()
+                .setCache(node.cache().handle())
+                .setDirectory(directory.toAbsolutePath().toString());
+        if (index.getNumberOfShards() > source.getNumberOfShards()) {
+            int slots = DocumentRouter.routingShards(index) / index.getNumberOfShards();
+            request.setRoutingShards(DocumentRouter.routingShards(index))
+                    .setFirstSlot(number * slots)
+                    .setEndSlot((number + 1) * slots);
+        }
+        List<CommitSnapshot> commits = new ArrayList<>();
+        try {
+            for (int sourceShard : DocumentRouter.overlapping(index, number, source)) {
+                IndexShard copy = node.shards().get(ShardKey.id(source, sourceShard));
+                if (!copy.assignment().primary()) {
+                    barrier.await(copy);
+                }
+                // The read skips a segment that a merge replaces meanwhile, so only a later commit is proven.
+                copy.maintenance().holdCommit(shard.assignment().allocationId()).close();
+                node.scrubber().of(copy.key()).requireIntactFor(index, copy);
+                commits.add(copy.maintenance().holdCommit(shard.assignment().allocationId()));
+                request.addSourceDirectories(
+                        commits.getLast().directory().toAbsolutePath().toString());
+            }
+            NativeShardEngine.combine(request.build());
+            IndexMetadata newest = node.state()
+                    .get()
+                    .indexByUuid(source.getUuid())
+                    .orElseThrow(() -> SearchException.noSuchIndex(source.getName()));
+            return DocumentRouter.overlapping(index, number, source).stream()
+                    .flatMap(each -> manifests.apply(newest, each).view().getSegmentsList().stream())
+                    .toList();
+        } finally {
+            commits.forEach(CommitSnapshot::close);
+        }
+    }
+}
