@@ -148,7 +148,9 @@ class SmallHeapTest {
         assertRefused(post("/books/_search?scroll=1m&size=600", "{}"));
         String ids = IntStream.range(0, 600).mapToObj(id -> "\"" + id + "\"").collect(Collectors.joining(","));
         assertRefused(post("/books/_mget", "{\"ids\":[" + ids + "]}"));
-        HttpResponse<String> searches = post("/books/_msearch", "{}\n{\"size\":100}\n".repeat(8));
+        // Concurrent searches may all reject each other.
+        HttpResponse<String> searches =
+                post("/books/_msearch?max_concurrent_searches=1", "{}\n{\"size\":100}\n".repeat(8));
         assertThat(searches.statusCode()).isEqualTo(200);
         assertThat(searches.body()).contains("circuit_breaking_exception", "\"status\":429", "\"status\":200");
     }
