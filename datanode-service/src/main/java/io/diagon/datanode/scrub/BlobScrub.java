@@ -45,6 +45,9 @@ final class BlobScrub {
 
         boolean isIntactOnDisk(ViewFile file);
 
+        /** Whether the copy reads the segment from the repository, or will when it opens. */
+        boolean isRemote(ViewFile file);
+
         /** Replaces these files of one blob by those on the disk, and keeps its other bytes. */
         void rewrite(List<ViewFile> files);
     }
@@ -102,11 +105,11 @@ final class BlobScrub {
                 }
             }
         });
-        boolean isLost = damaged.stream()
-                .anyMatch(file -> (!isSegment(file)
-                                || (damaged.contains(manifestFile)
-                                        && blobOf(file).equals(blobOf(manifestFile))))
-                        && !isOnDisk(file));
+        // A segment in the manifest's blob blocks its repair. A new manifest helps only if it can do without that blob.
+        Predicate<ViewFile> blocksManifest = file ->
+                damaged.contains(manifestFile) && blobOf(file).equals(blobOf(manifestFile)) && !storage.isRemote(file);
+        boolean isLost =
+                damaged.stream().anyMatch(file -> (!isSegment(file) || blocksManifest.test(file)) && !isOnDisk(file));
         return new Result(intact, damaged, intact.size() == files.size(), isLost);
     }
 

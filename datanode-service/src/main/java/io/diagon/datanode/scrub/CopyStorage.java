@@ -6,6 +6,7 @@ import io.diagon.datanode.repository.BlobRepository;
 import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.repository.UploadName;
 import io.diagon.datanode.shard.ShardStore;
+import io.diagon.engine.NativeShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -173,6 +174,14 @@ final class CopyStorage implements BlobScrub.Storage {
     @Override
     public boolean isIntactOnDisk(ViewFile file) {
         return onDisk(file).isPresent();
+    }
+
+    @Override
+    public boolean isRemote(ViewFile file) {
+        ShardView commit = NativeShardEngine.describeCommit(local.engine());
+        return commit.getGeneration() == 0
+                || commit.getSegmentsList().stream()
+                        .anyMatch(own -> own.hasLocation() && own.getName().equals(file.getName()));
     }
 
     private Optional<Path> onDisk(ViewFile file) {
