@@ -334,7 +334,7 @@ public final class Follow {
             if (start.identity().equals(index.identity())) {
                 return copy.follow(index);
             }
-            if (!start.cluster().equals(catalog.cluster())) {
+            if (!start.cluster().equals(catalog.cluster()) || copy.isOfEarlierCopy()) {
                 return Finding.blocks(Kind.INDEX, index.name(), "Diagon has a copy of another index with this name");
             }
             delete(copy, "has created it again. The new index is copied next");
