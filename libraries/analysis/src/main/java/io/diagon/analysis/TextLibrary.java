@@ -108,7 +108,7 @@ public final class TextLibrary {
 
     /**
      * Keeps the analyzers of an index until the result is run, if they read files or are updateable. An engine that
-     * opens meanwhile gets these analyzers, whatever the files have by then. Other analyzers are the same after each
+     * opens meanwhile gets these analyzers, even if the files have changed. Other analyzers are the same after each
      * build, so they need not occupy the heap.
      *
      * @throws SearchException ILLEGAL_ARGUMENT if a file is missing or invalid

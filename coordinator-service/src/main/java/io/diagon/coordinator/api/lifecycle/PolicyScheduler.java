@@ -78,7 +78,7 @@ public final class PolicyScheduler implements AutoCloseable {
         List<Policy> snapshotPolicies = state.policies(Policy.Kind.SNAPSHOT);
         ages.register(
                 snapshotPolicies.stream()
-                        .filter(policy -> SnapshotPolicy.of(policy).isEnabled())
+                        .filter(SnapshotPolicy::isStarted)
                         .map(policy -> {
                             long since = policy.getCreation().getSuccessMillis() > 0
                                     ? policy.getCreation().getSuccessMillis()

@@ -82,6 +82,11 @@ public record SnapshotPolicy(
                 : configured;
     }
 
+    /** Also for a malformed policy of version 1.0. It makes no snapshot, so its age must raise the alert. */
+    static boolean isStarted(Policy policy) {
+        return Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition()).flag("enabled", true);
+    }
+
     /** The definition after {@code _start} or {@code _stop}. */
     static Json enabled(Json definition, boolean isEnabled) {
         return definition

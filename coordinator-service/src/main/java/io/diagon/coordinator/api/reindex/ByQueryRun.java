@@ -190,9 +190,7 @@ final class ByQueryRun {
             for (int i = 0; i < hits.size(); i++) {
                 BulkItemResponse response = items.get(i).isPresent() ? responses.next() : null;
                 count(response, counts);
-                if (hits.get(i).shard() != null) {
-                    done.add(hits.get(i));
-                }
+                done.add(hits.get(i), response);
             }
             written += hits.size();
             counts.batches.incrementAndGet();

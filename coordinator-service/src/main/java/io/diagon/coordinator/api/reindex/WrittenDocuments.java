@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.reindex;
 
+import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.protocol.common.ShardId;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -7,7 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sequence numbers of the documents that a slice has written, by shard. They are the same in all copies.
+ * The sequence numbers of the documents that a slice has written, by shard. They are the same in all copies. It has no
+ * documents of other clusters, because a remote scroll never starts again.
  */
 final class WrittenDocuments {
     private static final int CHUNK_BITS = 20;
@@ -22,9 +24,20 @@ final class WrittenDocuments {
         return chunk != null && chunk.get(place(seqNo));
     }
 
-    void add(FoundDocument hit) {
-        long seqNo = hit.document().getSeqNo();
-        chunks.computeIfAbsent(new Chunk(hit.shard(), seqNo >> CHUNK_BITS), _ -> new BitSet())
+    /** If the document was written to its own index, a new scroll finds it with its new sequence number. */
+    void add(FoundDocument hit, @Nullable BulkItemResponse response) {
+        ShardId shard = hit.shard();
+        if (shard == null) {
+            return;
+        }
+        add(shard, hit.document().getSeqNo());
+        if (response != null && !response.hasFailed() && response.index().equals(hit.index())) {
+            add(shard, response.result().getSeqNo());
+        }
+    }
+
+    private void add(ShardId shard, long seqNo) {
+        chunks.computeIfAbsent(new Chunk(shard, seqNo >> CHUNK_BITS), _ -> new BitSet())
                 .set(place(seqNo));
     }
 

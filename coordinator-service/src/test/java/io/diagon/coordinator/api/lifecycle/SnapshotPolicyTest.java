@@ -47,6 +47,12 @@ class SnapshotPolicyTest {
     }
 
     @Test
+    void theMinimumAlsoHoldsIfNoSnapshotIsWhole() {
+        assertThat(expired(new SnapshotPolicy.Retention(1, 100, 1), Snapshot.State.PARTIAL, Snapshot.State.PARTIAL))
+                .containsExactly(0L);
+    }
+
+    @Test
     void aCronScheduleFollowsItsTimeZone() {
         Schedule nightly = Schedule.parse(Json.parse(
                 ByteString.copyFrom("{\"cron\": {\"expression\": \"0 3 * * *\", \"timezone\": \"Europe/Berlin\"}}"

@@ -8,7 +8,7 @@ import io.diagon.testing.UsesCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A replay indexes each document as its primary did, whatever has changed since. */
+/** A replay indexes each document as its primary did, also after changes of the mapping and the settings. */
 @UsesCluster(dataNodes = 2)
 class ReplayTest {
     private static final String INDEX = """
