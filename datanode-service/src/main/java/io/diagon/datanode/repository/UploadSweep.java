@@ -3,6 +3,7 @@ package io.diagon.datanode.repository;
 import com.google.protobuf.Empty;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Incarnations;
+import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
@@ -57,8 +58,8 @@ public final class UploadSweep {
 
     private final BlobRepository repository;
     private final List<Snapshot> snapshots;
-    /** The uuids of the indices that have a blob. */
-    private final Set<String> uploaded = new HashSet<>();
+    /** The shards that have a blob. */
+    private final Set<ShardKey> uploaded = new HashSet<>();
 
     private final Set<String> tombstones;
 
@@ -99,14 +100,15 @@ public final class UploadSweep {
         Map<Verdict, List<BlobStore.Blob>> judged =
                 candidates.stream().collect(Collectors.groupingBy(blob -> judge(state, blob)));
         List<BlobStore.Blob> garbage = new ArrayList<>(judged.getOrDefault(Verdict.GARBAGE, List.of()));
-        Predicate<String> isDangling = uuid -> !isOwn(state, uuid) && !isDeleted(state, uuid);
+        Predicate<ShardKey> isDangling = shard -> !hasRoot(state, shard) && !isDeleted(state, shard.indexUuid());
         if (!garbage.isEmpty() && uploaded.stream().anyMatch(isDangling)) {
             // The clone of a deleted index may be dangling.
             Set<String> shared = UploadedIndices.blobs(repository, isDangling);
             garbage.removeIf(blob -> shared.contains(blob.name()));
         }
+        Set<String> withBlobs = uploaded.stream().map(ShardKey::indexUuid).collect(Collectors.toSet());
         tombstones.stream()
-                .filter(uuid -> !uploaded.contains(uuid) || !isDeleted(state, uuid))
+                .filter(uuid -> !withBlobs.contains(uuid) || !isDeleted(state, uuid))
                 .forEach(uuid -> garbage.add(new BlobStore.Blob(DELETED + "/" + uuid, 0, "")));
         List<BlobStore.Blob> due = GarbageRecords.update(repository, state, garbage, nowMillis);
         repository.delete(due);
@@ -140,8 +142,7 @@ public final class UploadSweep {
     private List<BlobStore.Blob> candidates(ClusterState state) {
         Predicate<BlobStore.Blob> isNamed = roots(state);
         Predicate<BlobStore.Blob> isCandidate = blob -> {
-            UploadName.of(blob.name())
-                    .ifPresent(name -> uploaded.add(name.shard().indexUuid()));
+            UploadName.of(blob.name()).ifPresent(name -> uploaded.add(name.shard()));
             return blob.name().startsWith(UploadName.INDICES + "/") && !isNamed.test(blob);
         };
         List<BlobStore.Blob> candidates = new ArrayList<>(
@@ -180,6 +181,12 @@ public final class UploadSweep {
                 .map(Uploads::repository)
                 .filter(repository.name()::equals)
                 .isPresent();
+    }
+
+    /** An imported shard has none if all its uploads are damaged. */
+    private boolean hasRoot(ClusterState state, ShardKey shard) {
+        return isOwn(state, shard.indexUuid())
+                && state.indexByUuid(shard.indexUuid()).orElseThrow().containsUploads(shard.number());
     }
 
     private void requireKnownRoots(ClusterState state) {

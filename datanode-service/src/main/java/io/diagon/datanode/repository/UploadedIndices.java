@@ -2,6 +2,7 @@ package io.diagon.datanode.repository;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Incarnations;
+import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -99,10 +100,11 @@ public final class UploadedIndices {
                 .flatMap(upload -> nameOf(upload).stream())
                 .collect(Collectors.toCollection(HashSet::new));
         Map<String, Map<Integer, List<Listed>>> newer = indices.find(name -> !missing.remove(name)
+                && isAfterRecorded(name, state)
                 && (name.clusterUuid().equals(state.adoptedUuid())
                         ? !name.isFinished(state, scan.getSkippedTerms())
                         // The uploads of another incarnation have other operations than the disks.
-                        : scan.getWithoutDisks() && isAfterRecorded(name, state)));
+                        : scan.getWithoutDisks()));
         return own.stream()
                 .map(index -> {
                     if (deleted.contains(index.getUuid())) {
@@ -190,10 +192,10 @@ public final class UploadedIndices {
         return index.build();
     }
 
-    /** The blobs that an import of the wanted indices would need. */
-    static Set<String> blobs(BlobRepository repository, Predicate<String> isWanted) {
+    /** The blobs that an import of the wanted shards would need. */
+    static Set<String> blobs(BlobRepository repository, Predicate<ShardKey> isWanted) {
         UploadedIndices indices = new UploadedIndices(repository);
-        return indices.find(name -> isWanted.test(name.shard().indexUuid())).values().stream()
+        return indices.find(name -> isWanted.test(name.shard())).values().stream()
                 .flatMap(shards -> shards.values().stream())
                 .flatMap(uploads -> indices.upToIntact(uploads).stream())
                 .flatMap(Manifest::blobs)
