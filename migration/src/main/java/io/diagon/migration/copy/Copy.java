@@ -31,6 +31,9 @@ public record Copy(Source source, Target target, Workers workers) {
     /** The key of an index whose documents are copied. */
     public static final String DONE = "copied";
 
+    /** The key of an index with equal counts and different checksums. No later count can show that. */
+    public static final String ALTERED = "altered";
+
     private static final String DIFFERENCE = "difference";
 
     private record IndexPart(OldIndex index, Part part) {
@@ -184,6 +187,7 @@ public record Copy(Source source, Target target, Workers workers) {
         }
         copy.resume();
         copy.put(DIFFERENCE, difference);
+        copy.put(ALTERED, read.documents() == found.documents() && !read.equals(found));
         copy.put(DONE, true);
         System.out.printf(
                 "%-8s %s: %s%s%n",

@@ -156,13 +156,15 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
             return finding;
         }
         JsonNode settings = settings();
-        if (existing.isEmpty()
-                && !settings.path("index.creation_date").asString().equals(index.setting("index.creation_date"))) {
+        // An interrupted call may have created the existing index.
+        boolean hasOldAge =
+                settings.path("index.creation_date").asString().equals(index.setting("index.creation_date"));
+        if (existing.isEmpty() && !hasOldAge) {
             new Installer(diagon).deleteIndex(name, "");
             throw new MigrationFailure(
                     "the masters of Diagon are older than this command, and lose the age of an index");
         }
-        if (existing.isEmpty() && index.mappings().path("_source").isEmpty() && filtersSource()) {
+        if (hasOldAge && index.mappings().path("_source").isEmpty() && filtersSource()) {
             new Installer(diagon).deleteIndex(name, index.dataStream());
             return Finding.blocks(Kind.INDEX, name, "a template of Diagon filters its _source");
         }
@@ -303,19 +305,22 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
                 && get("policy").asString().isEmpty()) {
             return; // any policy that the index has now comes from the user
         }
-        String failure = diagon.call("POST", "/_plugins/_ism/remove" + Kind.INDEX.path(name), null)
-                .at("/failed_indices/0/reason")
-                .asString("");
+        String failure = policyFailure(diagon.call("POST", "/_plugins/_ism/remove" + Kind.INDEX.path(name), null));
         if (!failure.isEmpty() && !failure.contains("does not have a policy")) {
             throw new MigrationFailure("the policy of [" + name + "] cannot be removed: " + failure);
         }
         if (!policy.isMissingNode()) {
             Response response = diagon.send("POST", "/_plugins/_ism/add" + Kind.INDEX.path(name), policy);
-            if (!response.isOk()) {
-                System.out.println(Finding.skipped(Kind.POLICY, "of " + name, response.reason()));
+            String refusal = response.isOk() ? policyFailure(response.json()) : response.reason();
+            if (!refusal.isEmpty()) {
+                System.out.println(Finding.skipped(Kind.POLICY, "of " + name, refusal));
                 return;
             }
         }
         put("policy", policy.toString());
+    }
+
+    private static String policyFailure(JsonNode response) {
+        return response.at("/failed_indices/0/reason").asString("");
     }
 }

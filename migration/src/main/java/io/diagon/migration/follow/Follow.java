@@ -160,6 +160,9 @@ public final class Follow {
                 differences.add(index.name() + ": the old cluster has lost operations that Diagon has");
                 continue;
             }
+            if (target.index(index.name()).get(Copy.ALTERED).asBoolean(false)) {
+                differences.add(index.name() + ": the checksums have differed since the copy");
+            }
             readable.add(index);
             IndexRound round = new IndexRound(
                     target, LiveIndex.of(old, index), Objects.requireNonNull(ledger), ledgerUuid, shards.values());

@@ -38,23 +38,18 @@ public final class LiveCatalog {
                 .findValuesAsString("plugins.index_state_management.enabled")
                 .contains("false");
         Map<String, JsonNode> managed = new HashMap<>();
-        pages(plugins, "/_plugins/_ism/explain", "total_managed_indices")
-                .forEach(page -> page.forEachEntry((name, explanation) -> {
-                    if (!(isDisabled && explanation.isObject())
-                            && !isHalted(explanation)
-                            && runsNewestVersion(
-                                    explanation,
-                                    policies,
-                                    metadata.path("indices").path(name))) {
-                        managed.put(name, explanation);
-                    } else {
-                        plugins.findings()
-                                .add(Finding.skipped(
-                                        Kind.POLICY,
-                                        "of " + name,
-                                        "the index runs an older version of it, or is halted"));
-                    }
-                }));
+        for (JsonNode page : pages(plugins, "/_plugins/_ism/explain", "total_managed_indices")) {
+            page.forEachEntry((name, explanation) -> {
+                boolean runs = !(isDisabled && explanation.isObject()) && !isHalted(explanation);
+                JsonNode index = metadata.path("indices").path(name);
+                if (runs && runsNewestVersion(explanation, policies, index)) {
+                    managed.put(name, explanation);
+                } else {
+                    String reason = "the index runs an older version of it, or is halted";
+                    plugins.findings().add(Finding.skipped(Kind.POLICY, "of " + name, reason));
+                }
+            });
+        }
         definitions.addAll(SecurityDefinitions.read(plugins, selection.usersFile()));
         List<OldIndex> indices = new ArrayList<>();
         metadata.path("indices")
