@@ -2,6 +2,7 @@ package io.diagon.datanode.cluster;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
+import io.diagon.cluster.Snapshots;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardStore;
 import io.diagon.error.ErrorCode;
@@ -49,6 +50,13 @@ public final class DanglingIndices {
             for (Path file : files) {
                 ClusterState earlier = new StateFile(file).read();
                 earlier.indices().values().stream()
+                        .flatMap(index -> Stream.concat(
+                                Stream.of(index),
+                                Snapshots.replacedBy(earlier, index)
+                                        .map(replaced -> replaced.toBuilder()
+                                                .clearSplit()
+                                                .build())
+                                        .stream()))
                         .filter(index -> uuids.contains(index.getUuid()))
                         .forEach(index ->
                                 response.addIndicesBuilder().setMetadata(index).setStateVersion(earlier.version()));

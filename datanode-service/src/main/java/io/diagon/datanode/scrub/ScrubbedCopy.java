@@ -357,9 +357,9 @@ public final class ScrubbedCopy {
         return scrub.failure();
     }
 
-    /** Reads and repairs the committed files. Fails with {@code CORRUPT_INDEX} if one stays damaged. */
-    public void requireFiles() {
-        new DiskScrub(node, files(false)).run(_ -> true);
+    /** Reads and repairs the chosen committed files. Fails with {@code CORRUPT_INDEX} if one stays damaged. */
+    public void requireFiles(Predicate<String> isChosen) {
+        new DiskScrub(node, files(false)).run(isChosen);
     }
 
     /** Whether the recorded manifest is beyond repair, so that the primary has to upload another one. */

@@ -36,6 +36,7 @@ public final class ShardStore {
     private static final String RECORD = "shard";
     private static final String HELD = "outgoing-";
     private static final String CRASHES = "crashes";
+    private static final String DELETED = ".deleted";
     /** Directory for the files of a corrupt copy, until another copy has replaced it. */
     private static final String DAMAGED = "damaged";
 
@@ -65,6 +66,8 @@ public final class ShardStore {
             for (Path shard : list(index)) {
                 if (Files.exists(shard.resolve(RECORD))) {
                     read(index.getFileName().toString(), shard);
+                } else if (shard.toString().endsWith(DELETED)) {
+                    deleteUnused(shard);
                 }
             }
         }
@@ -243,7 +246,7 @@ public final class ShardStore {
             markers.remove(key);
             spares.remove(key);
             if (Files.exists(directory)) {
-                Path doomed = directory.resolveSibling(key.number() + ".deleted");
+                Path doomed = directory.resolveSibling(key.number() + DELETED);
                 DurableFiles.deleteTree(doomed);
                 Files.move(directory, doomed, StandardCopyOption.ATOMIC_MOVE);
                 DurableFiles.deleteTree(doomed);

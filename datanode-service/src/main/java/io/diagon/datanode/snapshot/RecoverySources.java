@@ -47,12 +47,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens the engine of a copy from the newest of its sources: its commit, the recorded manifest, or the
  * {@link RecoverySource} of a new primary. An idle shard starts with a suspended engine, so it opens without a request.
  */
 public final class RecoverySources implements ShardSource {
+    private static final Logger LOG = LoggerFactory.getLogger(RecoverySources.class);
+
     private final Supplier<ClusterState> state;
 
     private final Repositories repositories;
@@ -106,8 +110,8 @@ public final class RecoverySources implements ShardSource {
         if (state.get().shards(index.getUuid()).stream()
                 .anyMatch(copy -> ShardCopies.isRelocationTarget(copy)
                         && copy.getAllocationId().equals(shard.assignment().allocationId()))) {
-            scrubber.of(shard.key())
-                    .requireFiles(); // the recovery reuses old files, and then the source deletes its own
+            // The recovery reuses old files, and then the source deletes its own.
+            scrubber.of(shard.key()).requireFiles(_ -> true);
         }
         long maxSeqNo = shard.replicationState().maxSeqNo();
         Optional<EngineStats> idle = shard.remote().isIdle()
@@ -165,6 +169,11 @@ public final class RecoverySources implements ShardSource {
         if (config.getCommitted() && !recorded.getMark().getIdle() && isLost(commit, directory)) {
             throw new SearchException(ErrorCode.CORRUPT_INDEX, "commit is missing [" + directory + "]");
         }
+        if (config.getDropDamagedSegments()
+                && commit.getCheckpoint() <= recorded.getSummary().getCheckpoint()
+                && hasIntactUpload(shard)) {
+            return openUpload(shard, config, recordedView(shard));
+        }
         if (!shard.assignment().needsManifest(commit, maxSeqNo, recorded)) {
             // A copy that was never resumed has no commit.
             return engines.open(
@@ -184,8 +193,28 @@ public final class RecoverySources implements ShardSource {
             }
             own.close(); // a salvage has dropped a segment that the manifest has
         }
+        return openUpload(shard, config, view);
+    }
+
+    private ShardEngine openUpload(IndexShard shard, ShardConfig config, ShardView view) {
         return cache.withTemporaryDirectory(
                 incoming -> openView(shard, config, prepareFor(shard, view, incoming), incoming));
+    }
+
+    /** Whether each file of the recorded view is intact where the engine would read it, after its repair. */
+    private boolean hasIntactUpload(IndexShard shard) {
+        try {
+            scrubber.of(shard.key()).requireFiles(segmentNames(recordedView(shard))::contains);
+            scrubber.of(shard.key()).requireBlobs();
+            return true;
+        } catch (SearchException damaged) {
+            LOG.warn("salvage can not start from the last upload [{}]", shard.key(), damaged);
+            return false;
+        }
+    }
+
+    private static Set<String> segmentNames(ShardView view) {
+        return view.getSegmentsList().stream().map(ViewFile::getName).collect(Collectors.toSet());
     }
 
     /** Whether the directory has files of a commit, but no commit point. They may be newer than the manifest. */
@@ -236,8 +265,7 @@ public final class RecoverySources implements ShardSource {
 
     /** Fetches the deletions of the view. The local segments that it replaces stay until its blobs are proven. */
     private ShardView prepareFor(IndexShard shard, ShardView view, Path incoming) {
-        Set<String> names =
-                view.getSegmentsList().stream().map(ViewFile::getName).collect(Collectors.toSet());
+        Set<String> names = segmentNames(view);
         Path engine = shard.store().engine(shard.key());
         ShardView commit = NativeShardEngine.describeCommit(engine);
         boolean dropsSegments = isLost(commit, engine)

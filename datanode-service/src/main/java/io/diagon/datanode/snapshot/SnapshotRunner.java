@@ -254,7 +254,8 @@ public final class SnapshotRunner implements AutoCloseable {
             ShardSnapshot.Builder result =
                     ShardSnapshot.newBuilder().setSummary(view.summary()).setFiles(files.size() + 1);
             Manifest manifest = previous;
-            if (!previous.has(draft.getView())) {
+            // After a fall back to an older upload, the same sequence numbers may have deleted other documents.
+            if (!previous.has(draft.getView()) || draft.getView().hasDeletions()) {
                 manifest = repository.files().uploadSnapshot(view.files(), draft, shard.key(), () -> checkRunning(id));
                 List<ViewFile> added =
                         files.stream().filter(file -> !file.hasLocation()).toList();

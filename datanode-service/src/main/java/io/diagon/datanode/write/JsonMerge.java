@@ -73,7 +73,7 @@ final class JsonMerge {
 
         @Override
         public NumberTypeFP getNumberTypeFP() {
-            return getString().startsWith("-0") && getString().matches("-[0.]+")
+            return getString().startsWith("-0") && getString().matches("-[0.]+([eE].*)?")
                     ? NumberTypeFP.DOUBLE64
                     : NumberTypeFP.BIG_DECIMAL;
         }

@@ -157,6 +157,26 @@ class ScrubTest {
         assertThat(health("logs")).isEqualTo("red");
     }
 
+    @Test
+    @Tag("full")
+    void aSalvageTakesDamagedDeletionsFromTheLastUpload() {
+        String node = create(BUCKET + ", \"number_of_replicas\": 0");
+        snapshot("uploads");
+        rest.put("/logs/_doc/later?refresh=true", "{}");
+        expected = documents("logs");
+        cluster.killNode(node);
+        flipBit(bySize(directory(node), ".live").getFirst());
+        cluster.startNodes(node);
+        Poll.until(
+                "the salvage begins",
+                () -> rest.send("POST", "/_cluster/reroute", """
+                {"commands": [{"allocate_stale_primary":
+                  {"index": "logs", "shard": 0, "node": "%s", "accept_data_loss": true}}]}""".formatted(node))
+                                .status()
+                        == 200);
+        assertReadable("logs");
+    }
+
     private String failOverWithADamagedBlob() {
         String node = createIdle();
         flipBit(blobs().getLast());
