@@ -12,6 +12,7 @@ import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -206,9 +207,9 @@ public final class ClusterStateMachine {
                 return;
             }
             File file = snapshot.getFile().getPath().toFile();
-            MD5Hash digest = snapshot.getFile().getFileDigest();
-            if (digest != null) {
-                MD5FileUtil.verifySavedMD5(file, digest);
+            // Data nodes delete the indices that a state lacks. Only a crash leaves a snapshot without its checksum.
+            if (snapshot.getFile().getFileDigest() != null) {
+                MD5FileUtil.verifySavedMD5(file, MD5FileUtil.computeMd5ForFile(file));
             }
             byte[] bytes = Files.readAllBytes(file.toPath());
             ClusterStateMessage stored = ClusterStateMessage.parseFrom(bytes);
@@ -240,8 +241,13 @@ public final class ClusterStateMachine {
                 StoredSecurityState.newBuilder().setState(users).build().writeTo(out);
                 out.getFD().sync();
             }
+            Files.deleteIfExists(MD5FileUtil.getDigestFileForFile(file).toPath());
             Files.move(part, file.toPath(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(file);
+            // Ratis purges the log next.
+            try (FileChannel entries = FileChannel.open(file.getParentFile().toPath())) {
+                entries.force(true);
+            }
             storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), last));
             return last.getIndex();
         }

@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,6 +119,20 @@ class RaftNodeTest {
     }
 
     @Test
+    void refusesADamagedSnapshot() throws Exception {
+        List<String> peers = peers(1);
+        join(leader(List.of(start("m0", peers))), "intact");
+        running.removeFirst().close();
+        try (Stream<Path> files = Files.walk(directory)) {
+            Path snapshot = files.filter(RaftNodeTest::isSnapshot).findAny().orElseThrow();
+            String bytes = Files.readString(snapshot, StandardCharsets.ISO_8859_1);
+            Files.writeString(snapshot, bytes.replace("intact", "broken"), StandardCharsets.ISO_8859_1);
+        }
+
+        assertThatThrownBy(() -> start("m0", peers)).hasStackTraceContaining("did not match stored MD5");
+    }
+
+    @Test
     void aNewMasterGetsTheSnapshotOfTheLeader() throws Exception {
         List<String> both = peers(2);
         RaftNode leader = leader(List.of(start("m0", both.subList(0, 1), 10)));
@@ -173,10 +188,13 @@ class RaftNodeTest {
                 .containsKeys("large", "n1");
     }
 
+    private static boolean isSnapshot(Path file) {
+        return file.getFileName().toString().matches("snapshot\\.\\d+_\\d+");
+    }
+
     private long snapshots() {
         try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(file -> file.getFileName().toString().matches("snapshot\\.\\d+_\\d+"))
-                    .count();
+            return files.filter(RaftNodeTest::isSnapshot).count();
         } catch (IOException | UncheckedIOException changing) {
             return 0;
         }
