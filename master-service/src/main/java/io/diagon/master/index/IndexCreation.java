@@ -223,7 +223,10 @@ public final class IndexCreation {
                 .putAllAliases(command.getAliasesMap())
                 .build();
         boolean isHidden = IndexSettings.HIDDEN.in(command.getSettingsMap());
-        IndexDefinition templates = IndexTemplates.forIndex(state, command.getName(), isHidden);
+        // An index of another cluster has been through its templates, and may have changed since.
+        IndexDefinition templates = command.hasHistory()
+                ? IndexDefinition.getDefaultInstance()
+                : IndexTemplates.forIndex(state, command.getName(), isHidden);
         IndexDefinition.Builder named = templates.toBuilder().clearAliases();
         templates
                 .getAliasesMap()

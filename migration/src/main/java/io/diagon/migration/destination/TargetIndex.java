@@ -156,17 +156,11 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
             return finding;
         }
         JsonNode settings = settings();
-        // An interrupted call may have created the existing index.
-        boolean hasOldAge =
-                settings.path("index.creation_date").asString().equals(index.setting("index.creation_date"));
-        if (existing.isEmpty() && !hasOldAge) {
+        if (existing.isEmpty()
+                && !settings.path("index.creation_date").asString().equals(index.setting("index.creation_date"))) {
             new Installer(diagon).deleteIndex(name, "");
             throw new MigrationFailure(
                     "the masters of Diagon are older than this command, and lose the age of an index");
-        }
-        if (hasOldAge && index.mappings().path("_source").isEmpty() && filtersSource()) {
-            new Installer(diagon).deleteIndex(name, index.dataStream());
-            return Finding.blocks(Kind.INDEX, name, "a template of Diagon filters its _source");
         }
         put("settings", index.wantedSettings());
         put("mappings", Definition.fingerprint(index.mappings()));
@@ -193,13 +187,6 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
         if (isEarlier != isOfEarlierCopy()) {
             put("earlier", isEarlier);
         }
-    }
-
-    private boolean filtersSource() {
-        JsonNode source = diagon.get(path("_mapping")).path(name).at("/mappings/_source");
-        return !source.path("enabled").asBoolean(true)
-                || !source.path("excludes").isEmpty()
-                || !source.path("includes").isEmpty();
     }
 
     /** Lifts the blocks and overrides these settings, until {@link #resume}. */

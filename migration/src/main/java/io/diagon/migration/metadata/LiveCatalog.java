@@ -34,9 +34,10 @@ public final class LiveCatalog {
                             policy.path("_id").asString(),
                             policy.asObject().retain("policy"))));
         }
-        boolean isDisabled = cluster.get("/_cluster/settings?flat_settings")
-                .findValuesAsString("plugins.index_state_management.enabled")
-                .contains("false");
+        // Transient settings come last, and win.
+        List<String> switches = cluster.get("/_cluster/settings?flat_settings")
+                .findValuesAsString("plugins.index_state_management.enabled");
+        boolean isDisabled = !switches.isEmpty() && switches.getLast().equals("false");
         Map<String, JsonNode> managed = new HashMap<>();
         for (JsonNode page : pages(plugins, "/_plugins/_ism/explain", "total_managed_indices")) {
             page.forEachEntry((name, explanation) -> {

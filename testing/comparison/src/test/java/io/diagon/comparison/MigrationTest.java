@@ -216,6 +216,7 @@ class MigrationTest extends MigrationCases {
         diagon.put("/_plugins/_ism/policies/all", """
                 {"policy": {"default_state": "a", "states": [{"name": "a"}],
                             "ism_template": {"index_patterns": ["strict"]}}}""");
+        diagon.put("/_template/live", "{\"index_patterns\": [\"archive\"], \"aliases\": {\"live\": {}}}");
         old.put("/archive/_doc/1?refresh", "{}");
         MigrateProcess.run(0, home, "copy", "--from", old.base(), "--to", diagon.base(), "--index", "archive");
         old.ok("DELETE", "/archive", "");
@@ -232,6 +233,7 @@ class MigrationTest extends MigrationCases {
                         .asInt())
                 .isZero();
         diagon.get("/archive/_doc/1");
+        assertThat(diagon.get("/archive/_alias").at("/archive/aliases")).isEmpty();
         old.ok("DELETE", "/strict", "");
     }
 
