@@ -4,6 +4,7 @@ import io.diagon.comparison.differences.KnownDifferences;
 import io.diagon.comparison.generators.RandomIndexExpressions;
 import io.diagon.comparison.generators.RandomSource;
 import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
 import io.diagon.testing.RestClient.Response;
 import io.diagon.testing.Suite;
 import io.diagon.testing.UsesCluster;
@@ -92,7 +93,31 @@ class IndexExpressionComparisonTest {
             """)
     void reads(String route, String pointer) {
         Function<Response, Set<String>> shown = response -> shown(response, pointer);
-        compare(route, READS, shown, shown);
+        compare(route, route, READS, shown, shown);
+    }
+
+    /** The peer runs without plugins. So it gets the request that the plugin sends, or one of the same kind. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            POST /_plugins/_sql {"query": "SELECT _id FROM `$names`"} | /datarows | \
+            GET /$names/_search?size=99&filter_path=hits.hits._id | /hits/hits
+            POST /_plugins/_ppl {"query": "source=`$names` \\u007c fields _id"} | /datarows | \
+            GET /$names/_search?size=99&filter_path=hits.hits._id | /hits/hits
+            POST /$names/_rank_eval?$options {"metric": {"precision": {"k": 99}}, \
+            "requests": [{"id": "q", "request": {}, "ratings": []}]} | /details | \
+            GET /$names/_search?size=99$options | /hits/hits
+            GET /_plugins/_knn/warmup/$names | /_shards/total | POST /$names/_refresh | /_shards/total
+            POST /_plugins/_knn/clear_cache/$names | /_shards/total | POST /$names/_refresh | /_shards/total
+            GET /_plugins/_ism/explain/$names | '' | GET /$names/_settings | ''
+            POST /_plugins/_refresh_search_analyzers/$names | /_shards/total | POST /$names/_refresh | /_shards/total
+            """)
+    void readsOfPlugins(String route, String pointer, String theirRoute, String theirPointer) {
+        compare(
+                theirRoute,
+                route,
+                READS,
+                response -> shown(response, theirPointer),
+                response -> shown(response, pointer));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -114,17 +139,14 @@ class IndexExpressionComparisonTest {
             "rename_pattern": ".+", "rename_replacement": "copy-$0", "include_aliases": false}
             """)
     void changes(String route) {
-        compare(route, Math.ceilDiv(READS, 8), _ -> theirs.undoChanges(), _ -> ours.undoChanges());
+        compare(route, route, Math.ceilDiv(READS, 8), _ -> theirs.undoChanges(), _ -> ours.undoChanges());
     }
 
     @Test
     void snapshots() {
         Function<Response, Set<String>> shown = response -> shown(response, "/snapshot/indices");
-        compare(
-                "PUT /_snapshot/names/s$id?wait_for_completion=true {\"indices\": \"$names\"$members}",
-                Math.ceilDiv(READS, 8),
-                shown,
-                shown);
+        String route = "PUT /_snapshot/names/s$id?wait_for_completion=true {\"indices\": \"$names\"$members}";
+        compare(route, route, Math.ceilDiv(READS, 8), shown, shown);
     }
 
     /** A count stands for the numbers below it, so that less is a subset. */
@@ -140,21 +162,21 @@ class IndexExpressionComparisonTest {
     }
 
     private static void compare(
-            String route, int count, Function<Response, Set<String>> ofTheirs, Function<Response, Set<String>> ofOurs) {
+            String theirRoute,
+            String route,
+            int count,
+            Function<Response, Set<String>> ofTheirs,
+            Function<Response, Set<String>> ofOurs) {
         DifferenceReport report = new DifferenceReport();
         RandomIndexExpressions expressions =
                 new RandomIndexExpressions(RandomSource.avoidingDifferences(Suite.seed() + route.hashCode()));
         for (int i = 0; i < count; i++) {
             RandomIndexExpressions.Expression expression = expressions.next();
-            String[] request = route.replace("$names", expression.text())
-                    .replace("$list", "[\"" + expression.text().replace(",", "\",\"") + "\"]")
-                    .replace("$options", options(expression, "&%s=%s"))
-                    .replace("$members", options(expression, ", \"%s\": \"%s\""))
-                    .replace("$id", Integer.toString(i))
-                    .replace("$n", "\n")
-                    .replace("?&", "?")
-                    .split(" ", 3);
-            BothServers.Answers answers = servers.send(request[0], request[1], request.length > 2 ? request[2] : "");
+            String request = request(route, expression, i);
+            BothServers.Answers answers = new BothServers.Answers(
+                    request,
+                    send(servers.openSearch(), request(theirRoute, expression, i)),
+                    send(servers.diagon(), request));
             Outcome expected = new Outcome(answers.theirs().status(), ofTheirs.apply(answers.theirs()));
             Outcome actual = new Outcome(answers.ours().status(), ofOurs.apply(answers.ours()));
             if (!actual.equals(expected) && !isKnown(expression, expected, actual, answers)) {
@@ -162,6 +184,21 @@ class IndexExpressionComparisonTest {
             }
         }
         report.verify("names" + route.split("\\?| \\{", -1)[0].replaceAll("\\W+", "-"));
+    }
+
+    private static String request(String route, RandomIndexExpressions.Expression expression, int id) {
+        return route.replace("$names", expression.text())
+                .replace("$list", "[\"" + expression.text().replace(",", "\",\"") + "\"]")
+                .replace("$options", options(expression, "&%s=%s"))
+                .replace("$members", options(expression, ", \"%s\": \"%s\""))
+                .replace("$id", Integer.toString(id))
+                .replace("$n", "\n")
+                .replace("?&", "?");
+    }
+
+    private static Response send(RestClient server, String request) {
+        String[] parts = request.split(" ", 3);
+        return server.send(parts[0], parts[1], parts.length > 2 ? parts[2] : "");
     }
 
     private record Outcome(int status, Set<String> selected) {
