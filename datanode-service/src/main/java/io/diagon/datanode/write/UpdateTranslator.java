@@ -52,7 +52,8 @@ final class UpdateTranslator {
 
     private Translation insert(WriteOperation operation) {
         Update update = operation.getUpdate();
-        boolean docAsUpsert = update.getUpsert().isEmpty() && update.getDocAsUpsert();
+        boolean docAsUpsert =
+                update.getDocAsUpsert() && !update.getPartialDocument().isEmpty();
         ByteString source = docAsUpsert ? update.getPartialDocument() : update.getUpsert();
         if (source.isEmpty() || operation.hasIfSeqNo()) {
             throw new SearchException(ErrorCode.DOCUMENT_MISSING, "[" + operation.getId() + "]: document missing");

@@ -58,6 +58,12 @@ class OddSourceTest extends SharedClusterTest {
     }
 
     @Test
+    void aDocumentAsUpsertBesideAnUpsert() {
+        rest.post("/odd/_update/1", "{\"doc\": {\"a\":1}, \"upsert\": {}, \"doc_as_upsert\": true}");
+        assertThat(rest.text("GET", "/odd/_source/1", "")).isEqualTo("{\"a\":1}");
+    }
+
+    @Test
     void aZeroByteInAComment() {
         create("{}");
         rest.put("/odd/_doc/1?refresh=true", "{\"a\":1}//\0");
