@@ -98,13 +98,16 @@ public final class ManagedIndices {
                 String name = index.hasBacking() ? index.getBacking().getDataStream() : index.getName();
                 // A hidden index is marked as having no policy. So it gets none when it becomes visible.
                 boolean isHidden = !index.hasBacking() && IndexSettings.HIDDEN.in(index.getSettingsMap());
-                templates.stream()
-                        .filter(match -> match.policy().getUpdatedMillis() <= index.getCreationMillis()
-                                && match.template().matches(name))
+                List<Match> matches = templates.stream()
+                        .filter(match -> match.template().matches(name))
+                        .toList();
+                // A better match that is newer may have had an earlier version, which would have kept the index.
+                matches.stream()
+                        .filter(match -> match.policy().getUpdatedMillis() <= index.getCreationMillis())
                         .findFirst()
                         .ifPresent(match -> store(
                                 index,
-                                isHidden
+                                isHidden || !match.equals(matches.getFirst())
                                         ? ManagedIndex.newBuilder()
                                         : begin(match.policy(), "", System.currentTimeMillis())));
             }

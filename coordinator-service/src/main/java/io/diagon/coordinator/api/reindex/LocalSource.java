@@ -13,6 +13,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.settings.IndexSettings;
 import java.time.Duration;
@@ -41,11 +42,17 @@ record LocalSource(
         return search.body().getShard().getSize();
     }
 
-    /** The documents of a shrunk shard share sequence numbers. Every resize sets the number of routing shards. */
+    /**
+     * The documents of a shrunk shard share sequence numbers. Every resize sets the number of routing shards. With a
+     * join, the writes of the run can make other documents match.
+     */
     @Override
     public boolean isRestartable() {
         return search.targets().stream()
-                .noneMatch(target -> target.index().containsSettings(IndexSettings.ROUTING_SHARDS.name()));
+                .map(target -> target.index())
+                .noneMatch(index -> index.containsSettings(IndexSettings.ROUTING_SHARDS.name())
+                        || index.getMapping().getPropertiesList().stream()
+                                .anyMatch(field -> field.getType() == FieldType.JOIN));
     }
 
     @Override
