@@ -12,6 +12,8 @@ import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.replication.ReadSegmentRequest;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -31,6 +33,7 @@ record DiskScrub(Scrubber.Context node, LocalFiles local) {
         if (node.cache().handle() == 0) {
             return repaired; // the engine in Java has other files
         }
+        List<Path> damaged = new ArrayList<>();
         for (String name : local.committed()) {
             Path path = local.engine().resolve(name);
             // A new commit may delete the file at any time.
@@ -44,8 +47,11 @@ record DiskScrub(Scrubber.Context node, LocalFiles local) {
                 node.repairs().increment();
                 repaired++;
             } else if (local.committed().contains(name)) {
-                throw new SearchException(ErrorCode.CORRUPT_INDEX, "file is damaged or missing [" + path + "]");
+                damaged.add(path);
             }
+        }
+        if (!damaged.isEmpty()) {
+            throw new SearchException(ErrorCode.CORRUPT_INDEX, "file is damaged or missing " + damaged);
         }
         return repaired;
     }

@@ -278,13 +278,14 @@ public final class ScrubbedCopy {
         return false;
     }
 
-    /** Whether the files of the open copy were just read. If not, this begins to read them. It does not wait. */
+    /** Whether the files of the open primary were just read. If not, this begins to read them. It does not wait. */
     boolean verify() {
         Long last = verifiedNanos.getAndSet(null);
         if (last != null && System.nanoTime() - last < VERIFICATION_LIFE.toNanos()) {
             return started().isPresent();
         }
         started()
+                .filter(shard -> shard.assignment().primary())
                 .ifPresent(shard -> proving.start(key, shard.assignment(), threads.proofs, () -> {
                     if (shard.maintenance().uncommitted()) {
                         shard.maintenance().flush();
@@ -337,12 +338,17 @@ public final class ScrubbedCopy {
         verifiedTarget = target.getUuid();
     }
 
-    /** Reads the blobs of the segments that are not on this disk. Fails with {@link #failure} if one stays damaged. */
-    public void requireBlobs() {
-        if (!scrub.prove(
+    /** Reads and repairs the blobs of the files that are not on this disk. Returns whether all are intact now. */
+    public boolean repairBlobs() {
+        return scrub.prove(
                 storage(false),
                 recorded(),
-                file -> !Files.exists(node.store().engine(key).resolve(file.getName())))) {
+                file -> !Files.exists(node.store().engine(key).resolve(file.getName())));
+    }
+
+    /** Like {@link #repairBlobs}, but fails with {@link #failure} if one stays damaged. */
+    public void requireBlobs() {
+        if (!repairBlobs()) {
             throw failure();
         }
     }
@@ -357,9 +363,22 @@ public final class ScrubbedCopy {
         return scrub.failure();
     }
 
-    /** Reads and repairs the chosen committed files. Fails with {@code CORRUPT_INDEX} if one stays damaged. */
-    public void requireFiles(Predicate<String> isChosen) {
-        new DiskScrub(node, files(false)).run(isChosen);
+    /** Reads and repairs the committed files. Fails with {@code CORRUPT_INDEX} if one stays damaged. */
+    public void requireFiles() {
+        new DiskScrub(node, files(false)).run(_ -> true);
+    }
+
+    /** Like {@link #requireFiles} for the chosen files, but returns whether all are intact now. */
+    public boolean repairFiles(Predicate<String> isChosen) {
+        try {
+            new DiskScrub(node, files(false)).run(isChosen);
+            return true;
+        } catch (SearchException e) {
+            if (e.code() != ErrorCode.CORRUPT_INDEX) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /** Whether the recorded manifest is beyond repair, so that the primary has to upload another one. */

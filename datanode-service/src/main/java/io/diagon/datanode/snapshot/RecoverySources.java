@@ -12,6 +12,7 @@ import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.repository.Repositories;
 import io.diagon.datanode.repository.ShardFiles;
 import io.diagon.datanode.repository.UploadName;
+import io.diagon.datanode.scrub.ScrubbedCopy;
 import io.diagon.datanode.scrub.Scrubber;
 import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.datanode.shard.IndexShard;
@@ -47,15 +48,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens the engine of a copy from the newest of its sources: its commit, the recorded manifest, or the
  * {@link RecoverySource} of a new primary. An idle shard starts with a suspended engine, so it opens without a request.
  */
 public final class RecoverySources implements ShardSource {
-    private static final Logger LOG = LoggerFactory.getLogger(RecoverySources.class);
 
     private final Supplier<ClusterState> state;
 
@@ -111,7 +109,7 @@ public final class RecoverySources implements ShardSource {
                 .anyMatch(copy -> ShardCopies.isRelocationTarget(copy)
                         && copy.getAllocationId().equals(shard.assignment().allocationId()))) {
             // The recovery reuses old files, and then the source deletes its own.
-            scrubber.of(shard.key()).requireFiles(_ -> true);
+            scrubber.of(shard.key()).requireFiles();
         }
         long maxSeqNo = shard.replicationState().maxSeqNo();
         Optional<EngineStats> idle = shard.remote().isIdle()
@@ -162,6 +160,9 @@ public final class RecoverySources implements ShardSource {
     private ShardEngine openNewest(IndexShard shard, ShardConfig config, long maxSeqNo) {
         Path directory = shard.store().engine(shard.key());
         ShardUpload recorded = shard.remote().recorded();
+        if (config.getDropDamagedSegments() && repairForSalvage(shard, recorded)) {
+            return openUpload(shard, config, recordedView(shard));
+        }
         if (recorded.getManifest().isEmpty()) {
             return engines.open(directory, config);
         }
@@ -169,11 +170,7 @@ public final class RecoverySources implements ShardSource {
         if (config.getCommitted() && !recorded.getMark().getIdle() && isLost(commit, directory)) {
             throw new SearchException(ErrorCode.CORRUPT_INDEX, "commit is missing [" + directory + "]");
         }
-        if (config.getDropDamagedSegments()
-                && commit.getCheckpoint() <= recorded.getSummary().getCheckpoint()
-                && hasIntactUpload(shard)) {
-            return openUpload(shard, config, recordedView(shard));
-        }
+
         if (!shard.assignment().needsManifest(commit, maxSeqNo, recorded)) {
             // A copy that was never resumed has no commit.
             return engines.open(
@@ -201,16 +198,19 @@ public final class RecoverySources implements ShardSource {
                 incoming -> openView(shard, config, prepareFor(shard, view, incoming), incoming));
     }
 
-    /** Whether each file of the recorded view is intact where the engine would read it, after its repair. */
-    private boolean hasIntactUpload(IndexShard shard) {
-        try {
-            scrubber.of(shard.key()).requireFiles(segmentNames(recordedView(shard))::contains);
-            scrubber.of(shard.key()).requireBlobs();
-            return true;
-        } catch (SearchException damaged) {
-            LOG.warn("salvage can not start from the last upload [{}]", shard.key(), damaged);
-            return false;
-        }
+    /**
+     * Returns whether the recorded view is intact and can replace the commit. Fails if the repository does not answer,
+     * because it may have the segments that the salvage would drop.
+     */
+    private boolean repairForSalvage(IndexShard shard, ShardUpload recorded) {
+        ScrubbedCopy copy = scrubber.of(shard.key());
+        boolean hasBlobs = !recorded.getManifest().isEmpty() && copy.repairBlobs();
+        boolean hasFiles = copy.repairFiles(_ -> true);
+        long checkpoint = NativeShardEngine.describeCommit(shard.store().engine(shard.key()))
+                .getCheckpoint();
+        return hasBlobs
+                && checkpoint <= recorded.getSummary().getCheckpoint()
+                && (hasFiles || copy.repairFiles(segmentNames(recordedView(shard))::contains));
     }
 
     private static Set<String> segmentNames(ShardView view) {

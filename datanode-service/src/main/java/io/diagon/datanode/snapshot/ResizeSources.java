@@ -11,11 +11,13 @@ import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.CombineRequest;
 import io.diagon.protocol.shard.ShardRecovery;
+import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.view.ViewFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
  * Makes the first commit of a shrunk, split or cloned shard from the copies of its source on this node. Needs a
@@ -62,8 +64,12 @@ record ResizeSources(
                     .get()
                     .indexByUuid(source.getUuid())
                     .orElseThrow(() -> SearchException.noSuchIndex(source.getName()));
-            return DocumentRouter.overlapping(index, number, source).stream()
-                    .flatMap(each -> manifests.apply(newest, each).view().getSegmentsList().stream())
+            Stream<ShardView> uploads = DocumentRouter.overlapping(index, number, source).stream()
+                    .map(each -> manifests.apply(newest, each).view());
+            // A merge may have taken a remote segment of the new commit out of these uploads.
+            return Stream.concat(Stream.of(NativeShardEngine.describeCommit(directory)), uploads)
+                    .flatMap(view -> view.getSegmentsList().stream())
+                    .filter(ViewFile::hasLocation)
                     .toList();
         } finally {
             commits.forEach(CommitSnapshot::close);

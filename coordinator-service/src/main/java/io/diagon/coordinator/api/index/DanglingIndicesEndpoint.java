@@ -106,8 +106,14 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
     }
 
     private RestResponse importIndex(RestRequest request) {
-        IndexMetadata index =
-                copies(request, request.get(REPOSITORY, "")).getFirst().index().getMetadata();
+        String repository = request.get(REPOSITORY, "");
+        IndexMetadata index = copies(request, repository).getFirst().index().getMetadata();
+        if (!repository.isEmpty() && findAll(request, "").containsKey(index.getUuid())) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "data nodes may have newer copies of [" + index.getName()
+                            + "]; import or delete these without [repository]");
+        }
         commands.execute(ClusterCommand.newBuilder().setImportIndex(index), TimeoutParameters.master(request));
         return accepted();
     }
@@ -154,13 +160,17 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
     }
 
     /** Fails unless all nodes answer: a silent one may have newer metadata, or files that would stay. */
-    private List<Copy> copies(RestRequest request, String repository) {
-        String uuid = request.variable("index_uuid");
+    private Map<String, List<Copy>> findAll(RestRequest request, String repository) {
         Listing listing = find(repository, request.get(TimeoutParameters.TIMEOUT, TIMEOUT));
         if (!listing.failures().isEmpty()) {
             throw new SearchException(ErrorCode.NODE_NOT_CONNECTED, "Failed to query nodes " + listing.failures());
         }
-        List<Copy> copies = listing.copies().get(uuid);
+        return listing.copies();
+    }
+
+    private List<Copy> copies(RestRequest request, String repository) {
+        String uuid = request.variable("index_uuid");
+        List<Copy> copies = findAll(request, repository).get(uuid);
         if (copies == null) {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "No dangling index found for UUID [" + uuid + "]");
         }

@@ -233,6 +233,11 @@ class AccidentsTest {
         cluster.startNodes(NODE);
         cluster.awaitNodes(2);
 
+        if (hasBucket) {
+            assertThat(rest.send("POST", "/_dangling/" + books + "?accept_data_loss=true&repository=remote-store", "")
+                            .text())
+                    .contains("newer copies");
+        }
         rest.post("/_dangling/" + books + "?accept_data_loss=true", "");
 
         rest.get("/_cluster/health/books?wait_for_status=green");
@@ -325,6 +330,10 @@ class AccidentsTest {
         Path shard = cluster.data(NODE).resolve("indices").resolve(uuid).resolve("0");
         Path segment = Repository.files(shard.resolve("engine"), ".seg").get(1);
         flip(segment, (int) Files.size(segment) / 2);
+        if (hasBucket) {
+            Path uploaded = Repository.files(shard.resolve("engine"), ".seg").getFirst();
+            flip(uploaded, (int) Files.size(uploaded) / 2);
+        }
         Path log = Repository.files(shard.resolve("translog"), ".tlog").getLast();
         String records = Files.readString(log, StandardCharsets.ISO_8859_1);
         flip(log, records.indexOf("<5050>"));
