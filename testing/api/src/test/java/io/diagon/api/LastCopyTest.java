@@ -39,15 +39,39 @@ class LastCopyTest extends SharedClusterTest {
         rest.ok("DELETE", "/books,clone", "");
     }
 
-    @Test
-    void aReindexCopiesAllDocumentsOfAShrunkIndex() throws Exception {
+    private void shrink() throws Exception {
         String node = rest.text("GET", "/_cat/shards/books?h=node", "").strip();
         rest.put("/wide", """
                 {"settings": {"number_of_shards": 3, "number_of_replicas": 0,
                               "routing.allocation.require._name": "%s"}}""".formatted(node));
         fill("wide", 0, 100);
         rest.put("/wide/_block/write", "");
-        rest.post("/wide/_shrink/narrow", "");
+        rest.post("/wide/_shrink/narrow", "{\"settings\": {\"blocks.write\": null}}");
+    }
+
+    @Test
+    void aDeletionInAShrunkIndexOutlastsItsScroll() throws Exception {
+        shrink();
+        long documents = rest.get("/narrow/_count").get("count").asLong();
+        String task = "/_tasks/"
+                + rest.post(
+                                "/narrow/_delete_by_query?q=*:*&scroll_size=25&requests_per_second=40&wait_for_completion=false",
+                                "")
+                        .get("task")
+                        .asString();
+        Poll.until(
+                "the run has begun",
+                () -> rest.get(task).at("/task/status/deleted").asInt() > 0);
+        rest.send("DELETE", "/_search/scroll/_all", "");
+        assertThat(rest.get(task + "?wait_for_completion=true")
+                        .at("/response/deleted")
+                        .asLong(0))
+                .isEqualTo(documents);
+    }
+
+    @Test
+    void aReindexCopiesAllDocumentsOfAShrunkIndex() throws Exception {
+        shrink();
         rest.post("/_reindex?refresh=true", """
                 {"source": {"index": "narrow", "size": 10}, "dest": {"index": "copy"}}""");
         assertThat(rest.get("/copy/_count").get("count"))

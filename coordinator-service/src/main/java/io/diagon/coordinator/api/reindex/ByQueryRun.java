@@ -174,9 +174,9 @@ final class ByQueryRun {
 
         /** Writes the operations of one page. Returns whether the slice may go on. */
         private boolean write(DocumentSource source, List<FoundDocument> page, Task task) {
-            boolean mayRepeat = isRestarted && source.isRestartable();
+            boolean skipsDone = isRestarted && source.hasUniqueSeqNos();
             List<FoundDocument> hits = page.stream()
-                    .filter(hit -> !(mayRepeat && done.contains(hit)) && !(isRestarted && source.isTooNew(hit)))
+                    .filter(hit -> !(skipsDone && done.contains(hit)) && !(isRestarted && source.isTooNew(hit)))
                     .limit(limit - written)
                     .toList();
             if (hits.isEmpty()) {
@@ -189,10 +189,15 @@ final class ByQueryRun {
                     .iterator();
             for (int i = 0; i < hits.size(); i++) {
                 BulkItemResponse response = items.get(i).isPresent() ? responses.next() : null;
-                count(response, counts);
-                done.add(hits.get(i), response);
+                // Where documents share a sequence number, only the write tells which of them is done.
+                boolean isRepeated =
+                        isRestarted && done.contains(hits.get(i)) && (response == null || isConflict(response));
+                if (!isRepeated) {
+                    count(response, counts);
+                    done.add(hits.get(i), response);
+                    written++;
+                }
             }
-            written += hits.size();
             counts.batches.incrementAndGet();
             if (written >= limit || !failures.isEmpty()) {
                 return false;
@@ -223,11 +228,16 @@ final class ByQueryRun {
             writtenIndices.add(response.index());
             return;
         }
-        boolean isConflict = ErrorCode.of(response.result().getFailure().getCode()) == ErrorCode.VERSION_CONFLICT;
+        boolean isConflict = isConflict(response);
         counts.conflicts.addAndGet(isConflict ? 1 : 0);
         if (!isConflict || !options.limits().ignoresConflicts()) {
             failures.add(response);
         }
+    }
+
+    private static boolean isConflict(BulkItemResponse response) {
+        return response.hasFailed()
+                && ErrorCode.of(response.result().getFailure().getCode()) == ErrorCode.VERSION_CONFLICT;
     }
 
     /** The time that one slice may take for this many documents at the allowed rate. */

@@ -23,8 +23,13 @@ sealed interface DocumentSource permits LocalSource, RemoteSource {
 
     int pageSize();
 
-    /** Whether a new scroll can tell the documents of an earlier one by their shards and sequence numbers. */
+    /** Whether a new scroll can continue the work of a lost one. */
     boolean isRestartable();
+
+    /** Whether a shard and a sequence number identify a document. */
+    default boolean hasUniqueSeqNos() {
+        return false;
+    }
 
     /** Whether a new scroll must skip the document, because it was written after the run began. */
     default boolean isTooNew(FoundDocument hit) {

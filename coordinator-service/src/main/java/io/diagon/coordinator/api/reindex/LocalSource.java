@@ -43,16 +43,23 @@ record LocalSource(
     }
 
     /**
-     * The documents of a shrunk shard share sequence numbers. Every resize sets the number of routing shards. With a
-     * join, the writes of the run can make other documents match.
+     * With a join, the writes of the run can make other documents match. A copy has no condition that would refuse a
+     * second write.
      */
     @Override
     public boolean isRestartable() {
+        return lastSeqNos == null
+                ? hasUniqueSeqNos()
+                : search.targets().stream()
+                        .flatMap(target -> target.index().getMapping().getPropertiesList().stream())
+                        .noneMatch(field -> field.getType() == FieldType.JOIN);
+    }
+
+    /** The documents of a shrunk shard share them. Every resize sets the number of routing shards. */
+    @Override
+    public boolean hasUniqueSeqNos() {
         return search.targets().stream()
-                .map(target -> target.index())
-                .noneMatch(index -> index.containsSettings(IndexSettings.ROUTING_SHARDS.name())
-                        || index.getMapping().getPropertiesList().stream()
-                                .anyMatch(field -> field.getType() == FieldType.JOIN));
+                .noneMatch(target -> target.index().containsSettings(IndexSettings.ROUTING_SHARDS.name()));
     }
 
     @Override

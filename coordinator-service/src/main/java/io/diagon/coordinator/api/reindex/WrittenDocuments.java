@@ -31,7 +31,10 @@ final class WrittenDocuments {
             return;
         }
         add(shard, hit.document().getSeqNo());
-        if (response != null && !response.hasFailed() && response.index().equals(hit.index())) {
+        if (response != null
+                && !response.hasFailed()
+                && response.index().equals(hit.index())
+                && hit.document().getId().equals(response.id())) {
             add(shard, response.result().getSeqNo());
         }
     }
