@@ -97,6 +97,10 @@ public final class IndexCreation {
         IndexMetadata.Builder index = metadata(name, withTemplates(state, command), uuid, creationMillis)
                 .setProvidedName(command.getProvidedName())
                 .putAllRolloverMillis(history.getRolloverMillisMap());
+        if (command.hasHistory()) {
+            index.setManaged(
+                    ManagedIndex.getDefaultInstance()); // a template's policy could delete an old index at once
+        }
         if (history.hasBacking()) {
             DataStreamChanges.join(state, index, history.getBacking());
         }

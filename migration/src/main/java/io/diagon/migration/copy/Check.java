@@ -34,7 +34,7 @@ public final class Check {
         Installer.inOrder(catalog, this::offer, this::offer, report);
     }
 
-    /** The templates of the target apply to the new indices. */
+    /** The templates of the target may clash with the new templates and names. */
     private void copyTemplates(RemoteCluster from) {
         for (Kind kind : List.of(Kind.COMPONENT_TEMPLATE, Kind.INDEX_TEMPLATE)) {
             for (JsonNode each : from.get("/_" + kind).path(kind + "s")) {
@@ -51,7 +51,9 @@ public final class Check {
         if (definition.kind() == Kind.SCRIPT && !finding.isBlocking()) {
             finding = findCompileError(definition).orElse(finding);
         }
-        return target != null && new Installer(target).exists(definition.kind(), definition.name()) ? kept : finding;
+        return target != null && new Installer(target).exists(definition.kind(), definition.name())
+                ? new Installer(target).keep(definition)
+                : finding;
     }
 
     /**

@@ -31,6 +31,27 @@ public record Installer(RemoteCluster diagon) {
         return response.isOk();
     }
 
+    /** Judges a definition whose name Diagon has. The indices keep their age, so another policy may delete them. */
+    public Finding keep(Definition definition) {
+        return definition.kind() == Kind.POLICY
+                        && !steps(diagon.get(Kind.POLICY.path(definition.name())))
+                                .equals(steps(definition.body()))
+                ? Finding.blocks(Kind.POLICY, definition.name(), "Diagon has another policy of this name")
+                : Finding.accepted(definition.kind(), definition.name(), List.of(KEPT));
+    }
+
+    /** Leaves out the options of actions, because OpenSearch adds their defaults. */
+    private static List<Object> steps(JsonNode body) {
+        List<Object> steps = new ArrayList<>(List.of(body.at("/policy/default_state")));
+        for (JsonNode state : body.at("/policy/states")) {
+            steps.add(state.path("name"));
+            state.path("actions").forEach(action -> steps.addAll(action.propertyNames()));
+            state.path("transitions").forEach(steps::add);
+        }
+        steps.removeAll(List.of("retry", "timeout"));
+        return steps;
+    }
+
     /** Offers everything in the order of {@link Kind}, and reports each finding. */
     public static void inOrder(
             Catalog catalog,

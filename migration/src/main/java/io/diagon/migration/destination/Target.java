@@ -64,23 +64,13 @@ public record Target(RemoteCluster diagon, Journal journal) {
             return Response.JSON.treeToValue(installed.path(1), Finding.class);
         }
         if (installed.isMissingNode() && installer.exists(definition.kind(), definition.name())) {
-            return definition.kind() == Kind.POLICY && !hasSameConditions(definition)
-                    ? Finding.blocks(
-                            Kind.POLICY, definition.name(), "Diagon has a policy of this name with other conditions")
-                    : Finding.accepted(definition.kind(), definition.name(), List.of(Installer.KEPT));
+            return installer.keep(definition);
         }
         Finding finding = installer.put(definition);
         if (!finding.isBlocking()) {
             journal.put(key, List.of(fingerprint, finding));
         }
         return finding;
-    }
-
-    /** The indices keep their age, so other conditions may delete them at once. */
-    private boolean hasSameConditions(Definition policy) {
-        return diagon.get(Kind.POLICY.path(policy.name()))
-                .findValues("conditions")
-                .equals(policy.body().findValues("conditions"));
     }
 
     private static String definitionKey(String cluster, Kind kind) {

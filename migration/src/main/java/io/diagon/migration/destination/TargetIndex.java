@@ -156,11 +156,10 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
             return finding;
         }
         JsonNode settings = settings();
-        if (existing.isEmpty()
-                && !settings.path("index.creation_date").asString().equals(index.setting("index.creation_date"))) {
-            new Installer(diagon).deleteIndex(name, "");
-            throw new MigrationFailure(
-                    "the masters of Diagon are older than this command, and lose the age of an index");
+        boolean hasAge = settings.path("index.creation_date").asString().equals(index.setting("index.creation_date"));
+        if (existing.isEmpty() && (!hasAge || (index.mappings().path("_source").isEmpty() && filtersSource()))) {
+            new Installer(diagon).deleteIndex(name, index.dataStream());
+            throw new MigrationFailure("the masters of Diagon are older than this command, and change [" + name + "]");
         }
         put("settings", index.wantedSettings());
         put("mappings", Definition.fingerprint(index.mappings()));
@@ -187,6 +186,10 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
         if (isEarlier != isOfEarlierCopy()) {
             put("earlier", isEarlier);
         }
+    }
+
+    private boolean filtersSource() {
+        return !diagon.get(path("_mapping")).path(name).at("/mappings/_source").isEmpty();
     }
 
     /** Lifts the blocks and overrides these settings, until {@link #resume}. */

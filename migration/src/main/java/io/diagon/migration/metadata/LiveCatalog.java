@@ -38,15 +38,17 @@ public final class LiveCatalog {
         List<String> switches = cluster.get("/_cluster/settings?flat_settings")
                 .findValuesAsString("plugins.index_state_management.enabled");
         boolean isDisabled = !switches.isEmpty() && switches.getLast().equals("false");
+        List<String> changing = policies.isEmpty() ? List.of() : findChanging(cluster);
         Map<String, JsonNode> managed = new HashMap<>();
         for (JsonNode page : pages(plugins, "/_plugins/_ism/explain", "total_managed_indices")) {
             page.forEachEntry((name, explanation) -> {
-                boolean runs = !(isDisabled && explanation.isObject()) && !isHalted(explanation);
+                boolean runs =
+                        !(isDisabled && explanation.isObject()) && !isHalted(explanation) && !changing.contains(name);
                 JsonNode index = metadata.path("indices").path(name);
                 if (runs && runsNewestVersion(explanation, policies, index)) {
                     managed.put(name, explanation);
                 } else {
-                    String reason = "the index runs an older version of it, or is halted";
+                    String reason = "the index runs an older version of it, waits for another one, or is halted";
                     plugins.findings().add(Finding.skipped(Kind.POLICY, "of " + name, reason));
                 }
             });
@@ -69,6 +71,16 @@ public final class LiveCatalog {
             pages.add(plugins.get(Kind.POLICY, path + "?size=" + PAGE + "&from=" + pages.size() * PAGE, null));
         } while (pages.getLast().path(total).asInt(0) > pages.size() * PAGE);
         return pages;
+    }
+
+    /** The indices with a pending {@code change_policy}. No API shows it, and security may hide this index. */
+    private static List<String> findChanging(RemoteCluster cluster) {
+        Response response = cluster.send(
+                "GET",
+                "/.opendistro-ism-config/_search?q=managed_index.change_policy.policy_id:*"
+                        + "&_source=managed_index.index&size=10000",
+                null);
+        return response.isOk() ? response.json().path("hits").findValuesAsString("index") : List.of();
     }
 
     /** Diagon gets only the newest version, which may delete the index earlier. */

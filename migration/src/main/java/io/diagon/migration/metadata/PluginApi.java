@@ -23,7 +23,11 @@ record PluginApi(RemoteCluster cluster, List<Finding> findings) {
             if (response.isOk()) {
                 return response.json();
             }
-            if (response.status() == 401 || response.status() == 403 || Backoff.isTransient(response.status())) {
+            boolean hasFailed = response.status() == 500 && kind != Kind.FEATURE;
+            if (response.status() == 401
+                    || response.status() == 403
+                    || hasFailed
+                    || Backoff.isTransient(response.status())) {
                 findings.add(Finding.blocks(
                         kind, path.split("\\?", 2)[0], "the old cluster refuses the request: " + response.reason()));
                 break;
