@@ -27,13 +27,18 @@ record DiskScrub(Scrubber.Context node, LocalFiles local) {
     private static final Logger LOG = LoggerFactory.getLogger(DiskScrub.class);
     private static final int CHUNK_BYTES = 1 << 20;
 
-    /** Returns the number of repaired files. Fails with {@code CORRUPT_INDEX} if a chosen file stays damaged. */
+    /**
+     * Returns the number of repaired files.
+     *
+     * @throws SearchException CORRUPT_INDEX if a chosen file stays damaged. It suppresses the failures of the sources.
+     */
     int run(Predicate<String> isChosen) {
         int repaired = 0;
         if (node.cache().handle() == 0) {
             return repaired; // the engine in Java has other files
         }
         List<Path> damaged = new ArrayList<>();
+        List<SearchException> failures = new ArrayList<>();
         for (String name : local.committed()) {
             Path path = local.engine().resolve(name);
             // A new commit may delete the file at any time.
@@ -42,36 +47,41 @@ record DiskScrub(Scrubber.Context node, LocalFiles local) {
                     || !local.committed().contains(name)) {
                 continue;
             }
-            if (name.endsWith(".seg") && repair(name) && local.isIntact(path)) {
+            List<SearchException> ofFile = new ArrayList<>();
+            if (name.endsWith(".seg") && repair(name, ofFile) && local.isIntact(path)) {
                 LOG.warn("damaged file was repaired [{}]", path);
                 node.repairs().increment();
                 repaired++;
             } else if (local.committed().contains(name)) {
                 damaged.add(path);
+                failures.addAll(ofFile);
             }
         }
         if (!damaged.isEmpty()) {
-            throw new SearchException(ErrorCode.CORRUPT_INDEX, "file is damaged or missing " + damaged);
+            SearchException damage =
+                    new SearchException(ErrorCode.CORRUPT_INDEX, "file is damaged or missing " + damaged);
+            failures.forEach(damage::addSuppressed);
+            throw damage;
         }
         return repaired;
     }
 
-    private boolean repair(String name) {
+    private boolean repair(String name, List<SearchException> failures) {
         ClusterState state = node.state().get();
-        return attempt(() -> copyFromRepository(name))
+        return attempt(() -> copyFromRepository(name), failures)
                 || (state.featureLevel() >= Uploads.SCRUB_LEVEL
                         && state.nodes().values().stream()
                                 .filter(peer -> peer.getRolesList().contains(NodeRole.DATA))
                                 .filter(peer -> !peer.getId().equals(node.nodeId()))
-                                .anyMatch(peer -> attempt(() -> copyFrom(peer, name))));
+                                .anyMatch(peer -> attempt(() -> copyFrom(peer, name), failures)));
     }
 
-    private boolean attempt(BooleanSupplier source) {
+    private boolean attempt(BooleanSupplier source, List<SearchException> failures) {
         try {
             return source.getAsBoolean();
         } catch (SearchException unavailable) {
             local.budget().spend(0, 0); // the end of the scrub is no failure of the source
-            LOG.debug("source of a repair has failed [{}]", local.key(), unavailable);
+            failures.add(unavailable);
             return false;
         }
     }

@@ -368,7 +368,7 @@ public final class ScrubbedCopy {
         new DiskScrub(node, files(false)).run(_ -> true);
     }
 
-    /** Like {@link #requireFiles} for the chosen files, but returns whether all are intact now. */
+    /** Returns whether the chosen files are intact after their repair. Fails if a source could not be tried. */
     public boolean repairFiles(Predicate<String> isChosen) {
         try {
             new DiskScrub(node, files(false)).run(isChosen);
@@ -376,6 +376,9 @@ public final class ScrubbedCopy {
         } catch (SearchException e) {
             if (e.code() != ErrorCode.CORRUPT_INDEX) {
                 throw e;
+            }
+            if (e.getSuppressed().length > 0) {
+                throw (SearchException) e.getSuppressed()[0];
             }
             return false;
         }

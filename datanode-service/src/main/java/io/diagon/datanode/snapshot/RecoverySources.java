@@ -161,6 +161,7 @@ public final class RecoverySources implements ShardSource {
         Path directory = shard.store().engine(shard.key());
         ShardUpload recorded = shard.remote().recorded();
         if (config.getDropDamagedSegments() && repairForSalvage(shard, recorded)) {
+            shard.store().keepSpare(shard.key());
             return openUpload(shard, config, recordedView(shard));
         }
         if (recorded.getManifest().isEmpty()) {
@@ -206,10 +207,11 @@ public final class RecoverySources implements ShardSource {
         ScrubbedCopy copy = scrubber.of(shard.key());
         boolean hasBlobs = !recorded.getManifest().isEmpty() && copy.repairBlobs();
         boolean hasFiles = copy.repairFiles(_ -> true);
-        long checkpoint = NativeShardEngine.describeCommit(shard.store().engine(shard.key()))
-                .getCheckpoint();
+        Path directory = shard.store().engine(shard.key());
+        ShardView commit = NativeShardEngine.describeCommit(directory);
         return hasBlobs
-                && checkpoint <= recorded.getSummary().getCheckpoint()
+                && !isLost(commit, directory)
+                && commit.getCheckpoint() <= recorded.getSummary().getCheckpoint()
                 && (hasFiles || copy.repairFiles(segmentNames(recordedView(shard))::contains));
     }
 
