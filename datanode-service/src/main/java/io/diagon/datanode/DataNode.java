@@ -440,7 +440,7 @@ public final class DataNode implements AutoCloseable {
     private void storeState(ClusterState newest) {
         if (newest.known() && !stateFile.has(newest)) {
             applyFeatureLevel(newest.featureLevel());
-            dangling.keepIfAdopted(state.current(), newest);
+            dangling.keepUnknown(state.current(), newest);
             stateFile.write(newest);
         }
     }

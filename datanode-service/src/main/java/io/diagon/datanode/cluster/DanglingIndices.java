@@ -36,9 +36,16 @@ public final class DanglingIndices {
         this.shards = shards;
     }
 
-    /** Keeps the last state of a cluster that another one has adopted. The new state may lack some of its indices. */
-    public void keepIfAdopted(ClusterState before, ClusterState newest) {
-        if (before.known() && !before.clusterUuid().equals(newest.clusterUuid())) {
+    /**
+     * Keeps the indices that the new state may lack without a deletion. Another cluster may have adopted the old one. A
+     * node without a stored state cannot tell whether the volumes of the masters have gone back.
+     */
+    public void keepUnknown(ClusterState before, ClusterState newest) {
+        if (!before.known()) {
+            store.records().keySet().stream()
+                    .filter(key -> newest.indexByUuid(key.indexUuid()).isEmpty())
+                    .forEach(key -> store.detach(key, newest.clusterUuid()));
+        } else if (!before.clusterUuid().equals(newest.clusterUuid())) {
             new StateFile(data.resolve(before.clusterUuid() + DETACHED)).write(before);
         }
     }

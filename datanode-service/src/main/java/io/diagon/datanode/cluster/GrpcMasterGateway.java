@@ -11,6 +11,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.PrimaryHandoffCommand;
 import io.diagon.protocol.cluster.PutMappingCommand;
 import io.diagon.protocol.cluster.ShardFailedCommand;
+import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.upload.ShardUpload;
@@ -98,8 +99,19 @@ public final class GrpcMasterGateway implements MasterGateway {
             }
             throw failure;
         }
-        awaitState(answer, "shard-failed"); // restored masters must not forget the removal
+        // Restored masters must not forget the removal. Masters with older volumes may not even know the copy.
+        if (hasCopy(awaitState(answer, "shard-failed"), shard, allocationId)) {
+            throw new SearchException(ErrorCode.NOT_MASTER, "masters have not removed the copy [" + allocationId + "]");
+        }
         return true;
+    }
+
+    private static boolean hasCopy(ClusterState state, ShardId shard, String allocationId) {
+        return Stream.concat(
+                        state.shards(shard.getIndexUuid()).stream().map(ShardRouting::getAllocationId),
+                        state.indexByUuid(shard.getIndexUuid()).stream()
+                                .flatMap(index -> index.getInSync(shard.getNumber()).getAllocationIdsList().stream()))
+                .anyMatch(allocationId::equals);
     }
 
     @Override

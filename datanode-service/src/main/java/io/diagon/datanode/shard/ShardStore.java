@@ -215,6 +215,15 @@ public final class ShardStore {
         }
     }
 
+    /** Takes a closed copy from this cluster, if it belongs to it. Only an operator deletes it then. */
+    public void detach(ShardKey key, String clusterUuid) {
+        ShardRecord record = records.get(key);
+        if (record != null && record.getClusterUuid().equals(clusterUuid)) {
+            write(record.toBuilder().setClusterUuid("detached").build());
+            LOG.warn("copy of an unknown index is kept [{}]", directory(key));
+        }
+    }
+
     /** Writes the record from the memory if its file is damaged or missing. It counts as a {@link #write}. */
     void repairRecord(ShardKey key) {
         try {

@@ -264,8 +264,8 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
      * fail with NOT_MASTER. Takes at most a few seconds.
      */
     public void transferLeadership() {
-        List<RaftPeers.Peer> successors = followers(TRANSFER_TIMEOUT);
-        if (!leads() || successors.isEmpty()) {
+        List<RaftPeers.Peer> successors = leads() ? followers(TRANSFER_TIMEOUT) : List.of();
+        if (successors.isEmpty()) {
             return;
         }
         long end = System.nanoTime() + TRANSFER_TIMEOUT.toNanos();

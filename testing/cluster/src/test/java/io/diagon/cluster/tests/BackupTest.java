@@ -173,6 +173,28 @@ class BackupTest {
         }
     }
 
+    @Test
+    @Tag("full")
+    void aDetachedNodeKeepsTheIndicesThatAnOlderVolumeLacks() {
+        try (LocalCluster cluster = LocalCluster.start(1, 1)) {
+            RestClient rest = cluster.rest();
+            cluster.runDrill("cp -a data/master-0 volume-snapshot");
+            UploadedIndex young =
+                    new UploadedIndex(rest, "young").create("full").write(0, 30);
+            String uuid = rest.text("GET", "/_cat/indices/young?h=uuid", "").strip();
+            cluster.nodes().forEach(cluster::killNode);
+            cluster.runDrill("rm -r data/master-0 && mv volume-snapshot data/master-0");
+            cluster.runDrill("cd data/data-node-0 && mv cluster-state cluster-state.detached");
+            cluster.startNodes(MASTER, NODE, COORDINATOR);
+
+            Poll.until(
+                    "the index dangles",
+                    () -> rest.text("GET", "/_dangling", "").contains(uuid));
+            rest.post("/_dangling/" + uuid + "?accept_data_loss=true", "");
+            young.expect(30);
+        }
+    }
+
     private static String listing(LocalCluster cluster) {
         return Tools.run(
                 Map.of(),
