@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.Poll;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,18 +79,31 @@ class UnaskedDeletionTest extends SharedClusterTest {
     @Test
     void aDeletionThatLosesItsScrollSparesLaterDocuments() {
         rest.bulk("/again/_bulk?refresh=true", "{\"index\": {}}\n{}\n".repeat(3));
-        String task = rest.post(
-                        "/again/_delete_by_query?q=*:*&refresh=true&scroll_size=1&requests_per_second=1&wait_for_completion=false",
-                        "")
+        deleteAndLoseScroll("again", "{\"match_all\": {}}");
+        assertThat(rest.get("/again/_search").findValuesAsString("_id")).containsExactly("later");
+    }
+
+    @Test
+    void aDeletionThatLosesItsScrollSparesFurtherNeighbours() {
+        rest.put("/near", """
+                {"settings": {"number_of_shards": 1, "knn": true},
+                 "mappings": {"properties": {"v": {"type": "knn_vector", "dimension": 1}}}}""");
+        IntStream.range(0, 4).forEach(n -> rest.put("/near/_doc/" + n + "?refresh=true", "{\"v\": [" + n + "]}"));
+        deleteAndLoseScroll("near", "{\"knn\": {\"v\": {\"vector\": [0], \"k\": 3}}}");
+        rest.get("/near/_doc/3");
+    }
+
+    private static void deleteAndLoseScroll(String index, String query) {
+        String slowly = "?refresh=true&scroll_size=1&requests_per_second=1&wait_for_completion=false";
+        String task = rest.post("/" + index + "/_delete_by_query" + slowly, "{\"query\": " + query + "}")
                 .get("task")
                 .asString();
         Poll.until(
                 "the run has begun",
                 () -> rest.get("/_tasks/" + task).at("/task/status/deleted").asInt() > 0);
-        rest.put("/again/_doc/later?refresh=true", "{}");
+        rest.put("/" + index + "/_doc/later?refresh=true", "{}");
         rest.send("DELETE", "/_search/scroll/_all", "");
         rest.get("/_tasks/" + task + "?wait_for_completion=true");
-        assertThat(rest.get("/again/_search").findValuesAsString("_id")).containsExactly("later");
     }
 
     @Test

@@ -13,7 +13,6 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.common.ShardId;
-import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.settings.IndexSettings;
 import java.time.Duration;
@@ -43,16 +42,17 @@ record LocalSource(
     }
 
     /**
-     * With a join, the writes of the run can make other documents match. A copy has no condition that would refuse a
-     * second write.
+     * A copy has no condition that would refuse a second write. The writes of any other run must not make further
+     * documents match.
      */
     @Override
     public boolean isRestartable() {
-        return lastSeqNos == null
-                ? hasUniqueSeqNos()
-                : search.targets().stream()
-                        .flatMap(target -> target.index().getMapping().getPropertiesList().stream())
-                        .noneMatch(field -> field.getType() == FieldType.JOIN);
+        if (lastSeqNos == null) {
+            return hasUniqueSeqNos();
+        }
+        return !search.body().getShard().hasMinScore()
+                && !RelativeQueries.occurIn(search.body())
+                && search.targets().stream().noneMatch(target -> RelativeQueries.occurIn(target.filters()));
     }
 
     /** The documents of a shrunk shard share them. Every resize sets the number of routing shards. */
