@@ -36,16 +36,23 @@ public record Installer(RemoteCluster diagon) {
         return definition.kind() == Kind.POLICY
                         && !steps(diagon.get(Kind.POLICY.path(definition.name())))
                                 .equals(steps(definition.body()))
-                ? Finding.blocks(Kind.POLICY, definition.name(), "Diagon has another policy of this name")
+                ? Finding.blocks(
+                        Kind.POLICY, definition.name(), "Diagon has another policy of this name. --exclude accepts it")
                 : Finding.accepted(definition.kind(), definition.name(), List.of(KEPT));
     }
 
-    /** Leaves out the options of actions, because OpenSearch adds their defaults. */
+    /** Leaves out most options of actions, because OpenSearch adds their defaults. */
     private static List<Object> steps(JsonNode body) {
         List<Object> steps = new ArrayList<>(List.of(body.at("/policy/default_state")));
         for (JsonNode state : body.at("/policy/states")) {
             steps.add(state.path("name"));
-            state.path("actions").forEach(action -> steps.addAll(action.propertyNames()));
+            for (JsonNode action : state.path("actions")) {
+                steps.addAll(action.propertyNames());
+                steps.add(action.at("/snapshot/repository"));
+                action.path("rollover")
+                        .asObjectOpt()
+                        .ifPresent(rollover -> steps.add(rollover.deepCopy().without("copy_alias")));
+            }
             state.path("transitions").forEach(steps::add);
         }
         steps.removeAll(List.of("retry", "timeout"));

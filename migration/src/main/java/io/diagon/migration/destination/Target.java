@@ -6,6 +6,7 @@ import io.diagon.migration.metadata.Catalog;
 import io.diagon.migration.metadata.Definition;
 import io.diagon.migration.metadata.Finding;
 import io.diagon.migration.metadata.Kind;
+import io.diagon.migration.metadata.MigrationFailure;
 import io.diagon.migration.metadata.OldIndex;
 import io.diagon.migration.metadata.Report;
 import io.diagon.migration.metadata.Selection;
@@ -133,8 +134,12 @@ public record Target(RemoteCluster diagon, Journal journal) {
 
     /** Policies would roll over and delete indices that the old cluster still writes to. */
     public void pausePolicies() {
+        JsonNode settings = diagon.get("/_cluster/settings?flat_settings");
+        if (settings.path("transient").path(POLICIES).asBoolean(false)) {
+            throw new MigrationFailure("policies cannot pause: remove the transient setting [" + POLICIES + "]");
+        }
         if (journal.get(PAUSED).isMissingNode()) {
-            JsonNode before = diagon.get("/_cluster/settings?flat_settings").path("persistent");
+            JsonNode before = settings.path("persistent");
             journal.put(PAUSED, Collections.singletonMap(POLICIES, before.get(POLICIES)));
         }
         diagon.call("PUT", "/_cluster/settings", Map.of("persistent", Map.of(POLICIES, false)));

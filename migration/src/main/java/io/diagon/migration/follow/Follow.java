@@ -122,13 +122,19 @@ public final class Follow {
         workers.forEach(target.indices(), TargetIndex::resume);
         workers.forEach(
                 catalog.indices().stream().filter(this::isFollowed).toList(),
-                index -> target.index(index.name()).restartPolicy(index.policy()));
+                index -> target.index(index.name()).restartPolicy(policyOf(index)));
         gone.stream().filter(TargetIndex::isIntact).forEach(kept -> kept.restartPolicy(MissingNode.getInstance()));
         target.resumePolicies();
         Objects.requireNonNull(ledger).delete();
         target.journal().removeAll("");
         System.out.println("The migration is finished. Send your applications to Diagon.");
         return round.differences.isEmpty();
+    }
+
+    private JsonNode policyOf(OldIndex index) {
+        return report.blocks(Kind.POLICY, index.policy().path("policy_id").asString(""))
+                ? MissingNode.getInstance()
+                : index.policy();
     }
 
     private static String describe(long startNanos, Round round) {
@@ -268,7 +274,7 @@ public final class Follow {
         if (ledger == null) {
             requireCopied(all);
         }
-        if (catalog.hasPolicies()) {
+        if (all.hasPolicies()) {
             target.pausePolicies();
         }
         Set<String> names = all.indices().stream().map(OldIndex::name).collect(Collectors.toSet());
