@@ -108,7 +108,7 @@ class IndexExpressionComparisonTest {
             GET /$names/_search?size=99$options | /hits/hits
             GET /_plugins/_knn/warmup/$names | /_shards/total | POST /$names/_refresh | /_shards/total
             POST /_plugins/_knn/clear_cache/$names | /_shards/total | POST /$names/_refresh | /_shards/total
-            GET /_plugins/_ism/explain/$names | '' | GET /$names/_settings | ''
+            GET /_plugins/_ism/explain/$names | '' | GET /$names/_settings?expand_wildcards=open,closed | ''
             POST /_plugins/_refresh_search_analyzers/$names | /_shards/total | POST /$names/_refresh | /_shards/total
             """)
     void readsOfPlugins(String route, String pointer, String theirRoute, String theirPointer) {
@@ -179,6 +179,10 @@ class IndexExpressionComparisonTest {
                     send(servers.diagon(), request));
             Outcome expected = new Outcome(answers.theirs().status(), ofTheirs.apply(answers.theirs()));
             Outcome actual = new Outcome(answers.ours().status(), ofOurs.apply(answers.ours()));
+            if (!route.equals(theirRoute)) {
+                expected = expected.ofPlugin();
+                actual = actual.ofPlugin();
+            }
             if (!actual.equals(expected) && !isKnown(expression, expected, actual, answers)) {
                 report.add(expected + " but " + actual, answers);
             }
@@ -202,6 +206,11 @@ class IndexExpressionComparisonTest {
     }
 
     private record Outcome(int status, Set<String> selected) {
+        /** SQL refuses an empty selection, and {@code _rank_eval} has its errors in a response with status 200. */
+        Outcome ofPlugin() {
+            return status < 500 && selected.isEmpty() ? new Outcome(404, selected) : this;
+        }
+
         boolean isRefused() {
             return (status == 400 || status == 404) && selected.isEmpty();
         }
