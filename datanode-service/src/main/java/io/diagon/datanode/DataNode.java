@@ -440,7 +440,10 @@ public final class DataNode implements AutoCloseable {
     private void storeState(ClusterState newest) {
         if (newest.known() && !stateFile.has(newest)) {
             applyFeatureLevel(newest.featureLevel());
-            dangling.keepUnknown(state.current(), newest);
+            dangling.keepIfAdopted(state.current(), newest);
+            if (!state.current().known() || stateFile.isDamaged()) {
+                dangling.keepUnknown(state.current(), newest);
+            }
             stateFile.write(newest);
         }
     }

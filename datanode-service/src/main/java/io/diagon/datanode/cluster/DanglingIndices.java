@@ -37,17 +37,26 @@ public final class DanglingIndices {
     }
 
     /**
-     * Keeps the indices that the new state may lack without a deletion. Another cluster may have adopted the old one. A
-     * node without a stored state cannot tell whether the volumes of the masters have gone back.
+     * Keeps the last state of a cluster that another one has adopted. The new state may lack some of its indices.
+     *
+     * @throws SearchException IO if it is not stored
      */
-    public void keepUnknown(ClusterState before, ClusterState newest) {
-        if (!before.known()) {
-            store.records().keySet().stream()
-                    .filter(key -> newest.indexByUuid(key.indexUuid()).isEmpty())
-                    .forEach(key -> store.detach(key, newest.clusterUuid()));
-        } else if (!before.clusterUuid().equals(newest.clusterUuid())) {
-            new StateFile(data.resolve(before.clusterUuid() + DETACHED)).write(before);
+    public void keepIfAdopted(ClusterState before, ClusterState newest) {
+        if (before.known() && !before.clusterUuid().equals(newest.clusterUuid())) {
+            StateFile file = new StateFile(data.resolve(before.clusterUuid() + DETACHED));
+            file.write(before);
+            if (!file.has(before)) {
+                throw new SearchException(ErrorCode.IO, "last state of the adopted cluster can not be stored");
+            }
         }
+    }
+
+    /** For a node that has lost its last state: an index that both states lack may be younger than they are. */
+    public void keepUnknown(ClusterState before, ClusterState newest) {
+        store.records().keySet().stream()
+                .filter(key -> before.indexByUuid(key.indexUuid()).isEmpty()
+                        && newest.indexByUuid(key.indexUuid()).isEmpty())
+                .forEach(key -> store.detach(key, newest.clusterUuid()));
     }
 
     public synchronized DanglingIndicesResponse list() {

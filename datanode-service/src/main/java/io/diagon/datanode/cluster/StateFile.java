@@ -24,6 +24,8 @@ public final class StateFile {
     /** How many more bytes of changes the file may get. */
     private long room;
 
+    private boolean isDamaged;
+
     public StateFile(Path file) {
         this.file = file;
     }
@@ -43,10 +45,16 @@ public final class StateFile {
                 state = state.updated(WatchStateResponse.parseFrom(content)).orElse(state);
             }
         } catch (IOException | RuntimeException e) {
+            isDamaged = true;
             LOG.warn(
                     "stored cluster state is damaged after version [{}] [{}]: {}", state.version(), file, e.toString());
         }
         return state;
+    }
+
+    /** Whether the state that was read may be older than one that the node has acted on. */
+    public boolean isDamaged() {
+        return isDamaged;
     }
 
     public boolean has(ClusterState state) {
@@ -72,6 +80,7 @@ public final class StateFile {
                 room -= record.length;
             }
             written = state;
+            isDamaged = false;
         } catch (IOException e) {
             room = 0;
             LOG.warn("cluster state can not be stored [{}]", file, e);

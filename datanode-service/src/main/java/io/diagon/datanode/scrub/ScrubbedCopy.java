@@ -338,12 +338,10 @@ public final class ScrubbedCopy {
         verifiedTarget = target.getUuid();
     }
 
-    /** Reads and repairs the blobs of the files that are not on this disk. Returns whether all are intact now. */
+    /** Reads and repairs the blobs of the files that the local commit lacks. Returns whether all are intact now. */
     public boolean repairBlobs() {
-        return scrub.prove(
-                storage(false),
-                recorded(),
-                file -> !Files.exists(node.store().engine(key).resolve(file.getName())));
+        List<String> committed = files(false).committed();
+        return scrub.prove(storage(false), recorded(), file -> !committed.contains(file.getName()));
     }
 
     /** Like {@link #repairBlobs}, but fails with {@link #failure} if one stays damaged. */

@@ -220,7 +220,7 @@ public final class ShardStore {
         ShardRecord record = records.get(key);
         if (record != null && record.getClusterUuid().equals(clusterUuid)) {
             write(record.toBuilder().setClusterUuid("detached").build());
-            LOG.warn("copy of an unknown index is kept [{}]", directory(key));
+            LOG.warn("copy of an unknown index stays until an operator deletes it [{}]", directory(key));
         }
     }
 

@@ -113,7 +113,7 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
                     ErrorCode.ILLEGAL_ARGUMENT,
                     "data nodes may have newer copies of [" + index.getName()
                             + "]; import these without [repository], or delete them"
-                            + " if their nodes left the old cluster early");
+                            + " if all their nodes left the old cluster early");
         }
         commands.execute(ClusterCommand.newBuilder().setImportIndex(index), TimeoutParameters.master(request));
         return accepted();
