@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -113,6 +114,9 @@ final class ByQueryRun {
         private final long limit;
         private final SliceProgress counts;
         private final WrittenDocuments done = new WrittenDocuments();
+        /** The new versions of the documents that were written to their own index. A new scroll finds them. */
+        private final WrittenDocuments results = new WrittenDocuments();
+
         private long written;
         private boolean isRestarted;
 
@@ -172,11 +176,24 @@ final class ByQueryRun {
             }
         }
 
+        private void remember(FoundDocument hit, @Nullable BulkItemResponse response) {
+            written++;
+            done.add(hit, hit.document().getSeqNo());
+            if (response != null
+                    && !response.hasFailed()
+                    && response.index().equals(hit.index())
+                    && hit.document().getId().equals(response.id())) {
+                results.add(hit, response.result().getSeqNo());
+            }
+        }
+
         /** Writes the operations of one page. Returns whether the slice may go on. */
         private boolean write(DocumentSource source, List<FoundDocument> page, Task task) {
-            boolean skipsDone = isRestarted && source.hasUniqueSeqNos();
+            boolean skipsDone = source.hasUniqueSeqNos();
+            Predicate<FoundDocument> isSkipped =
+                    hit -> results.contains(hit) || (skipsDone && done.contains(hit)) || source.isTooNew(hit);
             List<FoundDocument> hits = page.stream()
-                    .filter(hit -> !(skipsDone && done.contains(hit)) && !(isRestarted && source.isTooNew(hit)))
+                    .filter(hit -> !(isRestarted && isSkipped.test(hit)))
                     .limit(limit - written)
                     .toList();
             if (hits.isEmpty()) {
@@ -194,8 +211,7 @@ final class ByQueryRun {
                         isRestarted && done.contains(hits.get(i)) && (response == null || isConflict(response));
                 if (!isRepeated) {
                     count(response, counts);
-                    done.add(hits.get(i), response);
-                    written++;
+                    remember(hits.get(i), response);
                 }
             }
             counts.batches.incrementAndGet();

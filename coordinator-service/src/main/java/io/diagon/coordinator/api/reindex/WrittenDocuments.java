@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.reindex;
 
-import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.protocol.common.ShardId;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -24,24 +23,12 @@ final class WrittenDocuments {
         return chunk != null && chunk.get(place(seqNo));
     }
 
-    /** If the document was written to its own index, a new scroll finds it with its new sequence number. */
-    void add(FoundDocument hit, @Nullable BulkItemResponse response) {
-        ShardId shard = hit.shard();
-        if (shard == null) {
-            return;
+    /** Adds a sequence number to the shard of the hit. */
+    void add(FoundDocument hit, long seqNo) {
+        if (hit.shard() != null) {
+            chunks.computeIfAbsent(new Chunk(hit.shard(), seqNo >> CHUNK_BITS), _ -> new BitSet())
+                    .set(place(seqNo));
         }
-        add(shard, hit.document().getSeqNo());
-        if (response != null
-                && !response.hasFailed()
-                && response.index().equals(hit.index())
-                && hit.document().getId().equals(response.id())) {
-            add(shard, response.result().getSeqNo());
-        }
-    }
-
-    private void add(ShardId shard, long seqNo) {
-        chunks.computeIfAbsent(new Chunk(shard, seqNo >> CHUNK_BITS), _ -> new BitSet())
-                .set(place(seqNo));
     }
 
     private static int place(long seqNo) {
