@@ -289,8 +289,11 @@ final class IndexActions {
             Snapshot snapshot = cluster.repositories()
                     .snapshots(repository, List.of(name), false)
                     .getFirst();
+            // The names of two indices may have the same hash.
+            boolean hasIndex = snapshot.getIndicesList().stream()
+                    .anyMatch(each -> each.getUuid().equals(index.getUuid()));
             if (snapshot.getState() != Snapshot.State.IN_PROGRESS
-                    && (snapshot.getState() != Snapshot.State.SUCCESS || snapshot.getIndicesCount() == 0)) {
+                    && (snapshot.getState() != Snapshot.State.SUCCESS || !hasIndex)) {
                 throw failed("snapshot does not have the whole index [" + name + "]");
             }
             return snapshot.getState() == Snapshot.State.SUCCESS;
