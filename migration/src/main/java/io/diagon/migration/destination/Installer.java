@@ -37,7 +37,9 @@ public record Installer(RemoteCluster diagon) {
                         && !steps(diagon.get(Kind.POLICY.path(definition.name())))
                                 .equals(steps(definition.body()))
                 ? Finding.blocks(
-                        Kind.POLICY, definition.name(), "Diagon has another policy of this name. --exclude accepts it")
+                        Kind.POLICY,
+                        definition.name(),
+                        "Diagon has another policy of this name. --exclude policy:NAME accepts it")
                 : Finding.accepted(definition.kind(), definition.name(), List.of(KEPT));
     }
 

@@ -55,10 +55,9 @@ public final class Follow {
     private final Set<String> printed = new HashSet<>();
     private Catalog catalog = new Catalog("", List.of(), List.of(), List.of());
 
-    /** The copies whose originals are deleted. Only those of {@link #deleted} go too. */
-    private List<TargetIndex> gone = List.of();
-
+    /** The selected copies whose originals are deleted. */
     private List<TargetIndex> deleted = List.of();
+
     private Report report = new Report();
     private String stateUuid = "";
     private long catalogNanos;
@@ -120,10 +119,16 @@ public final class Follow {
             deleted.forEach(copy -> delete(copy, "has deleted it"));
         }
         workers.forEach(target.indices(), TargetIndex::resume);
+        // The old cluster may have taken its policy from an index that is not followed.
+        Map<String, JsonNode> policies = catalog.indices().stream()
+                .filter(this::isFollowed)
+                .collect(Collectors.toMap(OldIndex::name, this::policyOf));
         workers.forEach(
-                catalog.indices().stream().filter(this::isFollowed).toList(),
-                index -> target.index(index.name()).restartPolicy(policyOf(index)));
-        gone.stream().filter(TargetIndex::isIntact).forEach(kept -> kept.restartPolicy(MissingNode.getInstance()));
+                Stream.concat(policies.keySet().stream().map(target::index), copiesOf(catalog))
+                        .distinct()
+                        .filter(TargetIndex::isIntact)
+                        .toList(),
+                copy -> copy.restartPolicy(policies.getOrDefault(copy.name(), MissingNode.getInstance())));
         target.resumePolicies();
         Objects.requireNonNull(ledger).delete();
         target.journal().removeAll("");
@@ -284,8 +289,9 @@ public final class Follow {
         copiesOf(all)
                 .filter(copy -> aliasNames.contains(copy.name()) && isSelected(copy))
                 .forEach(copy -> delete(copy, "has replaced it by an alias"));
-        gone = copiesOf(all).filter(copy -> !names.contains(copy.name())).toList();
-        deleted = gone.stream().filter(this::isSelected).toList();
+        deleted = copiesOf(all)
+                .filter(copy -> !names.contains(copy.name()) && isSelected(copy))
+                .toList();
         all.indices().stream()
                 .filter(index -> selection.overlooks(index) && isFollowed(index))
                 .forEach(index -> report.add(Finding.blocks(
