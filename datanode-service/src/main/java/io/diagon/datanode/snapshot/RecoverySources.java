@@ -118,8 +118,9 @@ public final class RecoverySources implements ShardSource {
                 ? idleStats(shard, recorded.getSummary())
                 : Optional.empty();
         // The log of an idle shard is trimmed, so only the first opening of another shard counts on it.
-        Function<ShardConfig, ShardEngine> opener =
-                next -> openNewest(shard, next, idle.isEmpty() && next.getLastGeneration() == 0 ? maxSeqNo : -1);
+        Function<ShardConfig, ShardEngine> opener = next -> next.getDropDamagedSegments()
+                ? openForSalvage(shard, next)
+                : openNewest(shard, next, idle.isEmpty() && next.getLastGeneration() == 0 ? maxSeqNo : -1);
         OnDemandEngine engine = new OnDemandEngine(
                 config,
                 idle.orElse(EngineStats.getDefaultInstance()),
@@ -160,10 +161,7 @@ public final class RecoverySources implements ShardSource {
     private ShardEngine openNewest(IndexShard shard, ShardConfig config, long maxSeqNo) {
         Path directory = shard.store().engine(shard.key());
         ShardUpload recorded = shard.remote().recorded();
-        if (config.getDropDamagedSegments() && repairForSalvage(shard, recorded)) {
-            shard.store().keepSpare(shard.key());
-            return openUpload(shard, config, recordedView(shard));
-        }
+
         if (recorded.getManifest().isEmpty()) {
             return engines.open(directory, config);
         }
@@ -200,19 +198,27 @@ public final class RecoverySources implements ShardSource {
     }
 
     /**
-     * Returns whether the recorded view is intact and can replace the commit. Fails if the repository does not answer,
+     * Repairs what it can, and prefers an intact upload to an older commit. Fails if the repository does not answer,
      * because it may have the segments that the salvage would drop.
      */
-    private boolean repairForSalvage(IndexShard shard, ShardUpload recorded) {
+    private ShardEngine openForSalvage(IndexShard shard, ShardConfig config) {
+        ShardUpload recorded = shard.remote().recorded();
         ScrubbedCopy copy = scrubber.of(shard.key());
-        boolean hasBlobs = !recorded.getManifest().isEmpty() && copy.repairBlobs();
-        boolean hasFiles = copy.repairFiles(_ -> true);
         Path directory = shard.store().engine(shard.key());
         ShardView commit = NativeShardEngine.describeCommit(directory);
-        return hasBlobs
+        shard.store().keepSpare(shard.key());
+        if (!recorded.getManifest().isEmpty()
+                && copy.repairBlobs()
                 && !isLost(commit, directory)
-                && commit.getCheckpoint() <= recorded.getSummary().getCheckpoint()
-                && (hasFiles || copy.repairFiles(segmentNames(recordedView(shard))::contains));
+                && commit.getCheckpoint() <= recorded.getSummary().getCheckpoint()) {
+            ShardView view = recordedView(shard);
+            if (copy.repairFiles(segmentNames(view)::contains)) {
+                return openUpload(shard, config, view);
+            }
+        }
+        copy.repairFiles(_ -> true);
+        // The end of the log is unknown. It may have the operations of the damaged upload.
+        return openNewest(shard, config, commit.getGeneration() == 0 ? -1 : Long.MAX_VALUE);
     }
 
     private static Set<String> segmentNames(ShardView view) {
