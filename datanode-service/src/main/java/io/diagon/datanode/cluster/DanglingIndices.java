@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -59,8 +60,9 @@ public final class DanglingIndices {
                 .forEach(key -> store.detach(key, newest.clusterUuid()));
     }
 
+    /** An index that no stored state knows has only its uuid. */
     public synchronized DanglingIndicesResponse list() {
-        Set<String> uuids = copies().map(ShardKey::indexUuid).collect(Collectors.toSet());
+        Set<String> uuids = copies().map(ShardKey::indexUuid).collect(Collectors.toCollection(TreeSet::new));
         DanglingIndicesResponse.Builder response = DanglingIndicesResponse.newBuilder();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(data, "*" + DETACHED)) {
             for (Path file : files) {
@@ -80,6 +82,9 @@ public final class DanglingIndices {
         } catch (IOException e) {
             throw new SearchException(ErrorCode.IO, "files can not be listed [" + data + "]", e);
         }
+        response.getIndicesList()
+                .forEach(index -> uuids.remove(index.getMetadata().getUuid()));
+        uuids.forEach(uuid -> response.addIndicesBuilder().getMetadataBuilder().setUuid(uuid));
         return response.build();
     }
 

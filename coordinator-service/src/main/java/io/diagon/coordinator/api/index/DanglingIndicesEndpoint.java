@@ -43,6 +43,7 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> ACCEPT_DATA_LOSS = Parameter.flag("accept_data_loss");
     private static final ParameterSet CHANGE = ParameterSet.of(ACCEPT_DATA_LOSS, TimeoutParameters.TIMEOUT);
     private static final Parameter<String> REPOSITORY = Parameter.text("repository");
+    private static final Parameter<Boolean> IGNORE_DISKS = Parameter.flag("ignore_disks");
     private static final Duration LISTING_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -67,7 +68,7 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
                 "/_dangling/{index_uuid}",
                 Action.IMPORT_DANGLING,
                 this::importIndex,
-                ParameterSet.of(REPOSITORY),
+                ParameterSet.of(REPOSITORY, IGNORE_DISKS),
                 CHANGE,
                 TimeoutParameters.MASTER);
         routes.on(
@@ -108,12 +109,17 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
     private RestResponse importIndex(RestRequest request) {
         String repository = request.get(REPOSITORY, "");
         IndexMetadata index = copies(request, repository).getFirst().index().getMetadata();
-        if (!repository.isEmpty() && findAll(request, "").containsKey(index.getUuid())) {
+        if (index.getName().isEmpty()) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "no data node has the metadata of [" + index.getUuid() + "]");
+        }
+        if (!request.get(IGNORE_DISKS, false)
+                && !repository.isEmpty()
+                && findAll(request, "").containsKey(index.getUuid())) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
                     "data nodes may have newer copies of [" + index.getName()
-                            + "]; import these without [repository], or delete them"
-                            + " if all their nodes left the old cluster early");
+                            + "]; import these without [repository], or give them up with [ignore_disks=true]");
         }
         commands.execute(ClusterCommand.newBuilder().setImportIndex(index), TimeoutParameters.master(request));
         return accepted();
