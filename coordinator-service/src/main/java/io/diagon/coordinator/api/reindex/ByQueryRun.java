@@ -178,12 +178,15 @@ final class ByQueryRun {
 
         private void remember(FoundDocument hit, @Nullable BulkItemResponse response) {
             written++;
-            done.add(hit, hit.document().getSeqNo());
+            done.add(hit, hit.document().getPrimaryTerm(), hit.document().getSeqNo());
             if (response != null
                     && !response.hasFailed()
                     && response.index().equals(hit.index())
                     && hit.document().getId().equals(response.id())) {
-                results.add(hit, response.result().getSeqNo());
+                results.add(
+                        hit,
+                        response.result().getPrimaryTerm(),
+                        response.result().getSeqNo());
             }
         }
 

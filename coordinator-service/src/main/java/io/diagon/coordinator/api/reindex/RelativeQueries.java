@@ -8,6 +8,7 @@ import io.diagon.protocol.query.HasChildQuery;
 import io.diagon.protocol.query.HasParentQuery;
 import io.diagon.protocol.query.KnnQuery;
 import io.diagon.protocol.query.MatchPhraseQuery;
+import io.diagon.protocol.query.MatchQuery;
 import io.diagon.protocol.query.MoreLikeThisQuery;
 import io.diagon.protocol.query.MultiMatchQuery;
 import io.diagon.protocol.query.Rewrite;
@@ -33,6 +34,7 @@ final class RelativeQueries {
         return switch (message) {
             case HasChildQuery _, HasParentQuery _, KnnQuery _, MoreLikeThisQuery _ -> true;
             case FunctionScoreQuery score -> score.hasMinScore();
+            case MatchQuery match -> match.hasCutoffFrequency();
             // These expand to a limited number of terms.
             case FuzzyQuery _, Fuzziness _, Rewrite _, SpanQuery _ -> true;
             case MatchPhraseQuery phrase -> phrase.getLastTokenIsPrefix();

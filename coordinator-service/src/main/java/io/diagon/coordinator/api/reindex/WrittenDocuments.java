@@ -13,20 +13,20 @@ import org.jspecify.annotations.Nullable;
 final class WrittenDocuments {
     private static final int CHUNK_BITS = 20;
 
-    private record Chunk(@Nullable ShardId shard, long number) {}
+    private record Chunk(@Nullable ShardId shard, long term, long number) {}
 
     private final Map<Chunk, BitSet> chunks = new HashMap<>();
 
     boolean contains(FoundDocument hit) {
         long seqNo = hit.document().getSeqNo();
-        BitSet chunk = chunks.get(new Chunk(hit.shard(), seqNo >> CHUNK_BITS));
+        BitSet chunk = chunks.get(new Chunk(hit.shard(), hit.document().getPrimaryTerm(), seqNo >> CHUNK_BITS));
         return chunk != null && chunk.get(place(seqNo));
     }
 
-    /** Adds a sequence number to the shard of the hit. */
-    void add(FoundDocument hit, long seqNo) {
+    /** Adds a sequence number to the shard of the hit. A new term may use an unacknowledged one again. */
+    void add(FoundDocument hit, long term, long seqNo) {
         if (hit.shard() != null) {
-            chunks.computeIfAbsent(new Chunk(hit.shard(), seqNo >> CHUNK_BITS), _ -> new BitSet())
+            chunks.computeIfAbsent(new Chunk(hit.shard(), term, seqNo >> CHUNK_BITS), _ -> new BitSet())
                     .set(place(seqNo));
         }
     }
