@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -52,6 +53,9 @@ public final class CrashingRequests {
      * already.
      */
     private final Map<String, List<String>> unanswered = new LinkedHashMap<>();
+
+    /** The time of the last lost connection to each process, by ephemeral node id. */
+    private final Map<String, Long> losses = new ConcurrentHashMap<>();
 
     private final Semaphore probe = new Semaphore(1);
     /** Without suspects, no fingerprint is computed. */
@@ -120,6 +124,20 @@ public final class CrashingRequests {
         }
     }
 
+    /** Records any response. A process that answers after a lost connection was only cut off, so it had no crash. */
+    public void onResponse(Node node) {
+        Long loss = hasSuspects ? losses.get(node.getEphemeralId()) : null;
+        if (loss != null && nanoTime.getAsLong() - loss > CRASH_REPORT_TIME.toNanos()) {
+            synchronized (suspects) {
+                losses.remove(node.getEphemeralId());
+                unanswered.remove(node.getEphemeralId());
+                suspects.values().forEach(suspect -> suspect.crashedNodes.remove(node.getEphemeralId()));
+                suspects.values().removeIf(suspect -> suspect.crashedNodes.isEmpty());
+                hasSuspects = !suspects.isEmpty();
+            }
+        }
+    }
+
     /** Whether a request of this kind has been late before and did not crash its node. */
     boolean isHarmless(RequestFingerprint request) {
         synchronized (suspects) {
@@ -151,6 +169,8 @@ public final class CrashingRequests {
         }
         RequestFingerprint suspect = request.get();
         synchronized (suspects) {
+            losses.values().removeIf(loss -> nanoTime.getAsLong() - loss > EXPIRY_NANOS);
+            losses.put(node.getEphemeralId(), nanoTime.getAsLong());
             harmless.remove(kind(suspect));
             boolean isExplained = unanswered.getOrDefault(node.getEphemeralId(), List.of()).stream()
                     .filter(suspects::containsKey)

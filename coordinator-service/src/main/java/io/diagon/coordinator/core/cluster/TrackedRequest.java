@@ -39,6 +39,11 @@ public final class TrackedRequest {
         }
     }
 
+    /** Records that a call has a response, which may contain failures. */
+    public void onResponse(Node node) {
+        crashes.onResponse(node);
+    }
+
     /** Why the request must not be sent to any more nodes; null if it may be. */
     public @Nullable SearchException refusal() {
         return refusal;

@@ -468,6 +468,9 @@ final class ShardFanOut<R> {
         }
         if (response != null) {
             completed.waiting.decode(() -> read(group, response));
+            if (tracked != null) {
+                tracked.onResponse(group.node());
+            }
             if (tracked != null && wasProbe && results.size() > resultsBefore) {
                 tracked.onSurvived();
             }

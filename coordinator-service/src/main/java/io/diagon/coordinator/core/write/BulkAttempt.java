@@ -167,7 +167,10 @@ final class BulkAttempt {
                     Collection<List<RoutedItem>> shards =
                             itemsByNode.getOrDefault(node, Map.of()).values();
                     switch (outcome) {
-                        case NodeClient.Answered<NodeBulkResponse> answered -> onResponse(shards, answered.response());
+                        case NodeClient.Answered<NodeBulkResponse> answered -> {
+                            crashes.onResponse(node);
+                            onResponse(shards, answered.response());
+                        }
                         case NodeClient.Failed<NodeBulkResponse> failed ->
                             onNodeFailure(node, shards, failed.failure());
                     }

@@ -57,6 +57,20 @@ class CrashingRequestsTest {
     }
 
     @Test
+    void aPartitionIsNoCrash() {
+        RequestFingerprint request = search("books", "title", "dune", 0);
+        Node second = Node.newBuilder().setEphemeralId("second").build();
+        crash(request, "first");
+        crash(request, "second");
+        requests.onResponse(second); // it may have been on its way
+        assertThat(isBlocked(request)).isTrue();
+
+        advance(Duration.ofSeconds(5));
+        requests.onResponse(second);
+        assertThat(isBlocked(request)).isFalse();
+    }
+
+    @Test
     void blocksRequestAfterSecondCrashForALimitedTime() {
         RequestFingerprint request = search("books", "title", "x", 1);
         assertThat(crash(request, "a")).isFalse();
