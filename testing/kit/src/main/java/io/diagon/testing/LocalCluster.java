@@ -33,6 +33,9 @@ public final class LocalCluster implements AutoCloseable {
     private static final String ASSERTIONS = " -ea:io.diagon... -XX:+UnlockDiagnosticVMOptions"
             + " -XX:AbortVMOnException=java.lang.AssertionError -XX:-CreateCoredumpOnCrash";
 
+    /** A rolling restart needs it. By default a node stops after 3 s, even with the last copy of a shard. */
+    public static final String SHUTDOWN_OF_THE_CHART = "--diagon.shutdown.timeout=300s";
+
     private static final Map<String, String> SHORT_RUNS = Map.of(
             "DIAGON_MASTER_OPTS", "-Xmx192m" + QUICK_START + ASSERTIONS,
             "DIAGON_DATA_NODE_OPTS", "-Xmx256m" + QUICK_START + ASSERTIONS,
@@ -70,6 +73,11 @@ public final class LocalCluster implements AutoCloseable {
                 environment,
                 List.of("--masters", "" + masters, "--data-nodes", "" + dataNodes),
                 arguments);
+    }
+
+    /** @param options of {@code bin/local-cluster start} */
+    public static LocalCluster start(List<String> options, String... arguments) {
+        return start(Directories.create(), Map.of(), options, arguments);
     }
 
     private static LocalCluster start(

@@ -102,6 +102,7 @@ class EnduranceTest {
                         network.hosts(),
                         environment,
                         List.of("--secure"),
+                        LocalCluster.SHUTDOWN_OF_THE_CHART,
                         "--diagon.path.s3-endpoints=" + s3.endpoint())) {
             nemesis = new NetworkNemesis(cluster, network, MEASURED, random);
             attempt(this::run);

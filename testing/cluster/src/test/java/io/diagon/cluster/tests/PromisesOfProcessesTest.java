@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The table of promises by states, on nodes that share no analyzers and stop by SIGTERM. All indices upload. */
 @Tag("full")
 class PromisesOfProcessesTest {
-    private static final LocalCluster CLUSTER = LocalCluster.startSecure(3, "--bucket", "--search-nodes", "1");
+    private static final LocalCluster CLUSTER = LocalCluster.start(
+            List.of("--secure", "--bucket", "--search-nodes", "1"), LocalCluster.SHUTDOWN_OF_THE_CHART);
     private static final PromiseTable TABLE = new PromiseTable(TableCluster.of(CLUSTER, "remote-store"));
 
     @AfterAll
