@@ -40,14 +40,14 @@ public final class DanglingIndices {
     /**
      * Keeps the last state of a cluster that another one has adopted. The new state may lack some of its indices.
      *
-     * @throws SearchException IO if it is not stored
+     * @throws IllegalStateException if it is not stored
      */
     public void keepIfAdopted(ClusterState before, ClusterState newest) {
         if (before.known() && !before.clusterUuid().equals(newest.clusterUuid())) {
             StateFile file = new StateFile(data.resolve(before.clusterUuid() + DETACHED));
             file.write(before);
             if (!file.has(before)) {
-                throw new SearchException(ErrorCode.IO, "last state of the adopted cluster can not be stored");
+                throw new IllegalStateException("last state of the adopted cluster can not be stored");
             }
         }
     }

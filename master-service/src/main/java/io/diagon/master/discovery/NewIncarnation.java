@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
 import io.diagon.master.allocation.RoutingChanges;
 import io.diagon.master.index.IndexCreation;
+import io.diagon.master.index.IndexDeletion;
 import io.diagon.master.index.ScanChanges;
 import io.diagon.master.state.Decision;
 import io.diagon.master.state.Decision.Decider;
@@ -49,11 +51,24 @@ final class NewIncarnation {
                 state = Membership.left(state, node.getId(), nowMillis).applyTo(state);
             }
         }
-        this.earlier = state;
+
         this.earlierVersion = newest.version();
         this.hasDisks = heard.values().stream().anyMatch(NewIncarnation::hasDisk);
+        this.earlier = hasDisks ? state : withoutRestores(state);
         this.skippedTerms = hasDisks && unheard(newest, heard).isEmpty() ? 0 : Incarnations.SKIPPED_TERMS;
         this.nowMillis = nowMillis;
+    }
+
+    /** Ends the unfinished restores over closed indices. A user may have cancelled one, and written to the index. */
+    private static ClusterState withoutRestores(ClusterState state) {
+        List<Decider> steps = new ArrayList<>();
+        for (IndexMetadata index : state.indices().values()) {
+            Snapshots.replacedBy(state, index).ifPresent(closed -> {
+                steps.add(_ -> Decision.of(Decision.remove(index)));
+                steps.add(next -> IndexDeletion.bringBack(next, closed));
+            });
+        }
+        return Decision.inSequence(state, steps).applyTo(state);
     }
 
     /** The data nodes that may know a newer state: the members, and the last holders of unassigned copies. */

@@ -193,7 +193,8 @@ public final class IndexCreation {
         MappingRules.checkRestored(index.getMapping()); // it may come from a repository
         // A policy could delete an old index at once, as after a restore.
         IndexMetadata.Builder imported = skipTerms(takenOver(index), Incarnations.SKIPPED_TERMS).toBuilder()
-                .setManaged(ManagedIndex.getDefaultInstance());
+                .setManaged(ManagedIndex.getDefaultInstance())
+                .clearSplit();
         return Decision.inSequence(
                 state,
                 List.of(

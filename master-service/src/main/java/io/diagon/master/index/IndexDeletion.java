@@ -51,8 +51,8 @@ public final class IndexDeletion {
         return earlier.isPresent() ? Decision.of(Decision.remove(index), retired) : Decision.of(retired);
     }
 
-    /** Another index may have taken the name of an alias, or its writes. */
-    private static Decision bringBack(ClusterState state, IndexMetadata index) {
+    /** Undoes {@link #replace}. Another index may have taken the name of an alias, or its writes. */
+    public static Decision bringBack(ClusterState state, IndexMetadata index) {
         IndexMetadata.Builder listed = index.toBuilder().clearSplit();
         index.getAliasesMap().forEach((alias, metadata) -> {
             try {
