@@ -86,9 +86,7 @@ final class Repair {
                 .forEach(loss -> System.out.println("Lost: " + loss.asString()));
     }
 
-    @Command(
-            name = "dangling",
-            description = "Lists the indices on disks and in buckets that the cluster does not know.")
+    @Command(name = "dangling", description = "Lists the indices on disks that the cluster does not know.")
     void dangling(@Mixin ClusterClient cluster) throws IOException, InterruptedException {
         System.out.print(cluster.text("GET", "_dangling?pretty", ""));
     }

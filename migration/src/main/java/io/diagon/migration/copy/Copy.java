@@ -47,9 +47,11 @@ public record Copy(Source source, Target target, Workers workers) {
      * @return whether Diagon has everything
      */
     public boolean run(Report report) {
-        Set<String> names =
-                source.catalog().indices().stream().map(OldIndex::name).collect(Collectors.toSet());
-        target.indices().forEach(copy -> copy.setOfEarlierCopy(!names.contains(copy.name())));
+        Set<String> identities =
+                source.catalog().indices().stream().map(OldIndex::identity).collect(Collectors.toSet());
+        target.indices()
+                .forEach(copy -> copy.setOfEarlierCopy(
+                        !identities.contains(copy.start().orElseThrow().identity())));
         if (!blocks(report)) {
             target.install(source.catalog(), this::begin, report);
         }
