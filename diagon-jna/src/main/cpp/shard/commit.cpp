@@ -91,7 +91,7 @@ Segment read_segment(const std::string& directory, const v1::ViewFile& stored, u
 }
 
 Commit read(const std::string& directory, bool required, Reading reading, const std::shared_ptr<PageCache>& cache,
-            std::vector<std::string>* dropped) {
+            std::vector<std::string>* dropped, const std::set<std::string>& lost) {
   Commit commit;
   std::string path = directory + "/" + kCommitFile;
   if (!file_exists(path)) {
@@ -105,9 +105,11 @@ Commit read(const std::string& directory, bool required, Reading reading, const 
   commit.checkpoint = head[2];
   std::vector<v1::ViewFile> remote;
   for (std::string_view name : file->children("remote/")) remote.push_back(file_of(*file, std::string(name)));
+  std::erase_if(remote, [&](const v1::ViewFile& segment) { return lost.contains(segment.name()); });
   load_heads(cache, remote);
   for (const auto& [name, entry] : segment_entries(*file)) {
     try {
+      if (lost.contains(segment_file(name))) throw Error(ErrorCode::kCorruptIndex, "its blob is lost");
       commit.segments.push_back(read_segment(directory, file_of(*file, name), entry.live_generation, reading, cache));
     } catch (const Error& error) {
       if (dropped == nullptr || error.code() != ErrorCode::kCorruptIndex) throw;
@@ -173,8 +175,9 @@ std::string unfinished_path(const std::string& directory, const std::string& nam
 }
 
 Commit read_commit(const std::string& directory, bool required, const std::shared_ptr<PageCache>& cache,
-                   std::vector<std::string>* dropped) {
-  Commit commit = read(directory, required, dropped != nullptr ? Reading::kVerify : Reading::kLazy, cache, dropped);
+                   std::vector<std::string>* dropped, const std::set<std::string>& lost) {
+  Commit commit =
+      read(directory, required, dropped != nullptr ? Reading::kVerify : Reading::kLazy, cache, dropped, lost);
   if (dropped == nullptr || dropped->empty())
     remove_others(directory, list_directory(directory), files_of(commit), {".seg", ".live", ".tmp"});
   return commit;
@@ -246,7 +249,7 @@ void write_commit(const std::string& directory, const Commit& commit) {
 }
 
 void verify_commit(const std::string& directory, bool required) {
-  read(directory, required, Reading::kVerify, nullptr, nullptr);
+  read(directory, required, Reading::kVerify, nullptr, nullptr, {});
 }
 
 }  // namespace diagon

@@ -78,9 +78,9 @@ std::string unfinished_path(const std::string& directory, const std::string& nam
 // is none and `required` is false. Throws kCorruptIndex if the commit point, or a file that it names, is missing or
 // damaged. Remote segments need the cache.
 // With `dropped`, all segments are verified, and a damaged one is left out and described there instead. Its files stay
-// until the next commit.
+// until the next commit. The files in `lost` count as damaged without a read.
 Commit read_commit(const std::string& directory, bool required, const std::shared_ptr<PageCache>& cache = nullptr,
-                   std::vector<std::string>* dropped = nullptr);
+                   std::vector<std::string>* dropped = nullptr, const std::set<std::string>& lost = {});
 
 // The generation, the checkpoint and the segments of the last commit; generation 0 if there is none. Opens no segment.
 v1::ShardView describe_commit(const std::string& directory);

@@ -34,7 +34,8 @@ Shard::Shard(std::string directory, const v1::ShardConfig& config, std::shared_p
   create_directories(directory_);
   Commit commit = config.has_view() ? skip_commit(directory_)
                                     : read_commit(directory_, config.committed(), cache_,
-                                                  config.drop_damaged_segments() ? &dropped_segments_ : nullptr);
+                                                  config.drop_damaged_segments() ? &dropped_segments_ : nullptr,
+                                                  {config.lost_segments().begin(), config.lost_segments().end()});
   is_commit_stale_ = commit.generation == 0 || !dropped_segments_.empty();
   segments_ = std::move(commit.segments);
   for (Tombstone& tombstone : commit.tombstones) tombstones_.add(std::move(tombstone));

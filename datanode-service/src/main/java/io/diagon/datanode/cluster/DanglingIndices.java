@@ -96,7 +96,8 @@ public final class DanglingIndices {
     private Stream<ShardKey> copies() {
         ClusterState current = state.current();
         return store.records().entrySet().stream()
-                .filter(copy -> !copy.getValue().getClusterUuid().equals(current.clusterUuid()))
+                .filter(copy ->
+                        current.known() && !copy.getValue().getClusterUuid().equals(current.clusterUuid()))
                 .map(Map.Entry::getKey)
                 .filter(key -> current.indexByUuid(key.indexUuid()).isEmpty() && shards.find(key) == null);
     }

@@ -210,7 +210,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         shard.onStarted(() -> reconcile(Set.of(key)));
         inBackground(key, executorOf(open), () -> {
             if (open.salvage()) {
-                Salvage.allow(store, key);
+                Salvage.allow(shard, opening.source());
             }
             shard.open(
                     open.index(),

@@ -12,6 +12,7 @@ import io.diagon.datanode.scrub.ScrubbedCopy;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardState;
 import io.diagon.datanode.shard.SharedView;
+import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -71,11 +72,16 @@ public final class Uploader {
         lock.lock();
         try {
             if (recorded == null) {
-                ShardUpload known = Uploads.of(index(), shard.id().getNumber());
-                number = known.getPrimaryTerm() == term ? known.getNumber() : 0;
-                recorded = scrub.isManifestLost()
-                        ? remoteSegments()
-                        : repository().files().manifest(known.getManifest());
+                number = recordedNumber();
+                if (scrub.isManifestLost()) {
+                    shard.remote().resume();
+                    recorded = remoteSegments(shard.engine());
+                } else {
+                    recorded = repository()
+                            .files()
+                            .manifest(
+                                    Uploads.of(index(), shard.id().getNumber()).getManifest());
+                }
             }
             if (unconfirmed != null) {
                 confirm(unconfirmed);
@@ -126,11 +132,27 @@ public final class Uploader {
         }
     }
 
+    /** Replaces a damaged upload by the commit of an engine, before the shard starts. */
+    public void uploadAnew(ShardEngine engine) {
+        lock.lock();
+        try {
+            number = Math.max(number, recordedNumber());
+            recorded = remoteSegments(engine);
+            upload(() -> SharedView.of(engine), List.of());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private long recordedNumber() {
+        ShardUpload known = Uploads.of(index(), shard.id().getNumber());
+        return known.getPrimaryTerm() == term ? known.getNumber() : 0;
+    }
+
     /** Stands for a lost manifest. Only the locations of the remote segments are known, so the others go up again. */
-    private Manifest remoteSegments() {
-        shard.remote().resume();
+    private static Manifest remoteSegments(ShardEngine engine) {
         ShardManifest.Builder known = ShardManifest.newBuilder();
-        shard.engine().describe().getSegmentsList().stream()
+        engine.describe().getSegmentsList().stream()
                 .filter(ViewFile::hasLocation)
                 .forEach(known.getViewBuilder()::addSegments);
         return new Manifest("", known.build());

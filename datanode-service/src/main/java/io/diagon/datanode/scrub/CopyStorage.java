@@ -7,6 +7,7 @@ import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.repository.UploadName;
 import io.diagon.datanode.shard.ShardStore;
 import io.diagon.engine.NativeShardEngine;
+import io.diagon.engine.ViewFiles;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -115,6 +116,23 @@ final class CopyStorage implements BlobScrub.Storage {
         return onDisk(file)
                 .flatMap(path -> ranges().isEqual(file, path))
                 .orElseGet(() -> download(file, path -> saveIfDeletions(file, path)));
+    }
+
+    /**
+     * The names of the uploaded files that are intact nowhere. An engine reads the others from its commit, or from their
+     * blobs, which this repairs one file at a time.
+     */
+    Set<String> findLost(ShardView view) {
+        List<String> committed = local.committed();
+        List<ViewFile> broken = ViewFiles.all(view).stream()
+                .filter(file -> file.hasLocation() && !(committed.contains(file.getName()) && isIntactOnDisk(file)))
+                .filter(file -> !isIntactInRepository(file))
+                .toList();
+        broken.stream().filter(this::isIntactOnDisk).forEach(file -> rewrite(List.of(file)));
+        return broken.stream()
+                .filter(file -> !isIntactOnDisk(file))
+                .map(ViewFile::getName)
+                .collect(Collectors.toSet());
     }
 
     /** Whether the disk has the segment, or room for it. */

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -366,11 +367,10 @@ public final class ScrubbedCopy {
         new DiskScrub(node, files(false)).run(_ -> true);
     }
 
-    /** Returns whether the chosen files are intact after their repair. Fails if a source could not be tried. */
-    public boolean repairFiles(Predicate<String> isChosen) {
+    /** Repairs the committed files as far as possible. Fails if a source could not be tried. */
+    public void repairFiles() {
         try {
-            new DiskScrub(node, files(false)).run(isChosen);
-            return true;
+            requireFiles();
         } catch (SearchException e) {
             if (e.code() != ErrorCode.CORRUPT_INDEX) {
                 throw e;
@@ -378,8 +378,17 @@ public final class ScrubbedCopy {
             if (e.getSuppressed().length > 0) {
                 throw (SearchException) e.getSuppressed()[0];
             }
-            return false;
         }
+    }
+
+    /** Empty if neither the repository nor this disk has the manifest intact. */
+    public Optional<ShardView> readView(String manifest) {
+        return storage(false).readManifest(manifest).or(() -> savedView(manifest));
+    }
+
+    /** See {@link CopyStorage#findLost}. */
+    public Set<String> findLost(ShardView view) {
+        return storage(false).findLost(view);
     }
 
     /** Whether the recorded manifest is beyond repair, so that the primary has to upload another one. */

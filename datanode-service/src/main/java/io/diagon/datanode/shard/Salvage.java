@@ -60,12 +60,16 @@ public final class Salvage {
     }
 
     /**
-     * Has the copy salvaged when it is opened next, if it is marked. If that cannot be recorded, the copy stays marked.
+     * Has the copy salvaged when it is opened next, if it is marked or its upload is damaged. If that cannot be
+     * recorded, the copy stays as it is.
      */
-    public static void allow(ShardStore store, ShardKey key) {
+    public static void allow(IndexShard shard, ShardSource source) {
+        ShardStore store = shard.store();
+        ShardKey key = shard.key();
         Path record = store.directory(key).resolve(RECORD);
         try {
-            if (store.corruptionMarkers().find(key) != null && store.record(key) != null) {
+            if (store.record(key) != null
+                    && (store.corruptionMarkers().find(key) != null || source.hasDamagedUpload(shard))) {
                 if (!Files.exists(record)) {
                     ChecksummedFile.write(record, SalvageRecord.getDefaultInstance());
                 }
@@ -123,14 +127,18 @@ public final class Salvage {
                         .build());
     }
 
-    private void commitIntactParts(IndexMetadata index) throws IOException {
+    private void commitIntactParts(IndexMetadata index) {
         ShardConfig config = ShardSettings.engineConfig(index, shard.id().getNumber()).toBuilder()
                 .setCommitted(shard.replicationState().record().committed())
                 .setDropDamagedSegments(true)
                 .build();
-        try (ShardEngine engine = source.open(shard, index, false, config);
-                RandomAccessFile writing =
-                        new RandomAccessFile(directory.resolve(WRITING).toFile(), "rw")) {
+        source.salvage(shard, config, this::replay);
+    }
+
+    private void replay(ShardEngine engine, List<String> knownLosses) {
+        losses.addAll(knownLosses);
+        try (RandomAccessFile writing =
+                new RandomAccessFile(directory.resolve(WRITING).toFile(), "rw")) {
             EngineStats opened = engine.stats();
             losses.addAll(opened.getDroppedSegmentsList());
             expected = opened.getCommittedSeqNo() + 1;
@@ -147,6 +155,8 @@ public final class Salvage {
             writing.setLength(0);
             save();
             engine.flush();
+        } catch (IOException e) {
+            throw DurableFiles.failure("copy can not be salvaged [" + directory + "]", e);
         }
     }
 

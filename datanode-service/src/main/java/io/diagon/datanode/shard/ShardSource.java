@@ -5,13 +5,31 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.protocol.view.ShardView;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /** Opens the engine of a shard. A new primary of a restored or resized index gets its files first. */
 @FunctionalInterface
 public interface ShardSource {
     /** @param isNew whether this is a new primary that has never been open */
     ShardEngine open(IndexShard shard, IndexMetadata index, boolean isNew, ShardConfig config);
+
+    /** Reads the blobs that the copy would need. False if the repository does not answer. */
+    default boolean hasDamagedUpload(IndexShard shard) {
+        return false;
+    }
+
+    /**
+     * Opens the engine without the segments that are beyond repair. Afterwards it replaces a damaged upload.
+     *
+     * @param replay writes the log and commits. It gets a sentence for each loss that the engine does not know
+     */
+    default void salvage(IndexShard shard, ShardConfig config, BiConsumer<ShardEngine, List<String>> replay) {
+        try (ShardEngine engine = open(shard, shard.index(), false, config)) {
+            replay.accept(engine, List.of());
+        }
+    }
 
     /**
      * Returns the view of the recorded manifest, and puts its deletions into the directory. Empty: the copy's own

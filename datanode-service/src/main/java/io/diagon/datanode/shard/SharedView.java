@@ -28,7 +28,7 @@ public record SharedView(ViewTransfer files, ViewSummary summary) implements Aut
     }
 
     /** With the nested ones, as a summary counts them. */
-    public static long allDocs(EngineStats stats) {
+    private static long allDocs(EngineStats stats) {
         return stats.getDocs()
                 + stats.getSearchableSegmentsList().stream()
                         .mapToLong(SegmentStats::getNestedDocs)

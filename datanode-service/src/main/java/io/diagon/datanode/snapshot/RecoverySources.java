@@ -12,7 +12,6 @@ import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.repository.Repositories;
 import io.diagon.datanode.repository.ShardFiles;
 import io.diagon.datanode.repository.UploadName;
-import io.diagon.datanode.scrub.ScrubbedCopy;
 import io.diagon.datanode.scrub.Scrubber;
 import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.datanode.shard.IndexShard;
@@ -43,6 +42,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -114,13 +114,11 @@ public final class RecoverySources implements ShardSource {
         long maxSeqNo = shard.replicationState().maxSeqNo();
         Optional<EngineStats> idle = shard.remote().isIdle()
                         && (shard.assignment().primary() || shard.assignment().searchOnly())
-                        && !config.getDropDamagedSegments()
                 ? idleStats(shard, recorded.getSummary())
                 : Optional.empty();
         // The log of an idle shard is trimmed, so only the first opening of another shard counts on it.
-        Function<ShardConfig, ShardEngine> opener = next -> next.getDropDamagedSegments()
-                ? openForSalvage(shard, next)
-                : openNewest(shard, next, idle.isEmpty() && next.getLastGeneration() == 0 ? maxSeqNo : -1);
+        Function<ShardConfig, ShardEngine> opener =
+                next -> openNewest(shard, next, idle.isEmpty() && next.getLastGeneration() == 0 ? maxSeqNo : -1);
         OnDemandEngine engine = new OnDemandEngine(
                 config,
                 idle.orElse(EngineStats.getDefaultInstance()),
@@ -165,10 +163,7 @@ public final class RecoverySources implements ShardSource {
         if (recorded.getManifest().isEmpty()) {
             return engines.open(directory, config);
         }
-        ShardView commit = NativeShardEngine.describeCommit(directory);
-        if (config.getCommitted() && !recorded.getMark().getIdle() && isLost(commit, directory)) {
-            throw new SearchException(ErrorCode.CORRUPT_INDEX, "commit is missing [" + directory + "]");
-        }
+        ShardView commit = requireCommit(shard, config);
 
         if (!shard.assignment().needsManifest(commit, maxSeqNo, recorded)) {
             // A copy that was never resumed has no commit.
@@ -181,13 +176,7 @@ public final class RecoverySources implements ShardSource {
         ShardView view = recordedView(shard);
         if (ViewFiles.mayStandFor(commit, maxSeqNo, view)) {
             // It writes nothing, so a cold search works on a full disk.
-            ShardEngine own = engines.open(directory, config);
-            if (config.getDropDamagedSegments()
-                    || commit.getCheckpoint() < view.getCheckpoint()
-                    || SharedView.allDocs(own.stats()) >= recorded.getSummary().getDocs()) {
-                return own;
-            }
-            own.close(); // a salvage has dropped a segment that the manifest has
+            return engines.open(directory, config);
         }
         return openUpload(shard, config, view);
     }
@@ -197,32 +186,36 @@ public final class RecoverySources implements ShardSource {
                 incoming -> openView(shard, config, prepareFor(shard, view, incoming), incoming));
     }
 
-    /**
-     * Repairs what it can, and prefers an intact upload to an older commit. Fails if the repository does not answer,
-     * because it may have the segments that the salvage would drop.
-     */
-    private ShardEngine openForSalvage(IndexShard shard, ShardConfig config) {
-        ShardUpload recorded = shard.remote().recorded();
-        ScrubbedCopy copy = scrubber.of(shard.key());
-        Path directory = shard.store().engine(shard.key());
-        ShardView commit = NativeShardEngine.describeCommit(directory);
-        shard.store().keepSpare(shard.key());
-        if (!recorded.getManifest().isEmpty()
-                && copy.repairBlobs()
-                && !isLost(commit, directory)
-                && commit.getCheckpoint() <= recorded.getSummary().getCheckpoint()) {
-            ShardView view = recordedView(shard);
-            if (copy.repairFiles(segmentNames(view)::contains)) {
-                return openUpload(shard, config, view);
-            }
+    @Override
+    public boolean hasDamagedUpload(IndexShard shard) {
+        try {
+            return !scrubber.of(shard.key()).repairBlobs();
+        } catch (SearchException unknown) {
+            return false; // a copy with all its files also opens without the repository
         }
-        copy.repairFiles(_ -> true);
-        // The end of the log is unknown. It may have the operations of the damaged upload.
-        return openNewest(shard, config, commit.getGeneration() == 0 ? -1 : Long.MAX_VALUE);
     }
 
-    private static Set<String> segmentNames(ShardView view) {
-        return view.getSegmentsList().stream().map(ViewFile::getName).collect(Collectors.toSet());
+    @Override
+    public void salvage(IndexShard shard, ShardConfig plain, BiConsumer<ShardEngine, List<String>> replay) {
+        ShardConfig config = plain.toBuilder().setCache(cache.handle()).build();
+        requireCommit(shard, config);
+        new SalvageSources(
+                        shard,
+                        scrubber.of(shard.key()),
+                        engines,
+                        view -> openUpload(shard, config, view),
+                        () -> remote.uploader(shard))
+                .run(config, replay);
+    }
+
+    /** Fails if the commit point is lost, unless the upload of an idle shard can stand for it. */
+    private static ShardView requireCommit(IndexShard shard, ShardConfig config) {
+        Path directory = shard.store().engine(shard.key());
+        ShardView commit = NativeShardEngine.describeCommit(directory);
+        if (config.getCommitted() && !shard.remote().isIdle() && isLost(commit, directory)) {
+            throw new SearchException(ErrorCode.CORRUPT_INDEX, "commit is missing [" + directory + "]");
+        }
+        return commit;
     }
 
     /** Whether the directory has files of a commit, but no commit point. They may be newer than the manifest. */
@@ -273,7 +266,8 @@ public final class RecoverySources implements ShardSource {
 
     /** Fetches the deletions of the view. The local segments that it replaces stay until its blobs are proven. */
     private ShardView prepareFor(IndexShard shard, ShardView view, Path incoming) {
-        Set<String> names = segmentNames(view);
+        Set<String> names =
+                view.getSegmentsList().stream().map(ViewFile::getName).collect(Collectors.toSet());
         Path engine = shard.store().engine(shard.key());
         ShardView commit = NativeShardEngine.describeCommit(engine);
         boolean dropsSegments = isLost(commit, engine)

@@ -19,7 +19,8 @@ public record FeatureGate(Map<String, Integer> levels) {
      * {@code ProtocolCompatibilityTest} fails until every new method, and every addition to a released type, is here.
      */
     public static final FeatureGate PROTOCOL = new FeatureGate(Map.ofEntries(
-            // It never leaves the process of a data node.
+            // They never leave the process of a data node.
+            Map.entry("diagon.v1.ShardConfig.lost_segments", 1),
             Map.entry("diagon.v1.WriteBatch.gc_deletes_millis", 1),
             // Only SQL and PPL send these, and both are part of 1.0.0. An older data node refuses all but the last.
             Map.entry("diagon.v1.Query.computed", 1),

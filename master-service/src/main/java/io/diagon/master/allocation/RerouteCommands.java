@@ -139,6 +139,7 @@ final class RerouteCommands {
                 .allocationId(index.uuid(), primary.getShard(), node.getId())
                 .orElseThrow(() -> rejected(step, "node [" + node.getName() + "] has no copy of the shard"));
         index.setInSync(primary.getShard(), List.of(allocationId));
+        cancelSearchReplicas(index, primary);
         PrimaryShardAllocator.openExisting(
                 index, primary, new PrimaryShardAllocator.CopyOnDisk(allocationId, node.getId()));
         ShardRouting assigned = index.primary(primary.getShard());
@@ -152,7 +153,17 @@ final class RerouteCommands {
         ShardRouting primary = unassignedPrimary(step, index);
         index.setInSync(primary.getShard(), List.of());
         index.removeFromRecoverySource(step.getShard().getNumber());
-        // A search replica may have operations that are now lost.
+        cancelSearchReplicas(index, primary);
+        PrimaryShardAllocator.createEmpty(round, index, primary, node.getId());
+        return List.of(done(
+                step,
+                index.metadata().containsUploads(primary.getShard())
+                        ? "the operations after the last upload are lost"
+                        : "all documents of the shard are lost"));
+    }
+
+    /** They may have operations that are now lost. */
+    private void cancelSearchReplicas(MutableIndexRouting index, ShardRouting primary) {
         for (ShardRouting copy : index.copies(primary.getShard()).toList()) {
             if (copy.getSearchOnly() && ShardCopies.isActive(copy)) {
                 index.replaceAll(RoutingChanges.removeCopy(
@@ -161,12 +172,6 @@ final class RerouteCommands {
                         stale -> RoutingChanges.unassign(stale, "REROUTE_CANCELLED", "", round.nowMillis())));
             }
         }
-        PrimaryShardAllocator.createEmpty(round, index, primary, node.getId());
-        return List.of(done(
-                step,
-                index.metadata().containsUploads(primary.getShard())
-                        ? "the operations after the last upload are lost"
-                        : "all documents of the shard are lost"));
     }
 
     private ShardRouting unassignedPrimary(Step step, MutableIndexRouting index) {
