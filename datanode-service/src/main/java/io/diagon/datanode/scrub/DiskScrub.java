@@ -12,8 +12,6 @@ import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.replication.ReadSegmentRequest;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -27,18 +25,12 @@ record DiskScrub(Scrubber.Context node, LocalFiles local) {
     private static final Logger LOG = LoggerFactory.getLogger(DiskScrub.class);
     private static final int CHUNK_BYTES = 1 << 20;
 
-    /**
-     * Returns the number of repaired files.
-     *
-     * @throws SearchException CORRUPT_INDEX if a chosen file stays damaged. It suppresses the failures of the sources.
-     */
+    /** Returns the number of repaired files. Fails with {@code CORRUPT_INDEX} if a chosen file stays damaged. */
     int run(Predicate<String> isChosen) {
         int repaired = 0;
         if (node.cache().handle() == 0) {
             return repaired; // the engine in Java has other files
         }
-        List<Path> damaged = new ArrayList<>();
-        List<SearchException> failures = new ArrayList<>();
         for (String name : local.committed()) {
             Path path = local.engine().resolve(name);
             // A new commit may delete the file at any time.
@@ -47,41 +39,33 @@ record DiskScrub(Scrubber.Context node, LocalFiles local) {
                     || !local.committed().contains(name)) {
                 continue;
             }
-            List<SearchException> ofFile = new ArrayList<>();
-            if (name.endsWith(".seg") && repair(name, ofFile) && local.isIntact(path)) {
+            if (name.endsWith(".seg") && repair(name) && local.isIntact(path)) {
                 LOG.warn("damaged file was repaired [{}]", path);
                 node.repairs().increment();
                 repaired++;
             } else if (local.committed().contains(name)) {
-                damaged.add(path);
-                failures.addAll(ofFile);
+                throw new SearchException(ErrorCode.CORRUPT_INDEX, "file is damaged or missing [" + path + "]");
             }
-        }
-        if (!damaged.isEmpty()) {
-            SearchException damage =
-                    new SearchException(ErrorCode.CORRUPT_INDEX, "file is damaged or missing " + damaged);
-            failures.forEach(damage::addSuppressed);
-            throw damage;
         }
         return repaired;
     }
 
-    private boolean repair(String name, List<SearchException> failures) {
+    private boolean repair(String name) {
         ClusterState state = node.state().get();
-        return attempt(() -> copyFromRepository(name), failures)
+        return attempt(() -> copyFromRepository(name))
                 || (state.featureLevel() >= Uploads.SCRUB_LEVEL
                         && state.nodes().values().stream()
                                 .filter(peer -> peer.getRolesList().contains(NodeRole.DATA))
                                 .filter(peer -> !peer.getId().equals(node.nodeId()))
-                                .anyMatch(peer -> attempt(() -> copyFrom(peer, name), failures)));
+                                .anyMatch(peer -> attempt(() -> copyFrom(peer, name))));
     }
 
-    private boolean attempt(BooleanSupplier source, List<SearchException> failures) {
+    private boolean attempt(BooleanSupplier source) {
         try {
             return source.getAsBoolean();
         } catch (SearchException unavailable) {
             local.budget().spend(0, 0); // the end of the scrub is no failure of the source
-            failures.add(unavailable);
+            LOG.debug("source of a repair has failed [{}]", local.key(), unavailable);
             return false;
         }
     }

@@ -218,9 +218,11 @@ public final class Follow {
     private boolean hasGoneBack(OldIndex index, Map<Integer, ShardPosition> shards) {
         TargetIndex copy = target.index(index.name());
         List<Long> positions = IndexRound.positions(copy);
+        List<ShardPosition> starts = copy.start().orElseThrow().shards();
         if (!copy.get(GONE_BACK).asBoolean(false)
                 && shards.entrySet().stream()
-                        .anyMatch(shard -> shard.getValue().maxSeqNo() < positions.get(shard.getKey()))) {
+                        .anyMatch(shard -> shard.getValue().maxSeqNo() < positions.get(shard.getKey())
+                                || shard.getValue().hasOtherHistory(starts.get(shard.getKey())))) {
             copy.put(GONE_BACK, true);
         }
         return copy.get(GONE_BACK).asBoolean(false);

@@ -78,9 +78,11 @@ public final class LiveCatalog {
         Response response = cluster.send(
                 "GET",
                 "/.opendistro-ism-config/_search?q=managed_index.change_policy.policy_id:*"
-                        + "&_source=managed_index.index&size=10000",
+                        + "&_source=managed_index.index&size=10000&allow_partial_search_results=false",
                 null);
-        return response.isOk() ? response.json().path("hits").findValuesAsString("index") : List.of();
+        return response.status() == 403 || response.status() == 404
+                ? List.of()
+                : response.requireOk().json().path("hits").findValuesAsString("index");
     }
 
     /** Diagon gets only the newest version, which may delete the index earlier. */
