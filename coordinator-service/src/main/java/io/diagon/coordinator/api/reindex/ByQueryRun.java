@@ -137,7 +137,7 @@ final class ByQueryRun {
                     // A shard that is missing from the start fails the request at once.
                     Set<ErrorCode> retried = written == 0 ? Set.of(ErrorCode.SEARCH_CONTEXT_MISSING) : LOST_NODE;
                     if (!hasOnly(retried, failure)
-                            || (written > 0 && !source.isRestartable())
+                            || ((written > 0 || options.slices() > 1) && !source.isRestartable())
                             || System.nanoTime() - lastProgress > PATIENCE_NANOS) {
                         throw failure;
                     }
