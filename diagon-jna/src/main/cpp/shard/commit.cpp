@@ -109,7 +109,7 @@ Commit read(const std::string& directory, bool required, Reading reading, const 
   load_heads(cache, remote);
   for (const auto& [name, entry] : segment_entries(*file)) {
     try {
-      if (lost.contains(segment_file(name))) throw Error(ErrorCode::kCorruptIndex, "its blob is lost");
+      if (lost.contains(segment_file(name))) throw Error(ErrorCode::kCorruptIndex, "it is beyond repair");
       commit.segments.push_back(read_segment(directory, file_of(*file, name), entry.live_generation, reading, cache));
     } catch (const Error& error) {
       if (dropped == nullptr || error.code() != ErrorCode::kCorruptIndex) throw;
@@ -192,7 +192,10 @@ v1::ShardView describe_commit(const std::string& directory) {
   const auto head = head_of(*file, path);
   view.set_generation(static_cast<uint64_t>(head[0]));
   view.set_checkpoint(head[2]);
-  for (const auto& [name, entry] : segment_entries(*file)) *view.add_segments() = file_of(*file, name);
+  for (const auto& [name, entry] : segment_entries(*file)) {
+    v1::ViewFile& segment = *view.add_segments() = file_of(*file, name);
+    segment.set_live_docs(static_cast<uint32_t>(entry.live_docs));
+  }
   return view;
 }
 

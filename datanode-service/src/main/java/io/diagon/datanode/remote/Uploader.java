@@ -122,7 +122,7 @@ public final class Uploader {
                             shard.key(),
                             term,
                             ++number,
-                            repository().ownership().require());
+                            requireOwnership());
                     unconfirmed = repository().files().upload(view.files(), draft, name, this::index);
                 }
             }
@@ -130,6 +130,11 @@ public final class Uploader {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Returns the epoch of the claim. Fails if another cluster owns the repository. */
+    public long requireOwnership() {
+        return repository().ownership().require();
     }
 
     /** Replaces a damaged upload by the commit of an engine, before the shard starts. */

@@ -119,8 +119,8 @@ final class CopyStorage implements BlobScrub.Storage {
     }
 
     /**
-     * The names of the uploaded files that are intact nowhere. An engine reads the others from its commit, or from their
-     * blobs, which this repairs one file at a time.
+     * The names of the uploaded files that are intact nowhere. An engine reads the others from its commit, or from
+     * their blobs, which this repairs one file at a time.
      */
     Set<String> findLost(ShardView view) {
         List<String> committed = local.committed();

@@ -12,8 +12,12 @@ import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.replication.ReadSegmentRequest;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +43,7 @@ record DiskScrub(Scrubber.Context node, LocalFiles local) {
                     || !local.committed().contains(name)) {
                 continue;
             }
-            if (name.endsWith(".seg") && repair(name) && local.isIntact(path)) {
+            if (repair(name, new ArrayList<>()) && local.isIntact(path)) {
                 LOG.warn("damaged file was repaired [{}]", path);
                 node.repairs().increment();
                 repaired++;
@@ -50,22 +54,48 @@ record DiskScrub(Scrubber.Context node, LocalFiles local) {
         return repaired;
     }
 
-    private boolean repair(String name) {
+    /**
+     * Repairs the files of a closed copy. Returns the segments that stay damaged, or whose deletions do.
+     */
+    Set<String> repairAll() {
+        return node.cache().handle() == 0
+                ? Set.of()
+                : local.committed().stream()
+                        .filter(name -> !local.isIntact(local.engine().resolve(name)) && !repairStrictly(name))
+                        .map(name -> name.substring(0, name.indexOf('.')) + ".seg")
+                        .collect(Collectors.toSet());
+    }
+
+    /** Returns whether a source has supplied the file. Fails if none has, and one could not be tried. */
+    boolean repairStrictly(String name) {
+        List<SearchException> failures = new ArrayList<>();
+        boolean isRepaired = repair(name, failures);
+        if (!isRepaired && !failures.isEmpty()) {
+            throw failures.getFirst();
+        }
+        return isRepaired;
+    }
+
+    private boolean repair(String name, List<SearchException> failures) {
+        if (!name.endsWith(".seg")) {
+            return false;
+        }
         ClusterState state = node.state().get();
-        return attempt(() -> copyFromRepository(name))
+        return attempt(() -> copyFromRepository(name), failures)
                 || (state.featureLevel() >= Uploads.SCRUB_LEVEL
                         && state.nodes().values().stream()
                                 .filter(peer -> peer.getRolesList().contains(NodeRole.DATA))
                                 .filter(peer -> !peer.getId().equals(node.nodeId()))
-                                .anyMatch(peer -> attempt(() -> copyFrom(peer, name))));
+                                .anyMatch(peer -> attempt(() -> copyFrom(peer, name), failures)));
     }
 
-    private boolean attempt(BooleanSupplier source) {
+    private boolean attempt(BooleanSupplier source, List<SearchException> failures) {
         try {
             return source.getAsBoolean();
         } catch (SearchException unavailable) {
             local.budget().spend(0, 0); // the end of the scrub is no failure of the source
             LOG.debug("source of a repair has failed [{}]", local.key(), unavailable);
+            failures.add(unavailable);
             return false;
         }
     }

@@ -367,18 +367,9 @@ public final class ScrubbedCopy {
         new DiskScrub(node, files(false)).run(_ -> true);
     }
 
-    /** Repairs the committed files as far as possible. Fails if a source could not be tried. */
-    public void repairFiles() {
-        try {
-            requireFiles();
-        } catch (SearchException e) {
-            if (e.code() != ErrorCode.CORRUPT_INDEX) {
-                throw e;
-            }
-            if (e.getSuppressed().length > 0) {
-                throw (SearchException) e.getSuppressed()[0];
-            }
-        }
+    /** See {@link DiskScrub#repairAll}. */
+    public Set<String> repairFiles() {
+        return new DiskScrub(node, files(false)).repairAll();
     }
 
     /** Empty if neither the repository nor this disk has the manifest intact. */
@@ -386,9 +377,13 @@ public final class ScrubbedCopy {
         return storage(false).readManifest(manifest).or(() -> savedView(manifest));
     }
 
-    /** See {@link CopyStorage#findLost}. */
+    /** Like {@link CopyStorage#findLost}, but asks the other nodes too. They repair only whole blobs by themselves. */
     public Set<String> findLost(ShardView view) {
-        return storage(false).findLost(view);
+        Set<String> lost = storage(false).findLost(view);
+        List<String> fetched = lost.stream()
+                .filter(new DiskScrub(node, files(false))::repairStrictly)
+                .toList();
+        return fetched.isEmpty() ? lost : storage(false).findLost(view);
     }
 
     /** Whether the recorded manifest is beyond repair, so that the primary has to upload another one. */

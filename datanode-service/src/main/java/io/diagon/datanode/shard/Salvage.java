@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +79,18 @@ public final class Salvage {
         } catch (IOException | SearchException e) {
             LOG.error("salvage can not begin [{}]", key, e);
         }
+    }
+
+    /** The sequence number up to which the intact records of the log continue this checkpoint. */
+    public static long endOfLog(IndexShard shard, long checkpoint) {
+        Path log = shard.store().translog(shard.key());
+        AtomicLong end = new AtomicLong(checkpoint);
+        try {
+            DamagedLog.read(log, operation -> end.compareAndSet(operation.getSeqNo() - 1, operation.getSeqNo()));
+        } catch (IOException e) {
+            throw DurableFiles.failure("translog can not be read [" + log + "]", e);
+        }
+        return end.get();
     }
 
     /** @throws SearchException CORRUPT_INDEX if the commit point itself is damaged */

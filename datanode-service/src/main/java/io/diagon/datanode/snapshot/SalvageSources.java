@@ -4,17 +4,20 @@ import io.diagon.datanode.remote.Uploader;
 import io.diagon.datanode.scrub.ScrubbedCopy;
 import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.datanode.shard.IndexShard;
+import io.diagon.datanode.shard.Salvage;
 import io.diagon.datanode.shard.ShardState;
 import io.diagon.engine.NativeShardEngine;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.shard.ShardConfig;
+import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.view.ViewFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,8 +27,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Chooses between the commit and the last upload for one salvage. A segment is dropped only if no disk and no blob has
- * it intact. So the salvage fails while a source does not answer. Needs a platform thread.
+ * Starts one salvage from the commit or from the last upload, whichever loses fewer documents and operations. A segment
+ * is dropped only if no disk and no blob has it intact. So the salvage fails while a source does not answer. Needs a
+ * platform thread.
  *
  * @param openUpload opens the engine with a view from the repository
  */
@@ -37,58 +41,78 @@ record SalvageSources(
         Supplier<Uploader> uploader) {
     private static final Duration STATE_POLL = Duration.ofMillis(10);
 
+    /**
+     * @param lost the names of its files that are beyond repair
+     * @param end the sequence number up to which the log continues it
+     */
+    private record Start(ShardView view, Set<String> lost, long end) {
+        List<ViewFile> lostSegments() {
+            return view.getSegmentsList().stream()
+                    .filter(file -> lost.contains(file.getName()))
+                    .toList();
+        }
+
+        long loss(long newest) {
+            return lostSegments().stream().mapToLong(ViewFile::getLiveDocs).sum() + Math.max(0, newest - end);
+        }
+    }
+
     /** See {@link io.diagon.datanode.shard.ShardSource#salvage}. */
     void run(ShardConfig config, BiConsumer<ShardEngine, List<String>> replay) {
         Path directory = shard.store().engine(shard.key());
-        ShardView commit = NativeShardEngine.describeCommit(directory);
         shard.store().keepSpare(shard.key());
-        copy.repairFiles();
-        String manifest = shard.remote().recorded().getManifest();
-        Optional<ShardView> upload = manifest.isEmpty() ? Optional.empty() : copy.readView(manifest);
-        Set<String> lostInUpload = upload.map(copy::findLost).orElse(Set.of());
-        Set<String> lostInCommit = copy.findLost(commit);
-        // The log may have the operations of a segment that only the upload has lost.
-        boolean losesMore = commit.getGeneration() > 0
-                && lostInUpload.containsAll(lostInCommit)
-                && !lostInUpload.equals(lostInCommit);
-        Optional<ShardView> start = upload.filter(view -> view.getCheckpoint() >= commit.getCheckpoint()
-                && !losesMore
-                && !lostInUpload.contains(view.getDeletions().getName()));
-        boolean isUploadDamaged = !manifest.isEmpty() && (upload.isEmpty() || !lostInUpload.isEmpty());
+        Set<String> damaged = copy.repairFiles();
+        Start commit = start(NativeShardEngine.describeCommit(directory), damaged);
+        ShardUpload recorded = shard.remote().recorded();
+        Optional<Start> upload = Optional.of(recorded.getManifest())
+                .filter(name -> !name.isEmpty())
+                .flatMap(copy::readView)
+                .map(view -> start(view, Set.of()))
+                .filter(start -> !start.lost.contains(start.view.getDeletions().getName()));
+        boolean hasUpload = !recorded.getManifest().isEmpty();
+        boolean isUploadDamaged =
+                hasUpload && upload.filter(start -> start.lost.isEmpty()).isEmpty();
+        if (isUploadDamaged) {
+            uploader.get().requireOwnership();
+        }
+        long newest = Math.max(
+                commit.view.getCheckpoint(), hasUpload ? recorded.getSummary().getCheckpoint() : -1);
+        Optional<Start> better =
+                upload.filter(start -> commit.view.getGeneration() == 0 || start.loss(newest) <= commit.loss(newest));
         List<String> losses = new ArrayList<>();
-        if (isUploadDamaged
-                && start.isEmpty()
-                && commit.getCheckpoint()
-                        < shard.remote().recorded().getSummary().getCheckpoint()) {
-            losses.add("the operations after sequence number [" + commit.getCheckpoint()
-                    + "] that the translog lacks: the last upload is damaged");
+        long end = better.orElse(commit).end;
+        if (end < newest) {
+            losses.add("the operations [" + (end + 1) + "] to [" + newest + "], unless the translog has them");
         }
         ShardConfig ofCommit = config.toBuilder()
-                .addAllLostSegments(lostInCommit)
-                .setCommitted(config.getCommitted() || !manifest.isEmpty())
+                .addAllLostSegments(commit.lost)
+                .setCommitted(config.getCommitted() || hasUpload)
                 .build();
-        try (ShardEngine engine = start.isPresent()
-                ? openUpload.apply(without(start.get(), lostInUpload, losses))
+        try (ShardEngine engine = better.isPresent()
+                ? openUpload.apply(intactPart(better.get(), losses))
                 : engines.open(directory, ofCommit)) {
             replay.accept(engine, losses);
             if (isUploadDamaged) {
                 uploader.get().uploadAnew(engine);
-                awaitSuccessorOf(manifest);
+                awaitSuccessorOf(recorded.getManifest());
             }
         }
     }
 
-    private static ShardView without(ShardView view, Set<String> lost, List<String> losses) {
-        ShardView.Builder rest = view.toBuilder().clearSegments();
-        for (ViewFile file : view.getSegmentsList()) {
-            if (lost.contains(file.getName())) {
-                losses.add(
-                        "[" + file.getLiveDocs() + "] documents of segment [" + file.getName() + "]: its blob is lost");
-            } else {
-                rest.addSegments(file);
-            }
+    private Start start(ShardView view, Set<String> damaged) {
+        Set<String> lost = new HashSet<>(damaged);
+        lost.addAll(copy.findLost(view));
+        return new Start(view, lost, Salvage.endOfLog(shard, view.getCheckpoint()));
+    }
+
+    private static ShardView intactPart(Start upload, List<String> losses) {
+        List<ViewFile> intact = new ArrayList<>(upload.view.getSegmentsList());
+        for (ViewFile file : upload.lostSegments()) {
+            intact.remove(file);
+            losses.add(
+                    "[" + file.getLiveDocs() + "] documents of segment [" + file.getName() + "]: it is beyond repair");
         }
-        return rest.build();
+        return upload.view.toBuilder().clearSegments().addAllSegments(intact).build();
     }
 
     /** The node has the new state already. Without it, the shard would open from the damaged upload again. */

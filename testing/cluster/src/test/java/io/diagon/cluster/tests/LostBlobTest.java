@@ -9,9 +9,12 @@ import io.diagon.testing.Poll;
 import io.diagon.testing.Repository;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.UsesCluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +29,7 @@ class LostBlobTest {
     private List<Path> blobs;
 
     @BeforeEach
-    void upload(LocalCluster lent) {
+    void upload(LocalCluster lent) throws IOException {
         cluster = lent;
         rest = cluster.rest();
         Path bucket = cluster.repositories().resolve(UUID.randomUUID().toString());
@@ -38,9 +41,9 @@ class LostBlobTest {
         logs.write(0, 30).awaitIdle();
         logs.write(30, 50).awaitIdle();
         awaitNoSegments(node());
-        blobs = Repository.files(bucket.resolve("diagon/indices"), "_1").stream()
-                .sorted()
-                .toList();
+        try (Stream<Path> files = Files.walk(bucket.resolve("diagon/indices"))) {
+            blobs = files.filter(Files::isRegularFile).sorted().toList();
+        }
     }
 
     @AfterEach
@@ -95,6 +98,8 @@ class LostBlobTest {
         Path index = cluster.data(node)
                 .resolve("indices/"
                         + rest.text("GET", "/_cat/indices/logs?h=uuid", "").strip());
-        Poll.until("the files are gone", () -> Repository.files(index, ".seg").isEmpty());
+        Poll.until(
+                "the files are gone",
+                () -> Repository.files(index.resolve("0/engine"), ".seg").isEmpty());
     }
 }
