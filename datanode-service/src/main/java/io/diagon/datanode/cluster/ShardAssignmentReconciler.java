@@ -199,6 +199,9 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         if (!confirmed && wouldCreate(key, open.assignment())) {
             return; // the masters may count this copy as in sync by now, and would promote an empty one
         }
+        if (!confirmed && Salvage.hasBegun(store, key)) {
+            return; // an old state may call the copy a replica, which would give up its files
+        }
         IndexShard before = registry.find(key);
         RecoveryProgress recovery = before != null && before.recovery().continues(allocationId)
                 ? before.recovery()

@@ -81,21 +81,29 @@ public final class Salvage {
         }
     }
 
-    /** The sequence number up to which the intact records of the log continue this checkpoint. */
-    public static long endOfLog(IndexShard shard, long checkpoint) {
+    /** How many operations after one sequence number, and up to another, have no intact record in the log. */
+    public static long countMissing(IndexShard shard, long after, long upTo) {
         Path log = shard.store().translog(shard.key());
-        AtomicLong end = new AtomicLong(checkpoint);
+        AtomicLong missing = new AtomicLong(upTo - after);
         try {
-            DamagedLog.read(log, operation -> end.compareAndSet(operation.getSeqNo() - 1, operation.getSeqNo()));
+            DamagedLog.read(log, operation -> {
+                if (operation.getSeqNo() > after && operation.getSeqNo() <= upTo) {
+                    missing.decrementAndGet();
+                }
+            });
         } catch (IOException e) {
             throw DurableFiles.failure("translog can not be read [" + log + "]", e);
         }
-        return end.get();
+        return Math.max(0, missing.get());
+    }
+
+    public static boolean hasBegun(ShardStore store, ShardKey key) {
+        return Files.exists(store.directory(key).resolve(RECORD));
     }
 
     /** @throws SearchException CORRUPT_INDEX if the commit point itself is damaged */
     void runIfBegun(IndexMetadata index) {
-        if (!Files.exists(directory.resolve(RECORD))) {
+        if (!hasBegun(store, shard.key())) {
             return;
         }
         try {
@@ -113,7 +121,7 @@ public final class Salvage {
             Files.delete(directory.resolve(RECORD));
             DurableFiles.sync(directory);
         } catch (IOException e) {
-            throw DurableFiles.failure("copy can not be salvaged [" + directory + "]", e);
+            throw failure(e);
         }
     }
 
@@ -145,11 +153,19 @@ public final class Salvage {
                 .setCommitted(shard.replicationState().record().committed())
                 .setDropDamagedSegments(true)
                 .build();
-        source.salvage(shard, config, this::replay);
+        source.salvage(shard, config, this::lose, this::replay);
     }
 
-    private void replay(ShardEngine engine, List<String> knownLosses) {
-        losses.addAll(knownLosses);
+    private void lose(String loss) {
+        losses.add(loss);
+        try {
+            save();
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    private void replay(ShardEngine engine) {
         try (RandomAccessFile writing =
                 new RandomAccessFile(directory.resolve(WRITING).toFile(), "rw")) {
             EngineStats opened = engine.stats();
@@ -169,7 +185,7 @@ public final class Salvage {
             save();
             engine.flush();
         } catch (IOException e) {
-            throw DurableFiles.failure("copy can not be salvaged [" + directory + "]", e);
+            throw failure(e);
         }
     }
 
@@ -189,7 +205,7 @@ public final class Salvage {
             writing.seek(0);
             writing.write(ByteBuffer.allocate(Long.BYTES).putLong(seqNo).array());
         } catch (IOException e) {
-            throw DurableFiles.failure("copy can not be salvaged [" + directory + "]", e);
+            throw failure(e);
         }
         // With the new term, no if_seq_no from before the accident matches a new number by chance.
         long term = shard.assignment().primaryTerm();
@@ -201,5 +217,9 @@ public final class Salvage {
                         .setPrimaryTerm(term)
                         .build()),
                 engine::write);
+    }
+
+    private SearchException failure(IOException cause) {
+        return DurableFiles.failure("copy can not be salvaged [" + directory + "]", cause);
     }
 }

@@ -52,7 +52,7 @@ final class ShardOpener {
                 throw markedFailure(ErrorCode.CORRUPT_INDEX, "copy was found damaged", marker);
             }
             store.moveAside(key);
-        } else if (!assignment.primary() && Files.exists(store.directory(key).resolve(Salvage.RECORD))) {
+        } else if (!assignment.primary() && Salvage.hasBegun(store, key)) {
             store.moveAside(key); // only a primary may go on with a salvage, which can replace the upload
         }
         ShardRecord known = store.record(key);

@@ -5,9 +5,8 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.protocol.view.ShardView;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Opens the engine of a shard. A new primary of a restored or resized index gets its files first. */
 @FunctionalInterface
@@ -23,11 +22,12 @@ public interface ShardSource {
     /**
      * Opens the engine without the segments that are beyond repair. Afterwards it replaces a damaged upload.
      *
-     * @param replay writes the log and commits. It gets a sentence for each loss that the engine does not know
+     * @param lose records a sentence about a loss that the engine does not know
+     * @param replay writes the log and commits
      */
-    default void salvage(IndexShard shard, ShardConfig config, BiConsumer<ShardEngine, List<String>> replay) {
+    default void salvage(IndexShard shard, ShardConfig config, Consumer<String> lose, Consumer<ShardEngine> replay) {
         try (ShardEngine engine = open(shard, shard.index(), false, config)) {
-            replay.accept(engine, List.of());
+            replay.accept(engine);
         }
     }
 

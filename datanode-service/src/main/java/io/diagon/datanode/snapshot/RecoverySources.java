@@ -42,7 +42,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -196,7 +195,7 @@ public final class RecoverySources implements ShardSource {
     }
 
     @Override
-    public void salvage(IndexShard shard, ShardConfig plain, BiConsumer<ShardEngine, List<String>> replay) {
+    public void salvage(IndexShard shard, ShardConfig plain, Consumer<String> lose, Consumer<ShardEngine> replay) {
         ShardConfig config = plain.toBuilder().setCache(cache.handle()).build();
         requireCommit(shard, config);
         new SalvageSources(
@@ -205,7 +204,7 @@ public final class RecoverySources implements ShardSource {
                         engines,
                         view -> openUpload(shard, config, view),
                         () -> remote.uploader(shard))
-                .run(config, replay);
+                .run(config, lose, replay);
     }
 
     /** Fails if the commit point is lost, unless the upload of an idle shard can stand for it. */

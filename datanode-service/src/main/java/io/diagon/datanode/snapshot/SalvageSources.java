@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -40,58 +40,62 @@ record SalvageSources(
         Function<ShardView, ShardEngine> openUpload,
         Supplier<Uploader> uploader) {
     private static final Duration STATE_POLL = Duration.ofMillis(10);
+    /** The shard gets no new state after its term has changed. */
+    private static final int MAX_POLLS = 3000;
 
     /**
      * @param lost the names of its files that are beyond repair
-     * @param end the sequence number up to which the log continues it
+     * @param missing how many later operations the log lacks
      */
-    private record Start(ShardView view, Set<String> lost, long end) {
+    private record Start(ShardView view, Set<String> lost, long missing) {
         List<ViewFile> lostSegments() {
             return view.getSegmentsList().stream()
                     .filter(file -> lost.contains(file.getName()))
                     .toList();
         }
 
-        long loss(long newest) {
-            return lostSegments().stream().mapToLong(ViewFile::getLiveDocs).sum() + Math.max(0, newest - end);
+        long loss() {
+            return lostSegments().stream().mapToLong(ViewFile::getLiveDocs).sum() + missing;
         }
     }
 
     /** See {@link io.diagon.datanode.shard.ShardSource#salvage}. */
-    void run(ShardConfig config, BiConsumer<ShardEngine, List<String>> replay) {
+    void run(ShardConfig config, Consumer<String> lose, Consumer<ShardEngine> replay) {
         Path directory = shard.store().engine(shard.key());
         shard.store().keepSpare(shard.key());
         Set<String> damaged = copy.repairFiles();
-        Start commit = start(NativeShardEngine.describeCommit(directory), damaged);
+        ShardView committed = NativeShardEngine.describeCommit(directory);
         ShardUpload recorded = shard.remote().recorded();
+        boolean hasUpload = !recorded.getManifest().isEmpty();
+        long newest = Math.max(
+                committed.getCheckpoint(), hasUpload ? recorded.getSummary().getCheckpoint() : -1);
+        Start commit = start(committed, damaged, newest);
         Optional<Start> upload = Optional.of(recorded.getManifest())
                 .filter(name -> !name.isEmpty())
                 .flatMap(copy::readView)
-                .map(view -> start(view, Set.of()))
+                .map(view -> start(view, Set.of(), newest))
                 .filter(start -> !start.lost.contains(start.view.getDeletions().getName()));
-        boolean hasUpload = !recorded.getManifest().isEmpty();
+
         boolean isUploadDamaged =
                 hasUpload && upload.filter(start -> start.lost.isEmpty()).isEmpty();
         if (isUploadDamaged) {
             uploader.get().requireOwnership();
         }
-        long newest = Math.max(
-                commit.view.getCheckpoint(), hasUpload ? recorded.getSummary().getCheckpoint() : -1);
+
         Optional<Start> better =
-                upload.filter(start -> commit.view.getGeneration() == 0 || start.loss(newest) <= commit.loss(newest));
-        List<String> losses = new ArrayList<>();
-        long end = better.orElse(commit).end;
-        if (end < newest) {
-            losses.add("the operations [" + (end + 1) + "] to [" + newest + "], unless the translog has them");
+                upload.filter(start -> commit.view.getGeneration() == 0 || start.loss() <= commit.loss());
+        long missing = better.orElse(commit).missing;
+        if (missing > 0) {
+            lose.accept("[" + missing + "] operations up to the sequence number [" + newest + "]");
         }
         ShardConfig ofCommit = config.toBuilder()
                 .addAllLostSegments(commit.lost)
                 .setCommitted(config.getCommitted() || hasUpload)
                 .build();
         try (ShardEngine engine = better.isPresent()
-                ? openUpload.apply(intactPart(better.get(), losses))
+                ? openUpload.apply(intactPart(better.get(), lose))
                 : engines.open(directory, ofCommit)) {
-            replay.accept(engine, losses);
+            replay.accept(engine);
             if (isUploadDamaged) {
                 uploader.get().uploadAnew(engine);
                 awaitSuccessorOf(recorded.getManifest());
@@ -99,17 +103,17 @@ record SalvageSources(
         }
     }
 
-    private Start start(ShardView view, Set<String> damaged) {
+    private Start start(ShardView view, Set<String> damaged, long newest) {
         Set<String> lost = new HashSet<>(damaged);
         lost.addAll(copy.findLost(view));
-        return new Start(view, lost, Salvage.endOfLog(shard, view.getCheckpoint()));
+        return new Start(view, lost, Salvage.countMissing(shard, view.getCheckpoint(), newest));
     }
 
-    private static ShardView intactPart(Start upload, List<String> losses) {
+    private static ShardView intactPart(Start upload, Consumer<String> lose) {
         List<ViewFile> intact = new ArrayList<>(upload.view.getSegmentsList());
         for (ViewFile file : upload.lostSegments()) {
             intact.remove(file);
-            losses.add(
+            lose.accept(
                     "[" + file.getLiveDocs() + "] documents of segment [" + file.getName() + "]: it is beyond repair");
         }
         return upload.view.toBuilder().clearSegments().addAllSegments(intact).build();
@@ -117,8 +121,8 @@ record SalvageSources(
 
     /** The node has the new state already. Without it, the shard would open from the damaged upload again. */
     private void awaitSuccessorOf(String manifest) {
-        while (shard.remote().recorded().getManifest().equals(manifest)) {
-            if (shard.state() != ShardState.RECOVERING) {
+        for (int polls = 0; shard.remote().recorded().getManifest().equals(manifest); polls++) {
+            if (polls == MAX_POLLS || shard.state() != ShardState.RECOVERING) {
                 throw new SearchException(ErrorCode.SHARD_NOT_FOUND, "shard was closed during its salvage");
             }
             LockSupport.parkNanos(STATE_POLL.toNanos());
