@@ -195,6 +195,7 @@ v1::ShardView describe_commit(const std::string& directory) {
   for (const auto& [name, entry] : segment_entries(*file)) {
     v1::ViewFile& segment = *view.add_segments() = file_of(*file, name);
     segment.set_live_docs(static_cast<uint32_t>(entry.live_docs));
+    if (entry.live_generation != 0) segment.set_live_file(live_file(name, entry.live_generation));
   }
   return view;
 }

@@ -22,14 +22,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The files of one copy on this disk. Its engine may delete any of them meanwhile. Needs a platform thread. */
 record LocalFiles(ShardStore store, ShardKey key, Budget budget) {
-    private static final Pattern LIVE_DOCUMENTS = Pattern.compile(".+\\.(\\d{1,18})\\.live");
+
     private static final int BUFFER_BYTES = 256 << 10;
 
     Path engine() {
@@ -51,10 +49,8 @@ record LocalFiles(ShardStore store, ShardKey key, Budget budget) {
     /** The files of the last commit. Fails with {@code CORRUPT_INDEX} if the commit itself is damaged. */
     List<String> committed() {
         ShardView commit = NativeShardEngine.describeCommit(engine());
-        Stream<String> live = names(engine())
-                .map(LIVE_DOCUMENTS::matcher)
-                .filter(name -> name.matches() && Long.parseLong(name.group(1)) <= commit.getGeneration())
-                .map(Matcher::group);
+        Stream<String> live =
+                commit.getSegmentsList().stream().map(ViewFile::getLiveFile).filter(name -> !name.isEmpty());
         return Stream.concat(
                         commit.getSegmentsList().stream()
                                 .filter(file -> !file.hasLocation())

@@ -52,6 +52,8 @@ public final class Salvage {
     /** The engine needs sequence numbers without gaps, so the operations get new ones. */
     private long next;
 
+    private boolean isCommitted;
+
     Salvage(IndexShard shard, ShardSource source, DynamicMappingWriter writes) {
         this.shard = shard;
         this.store = shard.store();
@@ -72,6 +74,7 @@ public final class Salvage {
             if (store.record(key) != null
                     && (store.corruptionMarkers().find(key) != null || source.hasDamagedUpload(shard))) {
                 if (!Files.exists(record)) {
+                    store.forgetCrashes(key); // from now on a crash is one of the salvage
                     ChecksummedFile.write(record, SalvageRecord.getDefaultInstance());
                 }
                 store.corruptionMarkers().remove(key);
@@ -108,7 +111,11 @@ public final class Salvage {
         }
         try {
             resume();
-            commitIntactParts(index);
+            if (!isCommitted) {
+                commitIntactParts(index);
+                isCommitted = true;
+                save();
+            }
             shard.replicationState().forgetHistory();
             DurableFiles.deleteTree(store.translog(shard.key()));
             losses.forEach(loss -> LOG.error(
@@ -127,6 +134,7 @@ public final class Salvage {
 
     private void resume() throws IOException {
         SalvageRecord record = ChecksummedFile.read(directory.resolve(RECORD), SalvageRecord.parser());
+        isCommitted = record.getCommitted();
         losses.addAll(record.getLossesList());
         skipped.addAll(record.getSkippedSeqNosList());
         Path writing = directory.resolve(WRITING);
@@ -145,6 +153,7 @@ public final class Salvage {
                 SalvageRecord.newBuilder()
                         .addAllSkippedSeqNos(skipped)
                         .addAllLosses(losses)
+                        .setCommitted(isCommitted)
                         .build());
     }
 

@@ -71,7 +71,7 @@ class LostBlobTest {
     void theShardHasMovedAndHasNoCommit() {
         String first = node();
         rest.put("/logs/_settings", "{\"routing.allocation.exclude._name\": \"" + first + "\"}");
-        Poll.until("the shard has moved", () -> node().matches("data-node-.") && !node().equals(first));
+        Poll.until("the shard has moved", () -> node().matches("(?!" + first + ")data-node-."));
         rest.get("/_cluster/health/logs?wait_for_status=green");
         salvageWithout(blobs.get(blobs.size() - 2), 30, 20);
     }

@@ -157,15 +157,21 @@ class ScrubTest {
         assertThat(health("logs")).isEqualTo("red");
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Tag("full")
-    void aSalvageTakesDamagedDeletionsFromTheLastUpload() {
+    void aSalvageTakesDamagedDeletionsFromTheLastUpload(boolean areMissing) {
         String node = create(BUCKET + ", \"number_of_replicas\": 0");
         snapshot("uploads");
         rest.put("/logs/_doc/later?refresh=true", "{}");
         expected = documents("logs");
         cluster.killNode(node);
-        flipBit(bySize(directory(node), ".live").getFirst());
+        Path deletions = bySize(directory(node), ".live").getFirst();
+        if (areMissing) {
+            Directories.remove(deletions);
+        } else {
+            flipBit(deletions);
+        }
         cluster.startNodes(node);
         Poll.until(
                 "the salvage begins",
