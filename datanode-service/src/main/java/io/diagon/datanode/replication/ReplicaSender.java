@@ -158,9 +158,8 @@ final class ReplicaSender implements Runnable {
                         ErrorCode.ILLEGAL_STATE,
                         "log no longer has the operations that a copy in sync needs [" + from + "]");
             }
-            List<LogRecord> records = isSearchOnly
-                    ? List.of()
-                    : group.shard().maintenance().guarded(() -> cursor.read(from, BATCH_BYTES));
+            List<LogRecord> records =
+                    isSearchOnly ? List.of() : group.shard().maintenance().guarded(() -> read(cursor, from));
             AppendOperations state = AppendOperations.newBuilder()
                     .setGlobalCheckpoint(group.globalCheckpoint())
                     .setInSync(sent.getInSync()
@@ -181,6 +180,19 @@ final class ReplicaSender implements Runnable {
                     ReplicateRequest.newBuilder().setAppend(state.toBuilder().addAllRecords(records)));
             next = records.isEmpty() ? from : LogRecords.lastSeqNo(records.getLast()) + 1;
             sent = state;
+        }
+    }
+
+    /** The engine has the operations of a damaged record. After a commit, a view brings them to a recovering copy. */
+    private List<LogRecord> read(LogCursor cursor, long from) {
+        try {
+            return cursor.read(from, BATCH_BYTES);
+        } catch (SearchException e) {
+            if (e.code() != ErrorCode.CORRUPT_INDEX || group.isInSync(allocationId)) {
+                throw e;
+            }
+            group.shard().maintenance().flush();
+            throw new SearchException(ErrorCode.INTERNAL, "a commit has replaced the damaged translog", e);
         }
     }
 

@@ -338,7 +338,7 @@ public final class ShardStore {
 
     /**
      * Moves the files of a corrupt copy aside, so that another copy can take its place. If that happens repeatedly, the
-     * first files are kept. {@link #deleteDamaged} deletes them.
+     * first and the last files are kept. {@link #deleteDamaged} deletes them.
      */
     void moveAside(ShardKey key) {
         Path aside = directory(key).resolve(DAMAGED);
@@ -346,10 +346,10 @@ public final class ShardStore {
             keepSpare(key);
             Files.createDirectories(aside);
             for (Path damaged : List.of(engine(key), translog(key))) {
-                Path target = aside.resolve(damaged.getFileName());
-                if (Files.exists(target)) {
-                    DurableFiles.deleteTree(damaged);
-                } else if (Files.exists(damaged)) {
+                Path first = aside.resolve(damaged.getFileName());
+                Path target = Files.exists(first) ? aside.resolve(damaged.getFileName() + ".last") : first;
+                if (Files.exists(damaged)) {
+                    DurableFiles.deleteTree(target);
                     Files.move(damaged, target, StandardCopyOption.ATOMIC_MOVE);
                 }
             }

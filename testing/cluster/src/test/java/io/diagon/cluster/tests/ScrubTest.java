@@ -183,6 +183,24 @@ class ScrubTest {
         assertReadable("logs");
     }
 
+    @Test
+    @Tag("full")
+    void aShardWithADamagedLogMovesDuringWrites() {
+        String node = create("\"number_of_replicas\": 0");
+        for (int id = 0; id < 50; id++) {
+            rest.put("/logs/_doc/" + id, "{}");
+        }
+        flipBit(bySize(directory(node), ".tlog").getLast());
+        rest.put("/logs/_settings", "{\"routing.allocation.exclude._name\": \"" + node + "\"}");
+        Poll.until("the shard has moved", () -> {
+            rest.put("/logs/_doc/0", "{}");
+            return rest.text("GET", "/_cat/shards/logs?h=node", "").strip().equals(other(node));
+        });
+        for (int id = 0; id < 50; id++) {
+            rest.get("/logs/_doc/" + id);
+        }
+    }
+
     private String failOverWithADamagedBlob() {
         String node = createIdle();
         flipBit(blobs().getLast());
