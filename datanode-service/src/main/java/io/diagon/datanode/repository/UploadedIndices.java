@@ -139,10 +139,8 @@ public final class UploadedIndices {
         UploadedIndices indices = new UploadedIndices(repository);
         Map<String, Map<Integer, List<Listed>>> newer =
                 indices.find(name -> !name.clusterUuid().equals(state.clusterUuid()) && isAfterRecorded(name, state));
-        // An index without a repository may have got this one in the other cluster.
+        // An index may have got this location only in the other cluster, or under another name.
         List<String> names = state.allIndices().stream()
-                .filter(index ->
-                        !Uploads.isEnabled(index) || Uploads.repository(index).equals(repository.name()))
                 .filter(index -> !indices.newestIntact(newer.getOrDefault(index.getUuid(), Map.of()))
                         .isEmpty())
                 .map(IndexMetadata::getName)

@@ -1,6 +1,7 @@
 package io.diagon.master.allocation;
 
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.AllocationDecision;
@@ -151,6 +152,9 @@ final class RerouteCommands {
 
     private List<AllocationDecision> allocateEmptyPrimary(Step step, MutableIndexRouting index, Node node) {
         ShardRouting primary = unassignedPrimary(step, index);
+        if (Snapshots.replacedBy(round.state(), index.metadata()).isPresent()) {
+            throw rejected(step, "the restore would replace a closed index; delete the index to get that one back");
+        }
         index.setInSync(primary.getShard(), List.of());
         index.removeFromRecoverySource(step.getShard().getNumber());
         cancelSearchReplicas(index, primary);

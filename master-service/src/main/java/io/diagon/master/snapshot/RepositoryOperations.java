@@ -61,7 +61,9 @@ public final class RepositoryOperations {
             begin(state, added, nowMillis);
         } else if (operation.hasTakeOver()) {
             // A deletion during a drill must not reach the blobs of the owner.
-            RepositoryChanges.removeTombstones(next, repository.getName());
+            known.getRepositoriesMap().values().stream()
+                    .filter(other -> Snapshots.location(other).equals(Snapshots.location(repository)))
+                    .forEach(other -> RepositoryChanges.removeTombstones(next, other.getName()));
         }
         for (String uuid : operation.getDelete().getUuidsList()) {
             checkNotRead(state, uuid);

@@ -94,6 +94,9 @@ class LastCopyTest extends SharedClusterTest {
             rest.post("/books/_close", "");
             rest.post("/_snapshot/backup/s/_restore", "{\"index_settings\": " + NOWHERE + "}");
         }
+        assertThat(rest.send("POST", "/_cluster/reroute", """
+                {"commands": [{"allocate_empty_primary":
+                  {"index": "books", "shard": 0, "node": "data-node-0", "accept_data_loss": true}}]}""").text()).contains("would replace a closed index");
         rest.ok("DELETE", "/books", "");
         rest.post("/books/_open", "");
         assertThat(contents("books")).isEqualTo(newest);
@@ -154,7 +157,7 @@ class LastCopyTest extends SharedClusterTest {
         rest.put(
                 "/_snapshot/backup/often-1-00000000?wait_for_completion=true",
                 "{\"metadata\": {\"sm_policy\": \"often\"}}");
-        rest.put("/_snapshot/backup/often-1-00000000/_clone/kept", "{\"indices\": \"books\"}");
+        rest.put("/_snapshot/backup/often-1-00000000/_clone/often-monthly-20260301", "{\"indices\": \"books\"}");
         rest.post("/_plugins/_sm/policies/often", """
                 {"creation": {"schedule": {"interval": {"period": 1, "unit": "Seconds"}}},
                  "deletion": {"condition": {"max_count": 1}}, "snapshot_config": {"repository": "backup"}}""");
@@ -167,7 +170,7 @@ class LastCopyTest extends SharedClusterTest {
                 () -> !rest.text("GET", "/_cat/snapshots/backup", "").contains(first));
         rest.post("/_plugins/_sm/policies/often/_stop", "");
         await("/_plugins/_sm/policies/often/_explain", "/policies/0/creation/latest_execution/status", "SUCCESS");
-        rest.get("/_snapshot/backup/kept");
+        rest.get("/_snapshot/backup/often-monthly-20260301");
     }
 
     @Test

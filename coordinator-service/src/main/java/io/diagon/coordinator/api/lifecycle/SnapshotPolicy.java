@@ -189,9 +189,10 @@ public record SnapshotPolicy(
                 + Long.toString(millis, Character.MAX_RADIX);
     }
 
-    /** A clone has the metadata of its source, but not a name of {@link #snapshotName}. */
+    /** A clone has the metadata of its source. Only its name tells a clone of version 1.0. */
     static boolean hasMade(Policy policy, Snapshot snapshot) {
-        return snapshot.getName().matches(Pattern.quote(policy.getName()) + "-.+-[0-9a-z]{8,9}")
+        return !snapshot.getCloned()
+                && snapshot.getName().matches(Pattern.quote(policy.getName()) + "-.+-[0-9a-z]{8,9}")
                 && !snapshot.getMetadata().isEmpty()
                 && Json.parse(snapshot.getMetadata(), MemoryAccount.ofDefinition())
                         .find(OWNER)
