@@ -46,6 +46,7 @@ public final class BlobUsage {
         repository.call(BlobRepository.SHARDS, BlobStore::listUploads).stream()
                 .filter(upload -> DIRECTORIES.stream().anyMatch(upload.name()::startsWith))
                 .forEach(present::add);
+        present.removeIf(BlobRepository::isNested);
         snapshots = repository.list();
         snapshots.forEach(this::add);
     }

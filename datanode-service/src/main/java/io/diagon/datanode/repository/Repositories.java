@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** The repositories that this node has opened. Thread-safe. */
 public final class Repositories implements AutoCloseable {
     /** All blobs are below this directory, so that a cleanup never deletes the files of others. */
-    private static final String DIRECTORY = "diagon";
+    static final String DIRECTORY = "diagon";
 
     private static final Duration UNREGISTERED_LIFE = Duration.ofMinutes(10);
 

@@ -73,7 +73,7 @@ public final class Snapshots {
     /** Repositories with equal locations have the same blobs. */
     public static List<String> location(Repository repository) {
         return Stream.of(RepositorySettings.LOCATION, RepositorySettings.BUCKET, RepositorySettings.BASE_PATH)
-                .map(setting -> setting.in(repository.getSettingsMap()))
+                .map(setting -> setting.in(repository.getSettingsMap()).replaceAll("/+$", ""))
                 .toList();
     }
 

@@ -152,9 +152,6 @@ final class RerouteCommands {
 
     private List<AllocationDecision> allocateEmptyPrimary(Step step, MutableIndexRouting index, Node node) {
         ShardRouting primary = unassignedPrimary(step, index);
-        if (Snapshots.replacedBy(round.state(), index.metadata()).isPresent()) {
-            throw rejected(step, "the restore would replace a closed index; delete the index to get that one back");
-        }
         index.setInSync(primary.getShard(), List.of());
         index.removeFromRecoverySource(step.getShard().getNumber());
         cancelSearchReplicas(index, primary);
@@ -185,6 +182,9 @@ final class RerouteCommands {
         ShardRouting primary = index.primary(step.getShard().getNumber());
         if (primary.getState() != ShardRouting.State.UNASSIGNED) {
             throw rejected(step, "primary is already assigned");
+        }
+        if (Snapshots.replacedBy(round.state(), index.metadata()).isPresent()) {
+            throw rejected(step, "the restore would replace a closed index; delete the index to get that one back");
         }
 
         if (round.node(step.getNodeId()).orElseThrow().getSearchOnly()) {

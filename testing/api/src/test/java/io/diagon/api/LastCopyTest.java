@@ -174,6 +174,14 @@ class LastCopyTest extends SharedClusterTest {
     }
 
     @Test
+    void aCleanupKeepsARepositoryWithinItsOwn() {
+        rest.put("/_snapshot/inner", REPOSITORY.formatted("/diagon/snapshots", ""));
+        rest.put("/_snapshot/inner/s?wait_for_completion=true", "");
+        rest.post("/_snapshot/backup/_cleanup", "");
+        rest.get("/_snapshot/inner/s");
+    }
+
+    @Test
     void aCleanupWaitsForASnapshotUnderAnotherSpellingOfItsLocation() {
         rest.put("/_snapshot/slow", REPOSITORY.formatted("/", ", \"max_snapshot_bytes_per_sec\": \"4kb\""));
         rest.put("/_snapshot/slow/s", "");
