@@ -146,15 +146,18 @@ public final class BlobRepository {
                 cause);
     }
 
-    /** Whether a blob in a directory for snapshots belongs to a repository that lies within this one. */
+    /** Lists a directory, without the repositories within it. Not for uploads, whose names have that of a repository. */
+    List<BlobStore.Blob> blobs(String directory) {
+        return call(directory, store -> store.list(directory, blob -> !isNested(blob)));
+    }
+
     static boolean isNested(BlobStore.Blob blob) {
         return blob.name().contains("/" + Repositories.DIRECTORY + "/");
     }
 
     /** Oldest first. A snapshot that can not be read has failed, and has its uuid as its name. */
     public List<Snapshot> list() {
-        List<String> uuids = call(SNAPSHOTS, store -> store.list(SNAPSHOTS)).stream()
-                .filter(blob -> !isNested(blob))
+        List<String> uuids = blobs(SNAPSHOTS).stream()
                 .map(blob -> blob.name().substring(SNAPSHOTS.length() + 1))
                 .filter(uuid -> !uuid.contains("."))
                 .toList();

@@ -41,12 +41,12 @@ public final class BlobUsage {
     private BlobUsage(BlobRepository repository) {
         this.repository = repository;
         for (String directory : DIRECTORIES) {
-            present.addAll(repository.call(directory, store -> store.list(directory)));
+            present.addAll(repository.blobs(directory));
         }
         repository.call(BlobRepository.SHARDS, BlobStore::listUploads).stream()
                 .filter(upload -> DIRECTORIES.stream().anyMatch(upload.name()::startsWith))
+                .filter(upload -> !BlobRepository.isNested(upload))
                 .forEach(present::add);
-        present.removeIf(BlobRepository::isNested);
         snapshots = repository.list();
         snapshots.forEach(this::add);
     }

@@ -33,7 +33,7 @@ public final class Ownership {
 
         /** In the order of epochs, and then of versions. */
         static List<Stamp> list(BlobRepository repository, String directory) {
-            return repository.call(directory, store -> store.list(directory)).stream()
+            return repository.blobs(directory).stream()
                     .map(blob -> NAME.matcher(blob.name()))
                     .filter(Matcher::matches)
                     .map(name -> new Stamp(

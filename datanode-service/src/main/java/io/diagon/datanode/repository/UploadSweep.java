@@ -80,7 +80,7 @@ public final class UploadSweep {
 
     /** The uuids of the deleted indices, as the repository has them. */
     static Set<String> tombstones(BlobRepository repository) {
-        return repository.call(DELETED, store -> store.list(DELETED)).stream()
+        return repository.blobs(DELETED).stream()
                 .map(blob -> blob.name().substring(DELETED.length() + 1))
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -62,8 +62,11 @@ public final class Snapshots {
                                 operation.hasScan() && operation.getRepository().equals(Uploads.repository(index)));
     }
 
-    /** Only data nodes can resolve a path, so all file repositories share one queue. */
-    private static List<String> queueOf(Repository repository) {
+    /**
+     * Repositories that may have the same blobs share a queue. Only data nodes can resolve a path, so all file
+     * repositories do.
+     */
+    public static List<String> queueOf(Repository repository) {
         Map<String, String> settings = repository.getSettingsMap();
         return List.of(
                 RepositorySettings.BUCKET.in(settings),
@@ -73,7 +76,7 @@ public final class Snapshots {
     /** Repositories with equal locations have the same blobs. */
     public static List<String> location(Repository repository) {
         return Stream.of(RepositorySettings.LOCATION, RepositorySettings.BUCKET, RepositorySettings.BASE_PATH)
-                .map(setting -> setting.in(repository.getSettingsMap()).replaceAll("/+$", ""))
+                .map(setting -> setting.in(repository.getSettingsMap()))
                 .toList();
     }
 

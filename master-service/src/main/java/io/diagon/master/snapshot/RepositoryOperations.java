@@ -62,7 +62,7 @@ public final class RepositoryOperations {
         } else if (operation.hasTakeOver()) {
             // A deletion during a drill must not reach the blobs of the owner.
             known.getRepositoriesMap().values().stream()
-                    .filter(other -> Snapshots.location(other).equals(Snapshots.location(repository)))
+                    .filter(other -> Snapshots.queueOf(other).equals(Snapshots.queueOf(repository)))
                     .forEach(other -> RepositoryChanges.removeTombstones(next, other.getName()));
         }
         for (String uuid : operation.getDelete().getUuidsList()) {
