@@ -148,11 +148,13 @@ public final class BlobRepository {
 
     /** Lists a directory, without the repositories within it. Not for uploads, whose names have that of a repository. */
     List<BlobStore.Blob> blobs(String directory) {
-        return call(directory, store -> store.list(directory, blob -> !isNested(blob)));
+        return call(
+                directory,
+                store -> store.list(directory, blob -> !isNested(blob.name().substring(directory.length()))));
     }
 
-    static boolean isNested(BlobStore.Blob blob) {
-        return blob.name().contains("/" + Repositories.DIRECTORY + "/");
+    static boolean isNested(String path) {
+        return path.contains("/" + Repositories.DIRECTORY + "/");
     }
 
     /** Oldest first. A snapshot that can not be read has failed, and has its uuid as its name. */

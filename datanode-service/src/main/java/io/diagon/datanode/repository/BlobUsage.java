@@ -45,7 +45,7 @@ public final class BlobUsage {
         }
         repository.call(BlobRepository.SHARDS, BlobStore::listUploads).stream()
                 .filter(upload -> DIRECTORIES.stream().anyMatch(upload.name()::startsWith))
-                .filter(upload -> !BlobRepository.isNested(upload))
+                .filter(upload -> !BlobRepository.isNested(upload.name()))
                 .forEach(present::add);
         snapshots = repository.list();
         snapshots.forEach(this::add);

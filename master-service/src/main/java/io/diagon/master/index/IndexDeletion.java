@@ -29,9 +29,11 @@ public final class IndexDeletion {
                     index.getName(), index.getManaged().getRevision(), command.getManagedRevision()));
         }
         List<Decision.Decider> steps = new ArrayList<>();
-        indices.forEach(index ->
-                Snapshots.replacedBy(state, index).ifPresent(earlier -> steps.add(next -> bringBack(next, earlier))));
         command.getDataStreamsList().forEach(name -> indices.addAll(DataStreams.backingIndices(state, name)));
+        indices.forEach(index -> Snapshots.replacedBy(state, index)
+                .filter(earlier -> !command.getDataStreamsList()
+                        .contains(earlier.getBacking().getDataStream()))
+                .ifPresent(earlier -> steps.add(next -> bringBack(next, earlier))));
         checkRemovable(state, indices, "delete");
         steps.addFirst(_ -> new Decision(indices.stream().map(Decision::remove).toList()));
         return Decision.inSequence(state, steps);
