@@ -49,7 +49,10 @@ final class Repair {
 
     @Command(
             name = "salvage",
-            description = "Opens the only copy of a shard without its damaged parts, and lists the losses.")
+            description = {
+                "Opens the only copy of a shard without its damaged parts, and lists the losses.",
+                "First start all nodes that have had the shard."
+            })
     void salvage(
             @Mixin ClusterClient cluster,
             @Parameters(paramLabel = "INDEX") String index,

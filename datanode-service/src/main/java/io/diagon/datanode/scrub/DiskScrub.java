@@ -54,9 +54,7 @@ record DiskScrub(Scrubber.Context node, LocalFiles local) {
         return repaired;
     }
 
-    /**
-     * Repairs the files of a closed copy. Returns the segments that stay damaged, or whose deletions do.
-     */
+    /** Repairs the files of a closed copy. Returns the segments that stay damaged, or whose deletions do. */
     Set<String> repairAll() {
         return node.cache().handle() == 0
                 ? Set.of()

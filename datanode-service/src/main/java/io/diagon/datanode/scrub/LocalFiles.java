@@ -27,7 +27,6 @@ import java.util.stream.Stream;
 
 /** The files of one copy on this disk. Its engine may delete any of them meanwhile. Needs a platform thread. */
 record LocalFiles(ShardStore store, ShardKey key, Budget budget) {
-
     private static final int BUFFER_BYTES = 256 << 10;
 
     Path engine() {

@@ -53,7 +53,6 @@ import java.util.stream.Stream;
  * {@link RecoverySource} of a new primary. An idle shard starts with a suspended engine, so it opens without a request.
  */
 public final class RecoverySources implements ShardSource {
-
     private final Supplier<ClusterState> state;
 
     private final Repositories repositories;

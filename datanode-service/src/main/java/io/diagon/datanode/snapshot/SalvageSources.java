@@ -57,6 +57,11 @@ record SalvageSources(
         long loss() {
             return lostSegments().stream().mapToLong(ViewFile::getLiveDocs).sum() + missing;
         }
+
+        /** With equal losses a missing operation weighs more, because it may be a deletion. */
+        boolean isAsGoodAs(Start other) {
+            return loss() == other.loss() ? missing <= other.missing : loss() < other.loss();
+        }
     }
 
     /** See {@link io.diagon.datanode.shard.ShardSource#salvage}. */
@@ -82,8 +87,7 @@ record SalvageSources(
             uploader.get().requireOwnership();
         }
 
-        Optional<Start> better =
-                upload.filter(start -> commit.view.getGeneration() == 0 || start.loss() <= commit.loss());
+        Optional<Start> better = upload.filter(start -> commit.view.getGeneration() == 0 || start.isAsGoodAs(commit));
         long missing = better.orElse(commit).missing;
         if (missing > 0) {
             lose.accept("[" + missing + "] operations up to the sequence number [" + newest + "]");

@@ -21,6 +21,7 @@ public record FeatureGate(Map<String, Integer> levels) {
     public static final FeatureGate PROTOCOL = new FeatureGate(Map.ofEntries(
             // They never leave the process of a data node.
             Map.entry("diagon.v1.ShardConfig.lost_segments", 1),
+            Map.entry("diagon.v1.ViewFile.live_file", 1),
             Map.entry("diagon.v1.WriteBatch.gc_deletes_millis", 1),
             // Only SQL and PPL send these, and both are part of 1.0.0. An older data node refuses all but the last.
             Map.entry("diagon.v1.Query.computed", 1),
@@ -47,6 +48,9 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.OperationResult.unknown_blobs", 2),
             Map.entry("diagon.v1.OperationResult.stored_tombstones", 2),
             Map.entry("diagon.v1.RepositoryService.GetOwner", 2),
+            // An older node ignores them, and acts as before.
+            Map.entry("diagon.v1.SalvageRecord.committed", 1),
+            Map.entry("diagon.v1.Snapshot.cloned", 1),
             // An older coordinator ignores it.
             Map.entry("diagon.v1.ExplainAllocationResponse.rebalancing_refused", 1),
             // An older master creates the index without its history. `diagon migrate` notices that, and stops.
