@@ -51,7 +51,7 @@ final class Repair {
             name = "salvage",
             description = {
                 "Opens the only copy of a shard without its damaged parts, and lists the losses.",
-                "First start all nodes that have had the shard."
+                "First start all nodes that have had the shard, and save their directories of it."
             })
     void salvage(
             @Mixin ClusterClient cluster,

@@ -90,13 +90,15 @@ class LastCopyTest extends SharedClusterTest {
         rest.put("/_snapshot/backup/s?wait_for_completion=true", "");
         fill("books", 100, 200);
         String newest = contents("books");
+        String node = rest.text("GET", "/_cat/shards/books?h=node", "").strip();
         for (int attempt = 0; attempt < 2; attempt++) {
             rest.post("/books/_close", "");
             rest.post("/_snapshot/backup/s/_restore", "{\"index_settings\": " + NOWHERE + "}");
         }
         assertThat(rest.send("POST", "/_cluster/reroute", """
                 {"commands": [{"allocate_empty_primary":
-                  {"index": "books", "shard": 0, "node": "data-node-0", "accept_data_loss": true}}]}""").text()).contains("would replace a closed index");
+                  {"index": "books", "shard": 0, "node": "%s", "accept_data_loss": true}}]}""".formatted(node)).text())
+                .contains("would replace a closed index");
         rest.ok("DELETE", "/books", "");
         rest.post("/books/_open", "");
         assertThat(contents("books")).isEqualTo(newest);
