@@ -101,9 +101,12 @@ public final class UploadSweep {
                 candidates.stream().collect(Collectors.groupingBy(blob -> judge(state, blob)));
         List<BlobStore.Blob> garbage = new ArrayList<>(judged.getOrDefault(Verdict.GARBAGE, List.of()));
         Predicate<ShardKey> isDangling = shard -> !hasRoot(state, shard) && !isDeleted(state, shard.indexUuid());
-        if (!garbage.isEmpty() && uploaded.stream().anyMatch(isDangling)) {
+        Predicate<ShardKey> isDamaged = shard -> state.indexByUuid(shard.indexUuid())
+                .filter(index -> Uploads.of(index, shard.number()).getCheck().getDamagedCount() > 0)
+                .isPresent();
+        if (!garbage.isEmpty() && uploaded.stream().anyMatch(isDangling.or(isDamaged))) {
             // The clone of a deleted index may be dangling.
-            Set<String> shared = UploadedIndices.blobs(repository, isDangling);
+            Set<String> shared = UploadedIndices.blobs(repository, isDangling, isDamaged);
             garbage.removeIf(blob -> shared.contains(blob.name()));
         }
         Set<String> withBlobs = uploaded.stream().map(ShardKey::indexUuid).collect(Collectors.toSet());

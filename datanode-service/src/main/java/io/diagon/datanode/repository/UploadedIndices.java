@@ -193,12 +193,17 @@ public final class UploadedIndices {
         return index.build();
     }
 
-    /** The blobs that an import of the wanted shards would need. */
-    static Set<String> blobs(BlobRepository repository, Predicate<ShardKey> isWanted) {
+    /**
+     * The blobs that an import of the dangling shards would need, and those of all uploads of the damaged ones. An
+     * earlier upload may have the documents of a damaged blob, in the segments from before a merge.
+     */
+    static Set<String> blobs(BlobRepository repository, Predicate<ShardKey> isDangling, Predicate<ShardKey> isDamaged) {
         UploadedIndices indices = new UploadedIndices(repository);
-        return indices.find(name -> isWanted.test(name.shard())).values().stream()
+        return indices.find(name -> isDangling.or(isDamaged).test(name.shard())).values().stream()
                 .flatMap(shards -> shards.values().stream())
-                .flatMap(uploads -> indices.upToIntact(uploads).stream())
+                .flatMap(uploads -> isDamaged.test(uploads.getFirst().name.shard())
+                        ? uploads.stream().flatMap(listed -> repository.files().manifest(listed.blob).stream())
+                        : indices.upToIntact(uploads).stream())
                 .flatMap(Manifest::blobs)
                 .collect(Collectors.toSet());
     }

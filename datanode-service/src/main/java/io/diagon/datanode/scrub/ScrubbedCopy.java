@@ -4,6 +4,7 @@ import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
 import io.diagon.datanode.repository.Manifest;
+import io.diagon.datanode.repository.UploadName;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardState;
 import io.diagon.error.ErrorCode;
@@ -107,8 +108,22 @@ public final class ScrubbedCopy {
                 .filter(marker -> marker.getCause() == CorruptionMarker.Cause.DAMAGED);
     }
 
-    void suspect(String blob) {
-        scrub.suspect(blob);
+    /** Checks those of the blobs that this shard has uploaded, or that its manifest names. */
+    void suspect(Set<String> blobs) {
+        blobs.stream()
+                .filter(blob -> UploadName.of(blob)
+                        .filter(name -> name.shard().equals(key))
+                        .isPresent())
+                .forEach(scrub::suspect);
+        try {
+            Optional.of(recorded().getManifest()).filter(name -> !name.isEmpty()).flatMap(this::savedView).stream()
+                    .flatMap(view -> view.getSegmentsList().stream())
+                    .map(BlobScrub::blobOf)
+                    .filter(blobs::contains)
+                    .forEach(scrub::suspect);
+        } catch (SearchException unreadable) {
+            // The next round of the scrub reads the blobs.
+        }
     }
 
     boolean isDamaged() {

@@ -6,7 +6,6 @@ import io.diagon.datanode.cluster.MasterGateway;
 import io.diagon.datanode.disk.DiskSpace;
 import io.diagon.datanode.repository.FileCache;
 import io.diagon.datanode.repository.Repositories;
-import io.diagon.datanode.repository.UploadName;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardStore;
 import io.diagon.protocol.cluster.Node;
@@ -74,22 +73,21 @@ public final class Scrubber implements AutoCloseable {
         Set<ShardKey> keys = node.store.records().keySet();
         copies.keySet().removeIf(key -> !keys.contains(key) && node.shards.find(key) == null);
         keys.forEach(key -> of(key).tick(interval));
-        tellUploaders();
+        tellOtherShards();
     }
 
-    /** A restored or resized shard names the blobs of its source, which may still have the files for a repair. */
-    private void tellUploaders() {
+    /** A restored or resized shard shares blobs with its source. Either may have the files for a repair. */
+    private void tellOtherShards() {
         Set<String> damaged = node.state.get().allIndices().stream()
                 .flatMap(index -> index.getUploadsMap().values().stream())
                 .filter(ShardUpload::hasCheck)
                 .flatMap(upload -> upload.getCheck().getDamagedList().stream())
                 .collect(Collectors.toSet());
-        damaged.stream()
-                .filter(blob -> !told.contains(blob))
-                .forEach(blob -> UploadName.of(blob)
-                        .map(upload -> copies.get(upload.shard()))
-                        .ifPresent(copy -> copy.suspect(blob)));
+        Set<String> news = damaged.stream().filter(blob -> !told.contains(blob)).collect(Collectors.toSet());
         told = damaged;
+        if (!news.isEmpty()) {
+            copies.values().forEach(copy -> copy.suspect(news));
+        }
     }
 
     public ScrubbedCopy of(ShardKey key) {

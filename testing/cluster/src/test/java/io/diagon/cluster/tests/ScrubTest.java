@@ -272,6 +272,34 @@ class ScrubTest {
 
     @Test
     @Tag("full")
+    void aRestoredIndexRepairsTheBlobOfItsSource() {
+        String node = createIdle();
+        snapshot("uploads");
+        restore("uploads");
+        String restored = rest.text("GET", "/_cat/indices/restored?h=uuid", "").strip();
+        Path files = cluster.data(
+                        rest.text("GET", "/_cat/shards/restored?h=node", "").strip())
+                .resolve("indices/" + restored + "/0/engine");
+        rest.put("/restored/_settings", "{\"remote_store.idle_after\": \"-1\"}");
+        rest.put("/restored/_doc/wakes", "{}");
+        Poll.until(
+                "the restored index has its files",
+                () -> bySize(files, ".seg").stream()
+                        .anyMatch(file -> file.toString().endsWith(".seg")
+                                && file.toFile().length() > 1 << 20));
+        rest.put("/logs/_settings", "{\"store.data_locality\": \"partial\"}");
+        awaitNoSegments(node);
+        Path blob = blobs().getLast();
+        int intact = flipBit(blob);
+        Poll.until("the blob is repaired", () -> {
+            rest.post("/logs/_cache/clear?file=true", "");
+            rest.send("GET", "/logs/_search?size=10000", "");
+            return hash(blob) == intact;
+        });
+    }
+
+    @Test
+    @Tag("full")
     void aRepairDoesNotHideTheFilesThatStayLost() {
         create(BUCKET);
         snapshot("first");
