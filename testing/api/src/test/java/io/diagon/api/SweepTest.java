@@ -3,6 +3,7 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.ClusterContents;
+import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,6 +91,29 @@ class SweepTest extends SharedClusterTest {
         rest.ok("DELETE", DANGLING.formatted(uuid), "");
         sweepAtOnce();
         assertThat(blobs("indices")).isEmpty();
+    }
+
+    @Test
+    void theEarlierUploadsOfADamagedShardStay() throws Exception {
+        List<Path> first = blobs("indices");
+        fill("logs", 100, 200);
+        rest.post("/logs/_forcemerge?max_num_segments=1", "");
+        rest.put("/logs/_settings", "{\"store.data_locality\": \"partial\"}");
+        rest.put(BUCKET + "/merged?wait_for_completion=true", "");
+        rest.ok("DELETE", BUCKET + "/merged", "");
+        List<Path> merged =
+                blobs("indices").stream().filter(blob -> !first.contains(blob)).toList();
+        rest.put("/logs/_doc/last?refresh=true", "{}");
+        rest.put(BUCKET + "/last?wait_for_completion=true", "");
+        rest.ok("DELETE", BUCKET + "/last", "");
+        Poll.until("no file repairs the merged segment any more", () -> {
+            merged.forEach(blob -> blob.toFile().delete());
+            rest.post("/logs/_cache/clear?file=true", "");
+            rest.send("GET", "/logs/_search?size=200", "");
+            return rest.text("GET", "/_cat/indices/logs?h=health", "").contains("red");
+        });
+        assertThat(sweepAtOnce().status()).isEqualTo(200);
+        assertThat(blobs("indices")).containsAll(first);
     }
 
     @Test
