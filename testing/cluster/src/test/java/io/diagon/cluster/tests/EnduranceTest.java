@@ -262,7 +262,8 @@ class EnduranceTest {
                     .as(() ->
                             rest.send("GET", "/_cluster/allocation/explain", "").text())
                     .isEqualTo(200);
-            return true;
+            // A circuit breaker of the coordinator may outlast a partition.
+            return rest.get("/_stats/docs").at("/_shards/failed").asInt() == 0;
         });
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.cluster.tests.DocumentOperation.Kind;
 import io.diagon.cluster.tests.DocumentOperation.Outcome;
 import io.diagon.cluster.tests.DocumentOperation.Stamp;
+import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import tools.jackson.databind.JsonNode;
 
 /** Checks what {@link DocumentClients} have seen. */
@@ -46,7 +48,13 @@ final class Histories {
         if (last.isEmpty() || last.get().kind() == Kind.DELETE) {
             return;
         }
-        RestClient.Response response = rest.send("GET", "/" + index + "/_doc/" + id + "?preference=_primary", "");
+        AtomicReference<RestClient.Response> answer = new AtomicReference<>();
+        Poll.until("the primary answers", () -> {
+            answer.set(rest.send("GET", "/" + index + "/_doc/" + id + "?preference=_primary", ""));
+            assertThat(answer.get().status()).as(answer.get().text()).isIn(200, 404);
+            return true;
+        });
+        RestClient.Response response = answer.get();
         if (response.status() == 404) {
             assertThat(history)
                     .as(() -> "nobody deleted " + id + ":\n" + text(history))
