@@ -488,7 +488,7 @@ public final class DataNode implements AutoCloseable {
         return () -> {
             try {
                 task.run();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) { // the timer would drop the task without a word
                 LOG.error("periodic task failed", e);
             }
         };
