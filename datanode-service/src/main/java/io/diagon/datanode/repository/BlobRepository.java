@@ -146,7 +146,7 @@ public final class BlobRepository {
                 cause);
     }
 
-    /** Lists a directory, without the repositories within it. Not for uploads, whose names have that of a repository. */
+    /** Lists a directory, without the repositories within it. Not for uploads: their names may look nested. */
     List<BlobStore.Blob> blobs(String directory) {
         return call(
                 directory,

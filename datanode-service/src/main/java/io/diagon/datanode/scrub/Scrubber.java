@@ -20,7 +20,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs the scrubs of all copies on this disk, open or not, and the proofs that come before a deletion. Thread-safe.
@@ -56,6 +58,9 @@ public final class Scrubber implements AutoCloseable {
         boolean verifyCopy(Node node, ShardId shard);
     }
 
+    /** Finds the blob in the reason of a failed restore or resize. */
+    private static final Pattern DAMAGED_UPLOAD = Pattern.compile("blob \\[(indices/[^]]+)].* is (damaged|missing)");
+
     private final Context node;
     private final ScrubThreads threads;
     private final Map<ShardKey, ScrubbedCopy> copies = new ConcurrentHashMap<>();
@@ -78,11 +83,17 @@ public final class Scrubber implements AutoCloseable {
 
     /** A restored or resized shard shares blobs with its source. Either may have the files for a repair. */
     private void tellOtherShards() {
-        Set<String> damaged = node.state.get().allIndices().stream()
+        ClusterState state = node.state.get();
+        Stream<String> reported = state.allIndices().stream()
                 .flatMap(index -> index.getUploadsMap().values().stream())
                 .filter(ShardUpload::hasCheck)
-                .flatMap(upload -> upload.getCheck().getDamagedList().stream())
-                .collect(Collectors.toSet());
+                .flatMap(upload -> upload.getCheck().getDamagedList().stream());
+        Stream<String> ofFailedCopies = state.table().recovering().stream()
+                .flatMap(uuid -> state.shards(uuid).stream())
+                .flatMap(copy ->
+                        DAMAGED_UPLOAD.matcher(copy.getUnassignedDetails()).results())
+                .map(match -> match.group(1));
+        Set<String> damaged = Stream.concat(reported, ofFailedCopies).collect(Collectors.toSet());
         Set<String> news = damaged.stream().filter(blob -> !told.contains(blob)).collect(Collectors.toSet());
         told = damaged;
         if (!news.isEmpty()) {

@@ -3,7 +3,9 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.ClusterContents;
+import io.diagon.testing.Directories;
 import io.diagon.testing.Poll;
+import io.diagon.testing.Repository;
 import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -106,8 +108,14 @@ class SweepTest extends SharedClusterTest {
         rest.put("/logs/_doc/last?refresh=true", "{}");
         rest.put(BUCKET + "/last?wait_for_completion=true", "");
         rest.ok("DELETE", BUCKET + "/last", "");
-        Poll.until("no file repairs the merged segment any more", () -> {
-            merged.forEach(blob -> blob.toFile().delete());
+        rest.put("/logs/_settings", "{\"remote_store.idle_after\": \"200ms\"}");
+        Path engine;
+        try (Stream<Path> indices = Files.find(SharedCluster.directory(), 3, (path, _) -> path.endsWith(uuid))) {
+            engine = indices.findFirst().orElseThrow().resolve("0/engine");
+        }
+        Poll.until("the files are gone", () -> Repository.files(engine, ".seg").isEmpty());
+        merged.forEach(Directories::remove);
+        Poll.until("a search finds the loss", () -> {
             rest.post("/logs/_cache/clear?file=true", "");
             rest.send("GET", "/logs/_search?size=200", "");
             return rest.text("GET", "/_cat/indices/logs?h=health", "").contains("red");

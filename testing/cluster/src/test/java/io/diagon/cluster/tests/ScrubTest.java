@@ -272,6 +272,19 @@ class ScrubTest {
 
     @Test
     @Tag("full")
+    void aFailedRestoreMakesItsSourceRepairTheBlob() {
+        createIdle();
+        snapshot("uploads");
+        Path blob = blobs().getLast();
+        int intact = flipBit(blob);
+        rest.post("/_snapshot/bucket/uploads/_restore", """
+                {"rename_pattern": ".+", "rename_replacement": "restored",
+                 "ignore_index_settings": ["index.remote_store.*"]}""");
+        Poll.until("the blob is repaired", () -> hash(blob) == intact);
+    }
+
+    @Test
+    @Tag("full")
     void aRestoredIndexRepairsTheBlobOfItsSource() {
         String node = createIdle();
         snapshot("uploads");
