@@ -427,6 +427,11 @@ public final class PrimaryGroup {
         return searching.contains(id);
     }
 
+    /** The allocation ids of the copies that writes wait for, with that of the primary. */
+    public synchronized Set<String> inSyncIds() {
+        return tracker.inSync();
+    }
+
     /** Whether refreshes wait for the copy. Writes do too, unless it is a search replica. */
     synchronized boolean isInSync(String id) {
         return tracker.isInSync(id) || searching.contains(id);

@@ -35,6 +35,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -78,7 +79,14 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void refresh(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
-        Calls.answer(observer, () -> each(request.getShardsList(), this::refresh));
+        Calls.answer(observer, () -> {
+            ShardsResponse.Builder response = each(request.getShardsList(), this::refresh).toBuilder();
+            response.getShardsBuilderList()
+                    .forEach(result -> Optional.ofNullable(shards.find(ShardKey.of(result.getShard())))
+                            .map(groups::find)
+                            .ifPresent(group -> result.addAllInSync(group.inSyncIds())));
+            return response.build();
+        });
     }
 
     private void refresh(IndexShard shard) {

@@ -51,6 +51,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             // An older node ignores them, and acts as before.
             Map.entry("diagon.v1.SalvageRecord.committed", 1),
             Map.entry("diagon.v1.Snapshot.cloned", 1),
+            Map.entry("diagon.v1.ShardsResponse.ShardResult.in_sync", 1),
             // An older coordinator ignores it.
             Map.entry("diagon.v1.ExplainAllocationResponse.rebalancing_refused", 1),
             // An older master creates the index without its history. `diagon migrate` notices that, and stops.

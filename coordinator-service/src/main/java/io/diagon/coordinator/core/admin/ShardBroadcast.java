@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardBroadcast {
     private static final int MAX_ROUNDS = 4;
+    /** One node may get a cluster state so much later than another one. */
+    private static final Duration STATE_DELAY = Duration.ofSeconds(1);
+
     private static final Duration MAPPING_TIMEOUT = Duration.ofSeconds(30);
 
     private final NodeClient client;
@@ -84,8 +88,10 @@ public final class ShardBroadcast {
         private final Set<Map.Entry<ShardId, String>> successful = new HashSet<>();
         private final Map<Map.Entry<ShardId, String>, ShardFailure> failures = new LinkedHashMap<>();
         private final Map<String, Set<String>> reloadedAnalyzers = new TreeMap<>();
+        private final RemovedReplicas removed = new RemovedReplicas();
 
-        void add(ShardsResponse.ShardResult result, Node node) {
+        void add(ClusterState sent, ShardsResponse.ShardResult result, Node node) {
+            removed.add(sent, node, result);
             add(result.getShard(), node, result.hasFailure() ? result.getFailure() : null);
             for (String analyzer : result.getReloadedAnalyzersList()) {
                 reloadedAnalyzers
@@ -162,12 +168,21 @@ public final class ShardBroadcast {
         ClusterState newest = watcher.awaitFailovers(state, indices);
         Map<Node, List<ShardId>> pending = shardsByNode(newest, indices, copies);
         for (int round = 0; round < MAX_ROUNDS && !pending.isEmpty(); round++) {
-            send(pending, request, method, timeout, answers);
+            if (round > 1 && copies == Copies.ASSIGNED) {
+                LockSupport.parkNanos(STATE_DELAY.toNanos()); // a node has not heard of its new copy yet
+            }
+            send(newest, pending, request, method, timeout, answers);
             newest =
                     watcher.awaitFailovers(answers.hasMissingCopies() ? watcher.refresh() : watcher.current(), indices);
             pending = shardsByNode(newest, indices, copies);
             pending.forEach((node, shards) -> shards.removeIf(shard -> !answers.isPending(shard, node)));
             pending.values().removeIf(List::isEmpty);
+        }
+        if (watcher.awaitState(next -> answers.removed.failures(next).isEmpty(), STATE_DELAY)
+                .isEmpty()) {
+            answers.removed
+                    .failures(watcher.current())
+                    .forEach(failure -> answers.failures.put(Map.entry(failure.shard(), failure.nodeId()), failure));
         }
         Set<ShardFailure> present = new HashSet<>();
         pending.forEach((node, shards) ->
@@ -189,6 +204,7 @@ public final class ShardBroadcast {
     }
 
     private <Q> void send(
+            ClusterState state,
             Map<Node, List<ShardId>> pending,
             Function<List<ShardId>, Q> request,
             MethodDescriptor<Q, ShardsResponse> method,
@@ -202,7 +218,7 @@ public final class ShardBroadcast {
                     pending.getOrDefault(node, List.of())
                             .forEach(shard -> answers.add(shard, node, failure.toFailure()));
                 case NodeClient.Answered<ShardsResponse>(ShardsResponse answer) ->
-                    answer.getShardsList().forEach(shard -> answers.add(shard, node));
+                    answer.getShardsList().forEach(shard -> answers.add(state, shard, node));
             }
         });
     }

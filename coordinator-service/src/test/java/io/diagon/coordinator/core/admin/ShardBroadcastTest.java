@@ -51,8 +51,8 @@ class ShardBroadcastTest {
     private final NodeConnections connections = new NodeConnections(
             node -> InProcessChannelBuilder.forName("broadcast-" + node.getId()).build());
 
-    /** @param node the node with the only copy of the only shard */
-    private static ClusterState state(long version, String node) {
+    /** @param node the node with the primary of the only shard */
+    private static ClusterState state(long version, String node, ShardRouting... replicas) {
         return ClusterState.of(ClusterStateMessage.newBuilder()
                 .setClusterUuid("cluster")
                 .setVersion(version)
@@ -64,7 +64,8 @@ class ShardBroadcastTest {
                         .addShards(ShardRouting.newBuilder()
                                 .setPrimary(true)
                                 .setState(ShardRouting.State.STARTED)
-                                .setNodeId(node)))
+                                .setNodeId(node))
+                        .addAllShards(List.of(replicas)))
                 .build());
     }
 
@@ -82,7 +83,7 @@ class ShardBroadcastTest {
             ShardsResponse.Builder response = ShardsResponse.newBuilder();
             request.getShardsList().forEach(shard -> {
                 ShardsResponse.ShardResult.Builder result =
-                        response.addShardsBuilder().setShard(shard);
+                        response.addShardsBuilder().setShard(shard).addInSync("primary");
                 if (code != null) {
                     result.setFailure(Failure.newBuilder().setCode(code.number()));
                 }
@@ -138,6 +139,29 @@ class ShardBroadcastTest {
         };
         assertThat(refresh()).isEqualTo(new ShardBroadcast.Result(1, 1, List.of()));
         assertThat(nodesCalled).containsExactly("a", "b");
+    }
+
+    @Test
+    void aReplicaThatItsPrimaryHasRemovedFailsUntilTheCoordinatorKnowsThat() {
+        newest = state(
+                2,
+                "a",
+                ShardRouting.newBuilder()
+                        .setState(ShardRouting.State.STARTED)
+                        .setNodeId("b")
+                        .setAllocationId("removed")
+                        .build());
+        watcher.refresh();
+        assertThat(refresh().failures())
+                .extracting(ShardBroadcast.ShardFailure::nodeId)
+                .containsExactly("b");
+
+        newest = state(3, "a");
+        failure = _ -> {
+            watcher.refresh();
+            return null;
+        };
+        assertThat(refresh()).isEqualTo(new ShardBroadcast.Result(1, 1, List.of()));
     }
 
     @Test

@@ -84,6 +84,31 @@ class PartitionTest {
                 "%d rounds: %d operations answered, %d with an unknown outcome%n", ROUNDS, acknowledged, unknown);
     }
 
+    @Test
+    @Order(1)
+    void aRefreshReportsAReplicaWhoseRemovalTheCoordinatorHasMissed() {
+        rest.put("/cut", "{\"settings\": {\"number_of_shards\": 1, \"number_of_replicas\": 1}}");
+        rest.get("/_cluster/health?wait_for_status=green&wait_for_no_relocating_shards=true");
+        rest.put("/cut/_doc/first", "{}");
+        String replica =
+                rest.get("/_cat/shards/cut?format=json&s=prirep").at("/1/node").asString();
+        try {
+            for (String master : NODES.subList(0, 3)) {
+                network.drop("coordinator-0", master);
+                network.drop(master, "coordinator-0");
+                network.drop(replica, master);
+                network.drop(master, replica);
+            }
+            Poll.until("the refresh admits a failure", () -> {
+                rest.post("/cut/_doc", "{}");
+                return rest.text("POST", "/cut/_refresh", "").contains("no longer in sync");
+            });
+        } finally {
+            network.heal();
+        }
+        Poll.until("the masters answer", () -> rest.send("DELETE", "/cut", "").status() < 500);
+    }
+
     /** Only an in-sync copy may become the primary. An operator can break this rule. */
     @Test
     @Order(2)

@@ -1,0 +1,55 @@
+package io.diagon.coordinator.core.admin;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.shard.ShardsResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The replicas that this coordinator knows as active, although their primaries have removed them. A data node without
+ * a master does not notice its removal, and would refresh an old copy. Not thread-safe.
+ */
+final class RemovedReplicas {
+    /** By allocation id. */
+    private final Map<String, ShardId> removed = new HashMap<>();
+
+    /** @param sent the state from before the request. Each of its active replicas was in sync by then */
+    void add(ClusterState sent, Node sender, ShardsResponse.ShardResult result) {
+        ShardId shard = result.getShard();
+        if (result.getInSyncCount() > 0
+                && sent.primary(shard.getIndexUuid(), shard.getNumber())
+                        .filter(primary -> primary.getNodeId().equals(sender.getId()))
+                        .isPresent()) {
+            replicas(sent, shard)
+                    .filter(copy -> !result.getInSyncList().contains(copy.getAllocationId()))
+                    .forEach(copy -> removed.put(copy.getAllocationId(), shard));
+        }
+    }
+
+    /** One for each of them that would get searches in this state. */
+    List<ShardBroadcast.ShardFailure> failures(ClusterState state) {
+        return removed.entrySet().stream()
+                .flatMap(entry -> replicas(state, entry.getValue())
+                        .filter(copy -> copy.getAllocationId().equals(entry.getKey()))
+                        .map(copy -> new ShardBroadcast.ShardFailure(
+                                entry.getValue(),
+                                copy.getNodeId(),
+                                new SearchException(ErrorCode.REPLICA_BEHIND, "replica is no longer in sync")
+                                        .toFailure())))
+                .toList();
+    }
+
+    private static Stream<ShardRouting> replicas(ClusterState state, ShardId shard) {
+        return state.shards(shard.getIndexUuid()).stream()
+                .filter(copy -> copy.getShard() == shard.getNumber() && ShardCopies.isActive(copy))
+                .filter(copy -> !copy.getPrimary() && !copy.getSearchOnly());
+    }
+}
