@@ -150,7 +150,7 @@ class DamagedCopyTest extends ReplicatedShardFixture {
     }
 
     @Test
-    void primaryWithDamagedLogFailsAndNotItsReplica() throws Exception {
+    void primaryWithDamagedLogCommitsAndFillsItsReplica() throws Exception {
         startMaster(Map.of());
         Copy first = startPrimary("a", "p");
         write(first);
@@ -162,7 +162,8 @@ class DamagedCopyTest extends ReplicatedShardFixture {
         Copy replica = start("b");
         master.assign(replica.id(), "r", false);
 
-        assertThat(master.awaitFailure("p")).contains("corrupt_index_exception");
+        master.awaitStarted("r");
+        expectDocuments(replica);
     }
 
     @Test
