@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Connects the {@link CopyScrub} of one copy with its node. It lives as long as the directory of the copy. Thread-safe.
  * Methods that read need a platform thread.
+ *
+ * <p>The file has over 400 lines because checks, proofs and repairs share what the copy knows about its damage.
  */
 public final class ScrubbedCopy {
     /** The reconciler asks again within seconds. An older proof says too little about the repository. */
