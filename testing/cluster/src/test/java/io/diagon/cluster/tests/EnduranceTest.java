@@ -19,7 +19,9 @@ import io.diagon.testing.promises.PromiseTable;
 import io.diagon.testing.promises.TableCluster;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -78,6 +80,9 @@ class EnduranceTest {
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
     private final List<IndexState> states = new ArrayList<>(List.of(IndexState.values()));
 
+    /** Surefire buffers the standard output, so a violation would show there only much later. */
+    private PrintStream events;
+
     private LocalCluster cluster;
     private RestClient rest;
     private UnreliableS3 s3;
@@ -96,6 +101,7 @@ class EnduranceTest {
         Map<String, String> environment = new HashMap<>(UnreliableS3.environment());
         environment.put("JDK_JAVA_OPTIONS", Footprint.JVM_OPTIONS);
         try (Namespaces network = new Namespaces(NODES);
+                var _ = events = new PrintStream(REPORTS.resolve("events.log").toFile(), StandardCharsets.UTF_8);
                 var _ = s3 = new UnreliableS3(disk, Namespaces.OUTSIDE);
                 var _ = bucket = new S3BlobStore(s3.settings(), "", _ -> {});
                 var _ = cluster = LocalCluster.startInNamespaces(
@@ -326,10 +332,10 @@ class EnduranceTest {
     private void report(Throwable violation) {
         violations.add("round " + round + ": " + violation);
         log("VIOLATION");
-        violation.printStackTrace(System.out);
+        violation.printStackTrace(events);
     }
 
     private void log(Object event) {
-        System.out.println(LocalTime.now().withNano(0) + " round " + round + ": " + event);
+        events.println(LocalTime.now().withNano(0) + " round " + round + ": " + event);
     }
 }
