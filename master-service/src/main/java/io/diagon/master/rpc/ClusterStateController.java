@@ -54,13 +54,14 @@ public final class ClusterStateController {
             @RequestHeader(name = "Accept", defaultValue = "*/*") String accept,
             @RequestHeader(name = "If-None-Match", required = false) @Nullable String ifNoneMatch)
             throws InterruptedException, InvalidProtocolBufferException {
-        ClusterState state = stateMachine.current();
         Matcher known = ETAG.matcher(ifNoneMatch == null ? "" : ifNoneMatch);
         boolean hasEtag = known.matches();
         if (hasEtag
-                && raft.hasNoNewsFor(known.group(1), Long.parseLong(known.group(2)), Long.parseLong(known.group(3)))) {
+                ? raft.hasNoNewsFor(known.group(1), Long.parseLong(known.group(2)), Long.parseLong(known.group(3)))
+                : raft.hasNoNewsFor("", 0, 0)) {
             return ResponseEntity.status(HttpStatus.SERVICE_UNAVAILABLE).build();
         }
+        ClusterState state = stateMachine.current();
         boolean unchanged = false;
         if (after != null) {
             try {

@@ -252,6 +252,12 @@ public final class ClusterStateMachine {
             return last.getIndex();
         }
 
+        /** A read only waits for the committed entries. Its caller then takes {@link #current}. */
+        @Override
+        public CompletableFuture<Message> query(Message request) {
+            return CompletableFuture.completedFuture(Message.EMPTY);
+        }
+
         @Override
         public StateMachineStorage getStateMachineStorage() {
             return storage;

@@ -135,6 +135,7 @@ public final class CommandQueue implements AutoCloseable {
     }
 
     private ClusterState decideAndReplicate(Decider decider) throws InterruptedException {
+        long term = raft.term();
         if (!raft.leads()) {
             throw new SearchException(ErrorCode.NOT_MASTER, "not the master");
         }
@@ -151,6 +152,10 @@ public final class CommandQueue implements AutoCloseable {
                 .reduce(state.featureLevel(), Math::max);
         batches.forEach(batch -> FeatureGate.PROTOCOL.check(batch, level));
         for (RecordBatch batch : batches) {
+            // Another leader may have changed the state during a long decision.
+            if (raft.term() != term) {
+                throw new SearchException(ErrorCode.NOT_MASTER, "an election came during the command");
+            }
             raft.replicate(
                     batch.toBuilder().setFeatureLevel(state.featureLevel()).build(), COMMIT_TIMEOUT);
         }

@@ -46,6 +46,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
     private static final int SNAPSHOT_EVERY = 1000;
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * @param host the address to listen on
@@ -191,8 +192,35 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     }
 
     @Override
-    public boolean hasNoNewsFor(String clusterUuid, long term, long version) {
-        return leader().isEmpty() && !ClusterStateMachine.differs(stateMachine.current(), clusterUuid, term, version);
+    public boolean hasNoNewsFor(String clusterUuid, long term, long version) throws InterruptedException {
+        if (leader().isEmpty()) {
+            return clusterUuid.isEmpty()
+                    || !ClusterStateMachine.differs(stateMachine.current(), clusterUuid, term, version);
+        }
+        return clusterUuid.isEmpty() && !awaitCommitted();
+    }
+
+    /** Waits until this master has applied all that was committed before the call, by Raft's ReadIndex. */
+    private boolean awaitCommitted() throws InterruptedException {
+        try {
+            return ratis.server()
+                    .submitClientRequestAsync(request(RaftClientRequest.readRequestType(), Message.EMPTY))
+                    .get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .isSuccess();
+        } catch (IOException | ExecutionException | TimeoutException noMajority) {
+            return false;
+        }
+    }
+
+    private RaftClientRequest request(RaftClientRequest.Type type, Message message) {
+        return RaftClientRequest.newBuilder()
+                .setClientId(clientId)
+                .setServerId(ratis.id())
+                .setGroupId(RatisServer.GROUP)
+                .setCallId(callIds.incrementAndGet())
+                .setMessage(message)
+                .setType(type)
+                .build();
     }
 
     @Override
@@ -223,14 +251,8 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
                     "change of the cluster state is too large, bytes [" + batch.getSerializedSize() + "], limit ["
                             + MAX_ENTRY_BYTES + "]");
         }
-        RaftClientRequest request = RaftClientRequest.newBuilder()
-                .setClientId(clientId)
-                .setServerId(ratis.id())
-                .setGroupId(RatisServer.GROUP)
-                .setCallId(callIds.incrementAndGet())
-                .setMessage(Message.valueOf(ByteString.copyFrom(batch.toByteArray())))
-                .setType(RaftClientRequest.writeRequestType())
-                .build();
+        RaftClientRequest request = request(
+                RaftClientRequest.writeRequestType(), Message.valueOf(ByteString.copyFrom(batch.toByteArray())));
         try {
             RaftClientReply reply = submit(request).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (!reply.isSuccess()) {

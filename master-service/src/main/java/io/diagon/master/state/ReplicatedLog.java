@@ -39,10 +39,12 @@ public interface ReplicatedLog {
 
     /**
      * Whether a node with this cluster state should ask another master for newer ones. A master without a leader learns
-     * of no changes, and the others may go on without it, as after its restart. It still hands out the state that it
-     * has.
+     * of no changes, and the others may go on without it, as after its restart. It still hands out a newer state.
+     *
+     * @param clusterUuid empty: the node has no state. It gets only a current one, because a restarted master has
+     * only its last snapshot at first
      */
-    boolean hasNoNewsFor(String clusterUuid, long term, long version);
+    boolean hasNoNewsFor(String clusterUuid, long term, long version) throws InterruptedException;
 
     /** The other masters that answered this leader within the time, the latest first. Empty on a follower. */
     List<RaftPeers.Peer> followers(Duration maxSilence);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.discovery.Membership;
+import io.diagon.master.state.Decision.Decider;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.record.RecordBatch;
 import io.diagon.protocol.security.SecurityChange;
@@ -25,13 +26,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
+import org.springframework.util.function.ThrowingSupplier;
 
 class RaftNodeTest {
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -305,15 +306,53 @@ class RaftNodeTest {
     }
 
     @Test
+    void aRestartedMasterGivesANewNodeOnlyTheCurrentState() throws Exception {
+        List<String> peers = peers(3);
+        RaftNode leader = leader(List.of(start("m0", peers), start("m1", peers), start("m2", peers)));
+        join(leader, "early");
+        RaftNode follower = running.remove(running.getFirst() == leader ? 1 : 0);
+        await(() -> follower.stateMachine().current().nodes().containsKey("early"));
+        follower.close();
+        join(leader, "late");
+        while (!running.isEmpty()) {
+            running.removeLast().close();
+        }
+
+        RaftNode behind = start(follower.id(), peers);
+        assertThat(behind.hasNoNewsFor("", 0, 0)).isTrue();
+        var _ = start(leader.id(), peers);
+        await(() -> !behind.hasNoNewsFor("", 0, 0));
+        assertThat(behind.stateMachine().current().nodes()).containsKey("late");
+    }
+
+    @Test
+    void refusesADecisionFromAnEarlierTerm() throws Exception {
+        List<String> peers = peers(2);
+        List<RaftNode> nodes = List.of(start("m0", peers), start("m1", peers));
+        RaftNode first = leader(nodes);
+        Decider slow = state -> {
+            long term = first.term();
+            await(() -> {
+                leader(nodes).transferLeadership();
+                return leader(nodes) == first && first.term() > term;
+            });
+            return Membership.joined(state, Node.newBuilder().setId("stale").build(), 1);
+        };
+        try (CommandQueue queue = new CommandQueue(first, new SimpleMeterRegistry())) {
+            assertThatThrownBy(() -> queue.execute("test", slow, LONG)).hasMessageContaining("election");
+        }
+    }
+
+    @Test
     void aMasterWithoutALeaderSendsWatchersToTheOthers() throws Exception {
         List<String> peers = peers(3);
         RaftNode alone = start("m0", peers);
-        assertThat(alone.hasNoNewsFor("", 1, 1)).isTrue();
+        assertThat(alone.hasNoNewsFor("known", 1, 1)).isTrue();
 
         var _ = start("m1", peers);
         var _ = start("m2", peers);
 
-        await(() -> !alone.hasNoNewsFor("", 1, 1));
+        await(() -> !alone.hasNoNewsFor("known", 1, 1));
     }
 
     @Test
@@ -378,7 +417,7 @@ class RaftNodeTest {
         return nodes.stream().filter(RaftNode::leads).findFirst().orElseThrow();
     }
 
-    private void await(Supplier<Boolean> condition) {
+    private void await(ThrowingSupplier<Boolean> condition) {
         long end = System.nanoTime() + LONG.toNanos();
         while (!condition.get()) {
             assertThat(System.nanoTime()).as("the condition is met in time").isLessThan(end);
