@@ -84,6 +84,15 @@ class UnaskedDeletionTest extends SharedClusterTest {
     }
 
     @Test
+    void aDeletionThatLosesItsScrollReportsAChangedDocument() {
+        rest.put("/changed", "{\"settings\": {\"number_of_shards\": 1}}");
+        List.of("1", "2", "3", "later").forEach(id -> rest.put("/changed/_doc/" + id + "?refresh=true", "{}"));
+        assertThat(deleteAndLoseScroll("changed", "{\"match_all\": {}}").toString())
+                .contains("version_conflict_engine_exception");
+        rest.get("/changed/_doc/later");
+    }
+
+    @Test
     void aDeletionThatLosesItsScrollSparesFurtherNeighbours() {
         rest.put("/near", """
                 {"settings": {"number_of_shards": 1, "knn": true},
@@ -93,7 +102,7 @@ class UnaskedDeletionTest extends SharedClusterTest {
         rest.get("/near/_doc/3");
     }
 
-    private static void deleteAndLoseScroll(String index, String query) {
+    private static JsonNode deleteAndLoseScroll(String index, String query) {
         String slowly = "?refresh=true&scroll_size=1&requests_per_second=1&wait_for_completion=false";
         String task = rest.post("/" + index + "/_delete_by_query" + slowly, "{\"query\": " + query + "}")
                 .get("task")
@@ -103,7 +112,7 @@ class UnaskedDeletionTest extends SharedClusterTest {
                 () -> rest.get("/_tasks/" + task).at("/task/status/deleted").asInt() > 0);
         rest.put("/" + index + "/_doc/later?refresh=true", "{}");
         rest.send("DELETE", "/_search/scroll/_all", "");
-        rest.get("/_tasks/" + task + "?wait_for_completion=true");
+        return rest.get("/_tasks/" + task + "?wait_for_completion=true");
     }
 
     @Test

@@ -131,6 +131,9 @@ final class ByQueryRun {
                 long before = written;
                 try (RequestMemory memory = task.track(services.breaker().open())) {
                     scroll(source, task, memory);
+                    if (isRestarted && source.isWrittenInPlace() && failures.isEmpty() && !cancelled) {
+                        countChangedDocuments();
+                    }
                     return;
                 } catch (SearchException | SearchPhaseException failure) {
                     lastProgress = written > before ? System.nanoTime() : lastProgress;
@@ -153,14 +156,22 @@ final class ByQueryRun {
             }
         }
 
+        /** The new scroll lacks or skips the documents that others have changed since the first one began. */
+        private void countChangedDocuments() {
+            long changed = Math.max(0, counts.total.get() - written);
+            counts.conflicts.addAndGet(changed);
+            if (changed > 0 && !options.limits().ignoresConflicts()) {
+                throw new SearchException(
+                        ErrorCode.VERSION_CONFLICT, "documents have changed during the run [" + changed + "]");
+            }
+        }
+
         private void scroll(DocumentSource source, Task task, RequestMemory firstMemory) {
             // The scroll has to outlive the pause after a page.
             Duration keepAlive = options.keepAlive().plusNanos(nanosFor(source.pageSize()));
             try (DocumentSource.Pages pages = source.open(keepAlive, task, counts, firstMemory)) {
                 long left = pages.total();
-                if (written == 0) {
-                    counts.total.addAndGet(Math.min(limit, left));
-                }
+                counts.total.compareAndSet(0, Math.min(limit, left));
                 boolean goesOn = true;
                 while (goesOn && left > 0 && !task.isCancelled()) {
                     // Each page has its own memory, so that a long run does not exceed the limit of one request.

@@ -36,6 +36,11 @@ sealed interface DocumentSource permits LocalSource, RemoteSource {
         return false;
     }
 
+    /** Whether the run writes the documents that it reads, so that a change by others is a conflict. */
+    default boolean isWrittenInPlace() {
+        return false;
+    }
+
     /** The number for {@code slices=auto}. */
     int shards();
 

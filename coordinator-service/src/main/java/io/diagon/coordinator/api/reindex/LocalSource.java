@@ -75,6 +75,11 @@ record LocalSource(
         return hit.document().getSeqNo() > last;
     }
 
+    @Override
+    public boolean isWrittenInPlace() {
+        return lastSeqNos != null;
+    }
+
     /** Those of the smallest index. */
     @Override
     public int shards() {
