@@ -35,6 +35,11 @@ public enum FileFormat {
         return featureLevel >= 2;
     }
 
+    /** Whether the record of a salvage has {@code SalvageRecord.committed}. */
+    public static boolean recordsSalvageCommit() {
+        return featureLevel >= 2;
+    }
+
     /** The version of new files. */
     public int written() {
         return versions[featureLevel - FeatureLevels.OLDEST];

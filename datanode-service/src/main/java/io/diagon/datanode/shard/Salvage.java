@@ -1,6 +1,7 @@
 package io.diagon.datanode.shard;
 
 import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.format.FileFormat;
 import io.diagon.datanode.translog.DamagedLog;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.SearchException;
@@ -153,7 +154,7 @@ public final class Salvage {
                 SalvageRecord.newBuilder()
                         .addAllSkippedSeqNos(skipped)
                         .addAllLosses(losses)
-                        .setCommitted(isCommitted)
+                        .setCommitted(isCommitted && FileFormat.recordsSalvageCommit())
                         .build());
     }
 

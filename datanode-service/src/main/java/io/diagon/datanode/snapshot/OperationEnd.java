@@ -65,7 +65,7 @@ final class OperationEnd {
                 Set<String> names = Set.copyOf(clone.getIndicesList());
                 snapshot = source.toBuilder()
                         .setName(clone.getName())
-                        .setCloned(true)
+                        .setCloned(state.featureLevel() >= 2)
                         .setUuid(operation.getId())
                         .clearIndices()
                         .addAllIndices(source.getIndicesList().stream()

@@ -48,11 +48,10 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.OperationResult.unknown_blobs", 2),
             Map.entry("diagon.v1.OperationResult.stored_tombstones", 2),
             Map.entry("diagon.v1.RepositoryService.GetOwner", 2),
-            // An older node ignores them, and acts as before.
-            Map.entry("diagon.v1.SalvageRecord.committed", 1),
-            Map.entry("diagon.v1.Snapshot.cloned", 1),
+            Map.entry("diagon.v1.SalvageRecord.committed", 2),
+            Map.entry("diagon.v1.Snapshot.cloned", 2),
+            // An older coordinator ignores them.
             Map.entry("diagon.v1.ShardsResponse.ShardResult.in_sync", 1),
-            // An older coordinator ignores it.
             Map.entry("diagon.v1.ExplainAllocationResponse.rebalancing_refused", 1),
             // An older master creates the index without its history. `diagon migrate` notices that, and stops.
             Map.entry("diagon.v1.CreateIndexCommand.history", 1),
