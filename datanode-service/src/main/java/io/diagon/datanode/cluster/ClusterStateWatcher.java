@@ -102,7 +102,7 @@ public final class ClusterStateWatcher implements AutoCloseable {
                 store.accept(known);
                 return Duration.ZERO;
             }
-            if (newest.replaces(known)) {
+            if (newest.replaces(known) && !membership.isOutdated(newest)) {
                 store.accept(newest);
                 state.set(newest);
                 onState.accept(known, newest);

@@ -8,6 +8,7 @@ import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.HeartbeatResponse;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.RegisterRequest;
+import io.diagon.protocol.cluster.RegisterResponse;
 import io.diagon.protocol.cluster.StatePosition;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -38,6 +39,7 @@ public final class Membership implements AutoCloseable {
     private final CountDownLatch firstRegistration = new CountDownLatch(1);
 
     private volatile @Nullable Thread thread;
+    private volatile RegisterResponse registration = RegisterResponse.getDefaultInstance();
     private volatile boolean joined;
     private volatile boolean connected;
     private volatile boolean mayRejoin = true;
@@ -75,6 +77,12 @@ public final class Membership implements AutoCloseable {
     public boolean awaitJoined() throws InterruptedException {
         firstRegistration.await();
         return joined;
+    }
+
+    /** Whether the state is older than the last registration, as the snapshot of a restarted master may be. */
+    public boolean isOutdated(ClusterState state) {
+        RegisterResponse last = registration;
+        return state.clusterUuid().equals(last.getClusterUuid()) && !state.reaches(last.getTerm(), last.getVersion());
     }
 
     /** Masters refuse a node that knows changes that they have lost. A search node has no data, so it tells none. */
@@ -162,10 +170,12 @@ public final class Membership implements AutoCloseable {
                 .setPosition(position(known))
                 .setTerm(known.term())
                 .setVersion(known.version());
-        while (master.call(CALL_TIMEOUT, Duration.ZERO, stub -> stub.register(request.build()))
+        RegisterResponse response;
+        while ((response = master.call(CALL_TIMEOUT, Duration.ZERO, stub -> stub.register(request.build())))
                 .getNeedsState()) {
             request.setState(known.toMessage());
         }
+        registration = response;
         registered = self;
         joined = true;
         firstRegistration.countDown();

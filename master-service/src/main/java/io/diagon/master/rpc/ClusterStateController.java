@@ -56,9 +56,7 @@ public final class ClusterStateController {
             throws InterruptedException, InvalidProtocolBufferException {
         Matcher known = ETAG.matcher(ifNoneMatch == null ? "" : ifNoneMatch);
         boolean hasEtag = known.matches();
-        if (hasEtag
-                ? raft.hasNoNewsFor(known.group(1), Long.parseLong(known.group(2)), Long.parseLong(known.group(3)))
-                : raft.hasNoNewsFor("", 0, 0)) {
+        if (raft.hasNoNews(!hasEtag)) {
             return ResponseEntity.status(HttpStatus.SERVICE_UNAVAILABLE).build();
         }
         ClusterState state = stateMachine.current();

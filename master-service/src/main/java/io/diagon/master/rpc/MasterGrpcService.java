@@ -180,7 +180,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     @Override
     public void watchState(WatchStateRequest request, StreamObserver<WatchStateResponse> observer) {
         answer(observer, () -> {
-            if (raft.hasNoNewsFor(request.getClusterUuid(), request.getTerm(), request.getVersion())) {
+            if (raft.hasNoNews(request.getClusterUuid().isEmpty())) {
                 throw new SearchException(ErrorCode.NOT_MASTER, "this master knows no leader");
             }
             long wait = Math.clamp(request.getWaitMillis(), 0, MAX_WAIT_MILLIS);

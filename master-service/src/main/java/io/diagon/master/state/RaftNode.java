@@ -192,21 +192,18 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     }
 
     @Override
-    public boolean hasNoNewsFor(String clusterUuid, long term, long version) throws InterruptedException {
-        if (leader().isEmpty()) {
-            return clusterUuid.isEmpty()
-                    || !ClusterStateMachine.differs(stateMachine.current(), clusterUuid, term, version);
-        }
-        return clusterUuid.isEmpty() && !awaitCommitted();
+    public boolean hasNoNews(boolean isFirst) throws InterruptedException {
+        return leader().isEmpty() || (isFirst && !awaitCommitted());
     }
 
     /** Waits until this master has applied all that was committed before the call, by Raft's ReadIndex. */
     private boolean awaitCommitted() throws InterruptedException {
         try {
-            return ratis.server()
+            RaftClientReply reply = ratis.server()
                     .submitClientRequestAsync(request(RaftClientRequest.readRequestType(), Message.EMPTY))
-                    .get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .isSuccess();
+                    .get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            // A single master answers even before it has replayed its log.
+            return reply.isSuccess() && (leads() || members().size() > 1);
         } catch (IOException | ExecutionException | TimeoutException noMajority) {
             return false;
         }

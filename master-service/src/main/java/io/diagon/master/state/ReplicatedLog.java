@@ -38,13 +38,12 @@ public interface ReplicatedLog {
     Optional<RaftPeers.Peer> leader();
 
     /**
-     * Whether a node with this cluster state should ask another master for newer ones. A master without a leader learns
-     * of no changes, and the others may go on without it, as after its restart. It still hands out a newer state.
+     * Whether a node should ask another master for the cluster state. A master without a leader learns of no changes,
+     * and the others may go on without it. After its restart it has only its last snapshot.
      *
-     * @param clusterUuid empty: the node has no state. It gets only a current one, because a restarted master has
-     * only its last snapshot at first
+     * @param isFirst the node has no state, so it cannot tell an old one. The call waits until this master is current
      */
-    boolean hasNoNewsFor(String clusterUuid, long term, long version) throws InterruptedException;
+    boolean hasNoNews(boolean isFirst) throws InterruptedException;
 
     /** The other masters that answered this leader within the time, the latest first. Empty on a follower. */
     List<RaftPeers.Peer> followers(Duration maxSilence);

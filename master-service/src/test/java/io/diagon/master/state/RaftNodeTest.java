@@ -319,9 +319,9 @@ class RaftNodeTest {
         }
 
         RaftNode behind = start(follower.id(), peers);
-        assertThat(behind.hasNoNewsFor("", 0, 0)).isTrue();
+        assertThat(behind.hasNoNews(true)).isTrue();
         var _ = start(leader.id(), peers);
-        await(() -> !behind.hasNoNewsFor("", 0, 0));
+        await(() -> !behind.hasNoNews(true));
         assertThat(behind.stateMachine().current().nodes()).containsKey("late");
     }
 
@@ -347,12 +347,12 @@ class RaftNodeTest {
     void aMasterWithoutALeaderSendsWatchersToTheOthers() throws Exception {
         List<String> peers = peers(3);
         RaftNode alone = start("m0", peers);
-        assertThat(alone.hasNoNewsFor("known", 1, 1)).isTrue();
+        assertThat(alone.hasNoNews(false)).isTrue();
 
         var _ = start("m1", peers);
         var _ = start("m2", peers);
 
-        await(() -> !alone.hasNoNewsFor("known", 1, 1));
+        await(() -> !alone.hasNoNews(false));
     }
 
     @Test

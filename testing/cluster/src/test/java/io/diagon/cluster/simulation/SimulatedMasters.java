@@ -201,7 +201,7 @@ final class SimulatedMasters {
         }
 
         @Override
-        public boolean hasNoNewsFor(String clusterUuid, long knownTerm, long version) {
+        public boolean hasNoNews(boolean isFirst) {
             return false;
         }
 
