@@ -16,6 +16,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,6 +41,8 @@ public final class Salvage {
     static final String RECORD = "salvage";
     /** The sequence number of the operation that the engine is writing, in 8 bytes; empty: none. */
     private static final String WRITING = "salvage.writing";
+    /** The translog during its deletion. */
+    private static final String REPLAYED = "salvage.replayed";
 
     private final IndexShard shard;
     private final ShardStore store;
@@ -118,7 +121,7 @@ public final class Salvage {
                 save();
             }
             shard.replicationState().forgetHistory();
-            DurableFiles.deleteTree(store.translog(shard.key()));
+            deleteLog();
             losses.forEach(loss -> LOG.error(
                     "salvage of [{}][{}] lost {}",
                     shard.id().getIndexName(),
@@ -131,6 +134,17 @@ public final class Salvage {
         } catch (IOException e) {
             throw failure(e);
         }
+    }
+
+    /** The log goes in one step. After a crash, the replay of a part would bring back older values. */
+    private void deleteLog() throws IOException {
+        Path replayed = directory.resolve(REPLAYED);
+        if (Files.exists(store.translog(shard.key()))) {
+            DurableFiles.deleteTree(replayed);
+            Files.move(store.translog(shard.key()), replayed, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.sync(directory);
+        }
+        DurableFiles.deleteTree(replayed);
     }
 
     private void resume() throws IOException {
