@@ -13,6 +13,7 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.write.WriteResult.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,9 +55,12 @@ final class ByQueryRun {
     private final Options options;
     private final ByQueryOperations operations;
     private final List<SliceProgress> progress;
-    private final List<BulkItemResponse> failures = new CopyOnWriteArrayList<>();
+    private final List<FailedWrite> failures = new CopyOnWriteArrayList<>();
     private final Set<String> writtenIndices = ConcurrentHashMap.newKeySet();
     private volatile boolean cancelled;
+
+    /** @param id null, like the index: the documents are unknown */
+    record FailedWrite(@Nullable String index, @Nullable String id, Failure cause) {}
 
     record Services(BulkExecutor writes, RequestBreaker breaker, TaskRegistry tasks) {}
 
@@ -161,8 +165,9 @@ final class ByQueryRun {
             long changed = Math.max(0, counts.total.get() - written);
             counts.conflicts.addAndGet(changed);
             if (changed > 0 && !options.limits().ignoresConflicts()) {
-                throw new SearchException(
-                        ErrorCode.VERSION_CONFLICT, "documents have changed during the run [" + changed + "]");
+                String reason = "documents have changed during the run [" + changed + "]";
+                failures.add(new FailedWrite(
+                        null, null, new SearchException(ErrorCode.VERSION_CONFLICT, reason).toFailure()));
             }
         }
 
@@ -261,7 +266,8 @@ final class ByQueryRun {
         boolean isConflict = isConflict(response);
         counts.conflicts.addAndGet(isConflict ? 1 : 0);
         if (!isConflict || !options.limits().ignoresConflicts()) {
-            failures.add(response);
+            failures.add(new FailedWrite(
+                    response.index(), response.id(), response.result().getFailure()));
         }
     }
 
@@ -316,7 +322,7 @@ final class ByQueryRun {
     }
 
     /** The operations that ended the run. */
-    List<BulkItemResponse> failures() {
+    List<FailedWrite> failures() {
         return failures;
     }
 }

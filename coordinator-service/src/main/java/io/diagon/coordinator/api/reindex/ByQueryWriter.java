@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.reindex;
 
-import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.http.RestErrors;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.write.WriteResult.Outcome;
@@ -15,8 +14,8 @@ import tools.jackson.core.JsonGenerator;
 final class ByQueryWriter {
     private ByQueryWriter() {}
 
-    static int status(BulkItemResponse response) {
-        return ErrorCode.of(response.result().getFailure().getCode()).status();
+    static int status(ByQueryRun.FailedWrite failed) {
+        return ErrorCode.of(failed.cause().getCode()).status();
     }
 
     /** @param impossible the outcomes that this kind of run never has; the response has no count for them */
@@ -87,12 +86,12 @@ final class ByQueryWriter {
 
     private static void writeFailures(ByQueryRun run, JsonGenerator json) {
         json.writeArrayPropertyStart("failures");
-        for (BulkItemResponse failed : run.failures()) {
+        for (ByQueryRun.FailedWrite failed : run.failures()) {
             json.writeStartObject();
             json.writeStringProperty("index", failed.index());
             json.writeStringProperty("id", failed.id());
             json.writeObjectPropertyStart("cause");
-            RestErrors.writeFailure(failed.result().getFailure(), json);
+            RestErrors.writeFailure(failed.cause(), json);
             json.writeEndObject();
             json.writeNumberProperty("status", status(failed));
             json.writeEndObject();
