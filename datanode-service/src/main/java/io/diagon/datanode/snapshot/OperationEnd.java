@@ -65,7 +65,7 @@ final class OperationEnd {
                 Set<String> names = Set.copyOf(clone.getIndicesList());
                 snapshot = source.toBuilder()
                         .setName(clone.getName())
-                        .setCloned(state.featureLevel() >= 2)
+                        .clearMetadata() // the policy of the source must not delete the clone
                         .setUuid(operation.getId())
                         .clearIndices()
                         .addAllIndices(source.getIndicesList().stream()

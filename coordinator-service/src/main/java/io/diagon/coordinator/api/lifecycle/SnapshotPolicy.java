@@ -189,10 +189,9 @@ public record SnapshotPolicy(
                 + Long.toString(millis, Character.MAX_RADIX);
     }
 
-    /** A clone has the metadata of its source. Only its name tells a clone of version 1.0. */
+    /** A clone of version 1.0 has the metadata of its source, so only its name tells it. */
     static boolean hasMade(Policy policy, Snapshot snapshot) {
-        return !snapshot.getCloned()
-                && snapshot.getName().matches(Pattern.quote(policy.getName()) + "-.+-[0-9a-z]{8,9}")
+        return snapshot.getName().matches(Pattern.quote(policy.getName()) + "-.+-[0-9a-z]{8,9}")
                 && !snapshot.getMetadata().isEmpty()
                 && Json.parse(snapshot.getMetadata(), MemoryAccount.ofDefinition())
                         .find(OWNER)
