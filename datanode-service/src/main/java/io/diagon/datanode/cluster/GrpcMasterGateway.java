@@ -100,10 +100,12 @@ public final class GrpcMasterGateway implements MasterGateway {
             throw failure;
         }
         // Restored masters must not forget the removal. Masters with older volumes may not even know the copy.
-        if (hasCopy(awaitState(answer, "shard-failed"), shard, allocationId)) {
+        ClusterState after = awaitState(answer, "shard-failed");
+        if (hasCopy(after, shard, allocationId)) {
             throw new SearchException(ErrorCode.NOT_MASTER, "masters have not removed the copy [" + allocationId + "]");
         }
-        return true;
+        // A split or a restore may have replaced the index. The masters then know no term to compare.
+        return after.indexByUuid(shard.getIndexUuid()).isPresent();
     }
 
     private static boolean hasCopy(ClusterState state, ShardId shard, String allocationId) {
