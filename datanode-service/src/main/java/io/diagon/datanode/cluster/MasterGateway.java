@@ -16,7 +16,7 @@ public interface MasterGateway {
 
     /**
      * Removes a copy from the in-sync set, because its primary can not write to it. Returns true when the master has
-     * committed the removal, and false if there is a newer primary.
+     * committed the removal, and false if there is a newer primary or the index is gone.
      *
      * @param nodeId empty: the copy has no node
      * @throws io.diagon.error.SearchException if no master answers

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.cluster.ClusterState;
 import io.diagon.membership.LeaderClient;
 import io.diagon.membership.Membership;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.ClusterStateMessage;
+import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.HeartbeatResponse;
 import io.diagon.protocol.cluster.MasterServiceGrpc;
@@ -13,6 +16,7 @@ import io.diagon.protocol.cluster.RegisterRequest;
 import io.diagon.protocol.cluster.RegisterResponse;
 import io.diagon.protocol.cluster.WatchStateRequest;
 import io.diagon.protocol.cluster.WatchStateResponse;
+import io.diagon.protocol.common.ShardId;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -33,6 +37,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class MembershipTest {
+    private static final int REGISTERED = 2;
+
+    /** The master sends each version of the state, one with each poll. */
+    private final AtomicInteger sent = new AtomicInteger();
+
+    private final BlockingQueue<Long> stored = new LinkedBlockingQueue<>();
     private final String name = UUID.randomUUID().toString();
     private final BlockingQueue<Node> registered = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
@@ -50,7 +60,10 @@ class MembershipTest {
                     }
                     calls.add("registration");
                     registered.add(request.getNode());
-                    observer.onNext(RegisterResponse.getDefaultInstance());
+                    observer.onNext(RegisterResponse.newBuilder()
+                            .setClusterUuid("cluster")
+                            .setVersion(REGISTERED)
+                            .build());
                     observer.onCompleted();
                 }
 
@@ -63,7 +76,19 @@ class MembershipTest {
                 @Override
                 public void watchState(WatchStateRequest request, StreamObserver<WatchStateResponse> observer) {
                     calls.add("poll");
-                    observer.onError(Status.INTERNAL.asRuntimeException());
+                    ClusterStateMessage state = ClusterStateMessage.newBuilder()
+                            .setClusterUuid("cluster")
+                            .setVersion(sent.incrementAndGet())
+                            .build();
+                    observer.onNext(
+                            WatchStateResponse.newBuilder().setState(state).build());
+                    observer.onCompleted();
+                }
+
+                @Override
+                public void execute(ClusterCommand command, StreamObserver<CommandResponse> observer) {
+                    observer.onNext(CommandResponse.getDefaultInstance());
+                    observer.onCompleted();
                 }
             })
             .build()
@@ -71,8 +96,8 @@ class MembershipTest {
     private volatile Node node = Node.newBuilder().setId("n").setName("data-0").build();
     private final Membership membership =
             new Membership(client(), () -> node, HeartbeatRequest::newBuilder, Duration.ofMillis(5));
-    private final ClusterStateWatcher watcher =
-            new ClusterStateWatcher(client(), membership, new AppliedState(), _ -> {}, (_, _) -> {});
+    private final ClusterStateWatcher watcher = new ClusterStateWatcher(
+            client(), membership, new AppliedState(), state -> stored.add(state.version()), (_, _) -> {});
 
     MembershipTest() throws IOException {}
 
@@ -112,6 +137,22 @@ class MembershipTest {
             first.add(call);
         }
         assertThat(first).containsExactly("failed registration", "failed registration", "registration", "poll");
+    }
+
+    @Test
+    void takesNoStateFromBeforeItsRegistration() throws InterruptedException {
+        watcher.start();
+        membership.start();
+        assertThat(stored.poll(1, TimeUnit.MINUTES)).isEqualTo(REGISTERED);
+    }
+
+    @Test
+    void aPrimaryOfAnIndexThatIsGoneRemovesNoReplica() {
+        try (LeaderClient client = client()) {
+            ShardId shard = ShardId.newBuilder().setIndexUuid("gone").build();
+            assertThat(new GrpcMasterGateway(client, new AppliedState()).removeCopy(shard, "replica", "", 1, ""))
+                    .isFalse();
+        }
     }
 
     private Node next() throws InterruptedException {
