@@ -108,7 +108,8 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
         return results;
       }
     } catch (const Error& error) {
-      if (error.code() == ErrorCode::kIo || error.code() == ErrorCode::kCorruptIndex ||
+      // A replay ends here. A later operation would move the checkpoint past this one, and a commit would lose it.
+      if (batch.origin() != v1::PRIMARY || error.code() == ErrorCode::kIo || error.code() == ErrorCode::kCorruptIndex ||
           error.code() == ErrorCode::kShardNotFound)
         throw;
       result.set_outcome(v1::WriteResult::FAILED);

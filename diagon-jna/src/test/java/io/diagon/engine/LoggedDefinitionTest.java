@@ -1,8 +1,10 @@
 package io.diagon.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.shard.ShardConfig;
@@ -11,6 +13,7 @@ import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteOrigin;
 import io.diagon.protocol.write.WriteResult;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +77,22 @@ class LoggedDefinitionTest {
                             .getFailure()
                             .getReason())
                     .contains("immense");
+        }
+    }
+
+    @Test
+    void aReplayEndsAtTheFirstOperationThatFails() {
+        WriteBatch.Builder batch = WriteBatch.newBuilder().setOrigin(WriteOrigin.HISTORY);
+        for (String id : List.of("first", "", "third")) {
+            batch.addOperations(WriteOperation.newBuilder()
+                    .setId(id)
+                    .setSeqNo(batch.getOperationsCount())
+                    .setVersion(1)
+                    .setSource(ByteString.copyFromUtf8("{}")));
+        }
+        try (ShardEngine engine = open("promoted", false)) {
+            assertThatThrownBy(() -> engine.write(batch.build())).isInstanceOf(SearchException.class);
+            assertThat(engine.stats().getMaxSeqNo()).isZero();
         }
     }
 
