@@ -94,12 +94,16 @@ public final class RemoteShards {
         return copyOf(shard).uploader(shard.assignment().primaryTerm());
     }
 
-    /** Returns a recorded manifest with everything that the primary has acknowledged. All its blobs are present. */
-    public ShardUpload uploadNow(IndexShard shard) {
+    /**
+     * Returns a recorded manifest with everything that the primary has acknowledged. All its blobs are present.
+     *
+     * @param readsBlobs whether all of them are also read, and repaired if necessary
+     */
+    public ShardUpload uploadNow(IndexShard shard, boolean readsBlobs) {
         ScrubbedCopy scrub = node.scrubber.of(shard.key());
         for (boolean isRetry = false; ; isRetry = true) {
             ShardUpload upload = newestUpload(shard, scrub.isManifestLost());
-            if (scrub.hasBlobs(upload.getManifest())) {
+            if (scrub.hasBlobs(upload.getManifest(), readsBlobs)) {
                 return upload;
             }
             if (isRetry) {

@@ -327,13 +327,13 @@ public final class ScrubbedCopy {
 
     /** Whether the repository has all blobs, so that the shard may give up its replicas. */
     public boolean mayBecomeIdle() {
-        return !scrub.suspectsDamage(recorded()) && hasBlobs(recorded().getManifest());
+        return !scrub.suspectsDamage(recorded()) && hasBlobs(recorded().getManifest(), false);
     }
 
     /** Whether all blobs of the manifest are present, and none is known to be damaged, after their repair. */
-    public boolean hasBlobs(String manifest) {
+    public boolean hasBlobs(String manifest, boolean readsAll) {
         return scrub.prove(
-                storage(false), recorded().toBuilder().setManifest(manifest).build(), _ -> false);
+                storage(false), recorded().toBuilder().setManifest(manifest).build(), _ -> readsAll);
     }
 
     /**

@@ -160,8 +160,7 @@ public final class SnapshotRunner implements AutoCloseable {
             Progress progress = running.computeIfAbsent(operation.getId(), _ -> new Progress());
             Repository repository = Snapshots.repository(current, operation.getRepository());
             Snapshot snapshot = operation.getCreate().getSnapshot();
-            snapshot.getIndicesList()
-                    .forEach(index -> startUploads(current, operation.getId(), repository, index, progress));
+            snapshot.getIndicesList().forEach(index -> startUploads(current, operation, repository, index, progress));
             reportShards(operation.getId(), progress);
             if (isOldest
                     && !(operation.hasScan() && current.adoptedUuid().isEmpty())
@@ -175,7 +174,11 @@ public final class SnapshotRunner implements AutoCloseable {
     }
 
     private void startUploads(
-            ClusterState current, String id, Repository repository, Snapshot.Index index, Progress progress) {
+            ClusterState current,
+            RepositoryOperation operation,
+            Repository repository,
+            Snapshot.Index index,
+            Progress progress) {
         for (ShardRouting copy : current.shards(index.getUuid())) {
             ShardKey key = new ShardKey(index.getUuid(), copy.getShard());
             IndexShard shard = shards.find(key);
@@ -187,7 +190,7 @@ public final class SnapshotRunner implements AutoCloseable {
                     && !Snapshots.isDone(index.getShards(copy.getShard()))
                     && progress.uploading.add(key)) {
                 try {
-                    uploads.execute(() -> upload(id, repository, shard, progress));
+                    uploads.execute(() -> upload(operation, repository, shard, progress));
                 } catch (SearchException queueIsFull) {
                     progress.uploading.remove(key);
                 }
@@ -199,14 +202,16 @@ public final class SnapshotRunner implements AutoCloseable {
      * The view is made after the start of the snapshot, so it has every write that was acknowledged before. Writes go
      * on meanwhile.
      */
-    private void upload(String id, Repository definition, IndexShard shard, Progress progress) {
+    private void upload(RepositoryOperation operation, Repository definition, IndexShard shard, Progress progress) {
         long start = System.currentTimeMillis();
+        String id = operation.getId();
+        boolean isArchive = operation.getCreate().getArchive();
         ShardSnapshot.Builder result;
         try {
             shard.awaitRunningWrite();
             result = Uploads.repository(shard.index()).equals(definition.getName())
-                    ? nameUpload(shard)
-                    : copy(id, repositories.get(definition), shard, progress);
+                    ? nameUpload(remote.uploadNow(shard, isArchive))
+                    : copy(id, repositories.get(definition), shard, progress, isArchive);
         } catch (RuntimeException | LinkageError e) {
             if (e instanceof SearchException known && known.code() == ErrorCode.CORRUPT_INDEX) {
                 shard.fail(e); // a replica takes over, and uploads its own files
@@ -234,8 +239,7 @@ public final class SnapshotRunner implements AutoCloseable {
     }
 
     /** The repository has the segments already, so the snapshot copies nothing. */
-    private ShardSnapshot.Builder nameUpload(IndexShard shard) {
-        ShardUpload upload = remote.uploadNow(shard);
+    private static ShardSnapshot.Builder nameUpload(ShardUpload upload) {
         return ShardSnapshot.newBuilder()
                 .setManifest(upload.getManifest())
                 .setSummary(upload.getSummary())
@@ -244,11 +248,14 @@ public final class SnapshotRunner implements AutoCloseable {
     }
 
     /** The manifest counts as a file. */
-    private ShardSnapshot.Builder copy(String id, BlobRepository repository, IndexShard shard, Progress progress) {
+    private ShardSnapshot.Builder copy(
+            String id, BlobRepository repository, IndexShard shard, Progress progress, boolean isArchive) {
         shard.replicaView().catchUp();
         shard.maintenance().refreshUncounted();
         try (SharedView view = shard.maintenance().share()) {
-            Manifest previous = repository.files().reusable(progress.previousManifest(repository, shard.key()));
+            Manifest previous = isArchive
+                    ? Manifest.NONE
+                    : repository.files().reusable(progress.previousManifest(repository, shard.key()));
             ShardManifest draft = view.draft(previous.view().getSegmentsList()).build();
             List<ViewFile> files = ViewFiles.all(draft.getView());
             ShardSnapshot.Builder result =

@@ -49,6 +49,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.OperationResult.stored_tombstones", 2),
             Map.entry("diagon.v1.RepositoryService.GetOwner", 2),
             Map.entry("diagon.v1.SalvageRecord.committed", 2),
+            Map.entry("diagon.v1.SnapshotCreation.archive", Uploads.SCRUB_LEVEL),
 
             // An older coordinator ignores them.
             Map.entry("diagon.v1.ShardsResponse.ShardResult.in_sync", 1),

@@ -276,7 +276,13 @@ final class IndexActions {
                     .snapshots(repository, List.of(name), true)
                     .isEmpty()) {
                 SnapshotOptions options = new SnapshotOptions(
-                        index.getName(), new IndexOptions(false, false, true, true, true), false, false, false, null);
+                        index.getName(),
+                        new IndexOptions(false, false, true, true, true),
+                        false,
+                        false,
+                        false,
+                        null,
+                        true);
                 cluster.snapshots()
                         .await(cluster.snapshots()
                                 .create(

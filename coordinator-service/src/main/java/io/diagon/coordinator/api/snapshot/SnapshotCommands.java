@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.snapshot;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Snapshots;
+import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.IndexResolver;
@@ -49,7 +50,9 @@ public final class SnapshotCommands {
      */
     public String create(String repository, String name, SnapshotOptions options, ClusterState view, Duration timeout) {
         checkNewName(repository, name);
-        SnapshotCreation.Builder creation = SnapshotCreation.newBuilder().setPartial(options.partial());
+        SnapshotCreation.Builder creation = SnapshotCreation.newBuilder()
+                .setPartial(options.partial())
+                .setArchive(options.isArchive() && view.featureLevel() >= Uploads.SCRUB_LEVEL);
         Snapshot.Builder snapshot =
                 creation.getSnapshotBuilder().setName(name).setIncludeGlobalState(options.includeGlobalState());
         if (options.metadata() != null) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param partial whether the snapshot starts although a primary is missing
  * @param includeSecurity whether it has users, roles and their password hashes
  * @param metadata a JSON object; null: none
+ * @param isArchive whether the indices may be deleted next, so that older blobs must be read or replaced
  */
 public record SnapshotOptions(
         String indices,
@@ -22,7 +23,8 @@ public record SnapshotOptions(
         boolean includeGlobalState,
         boolean partial,
         boolean includeSecurity,
-        @Nullable Json metadata) {
+        @Nullable Json metadata,
+        boolean isArchive) {
 
     private static final int MAX_METADATA_BYTES = 1024;
 
@@ -53,7 +55,8 @@ public record SnapshotOptions(
                 body.flag("include_global_state", true),
                 body.flag("partial", false),
                 body.flag("include_security", false),
-                metadata);
+                metadata,
+                false);
     }
 
     static String indices(Json body) {

@@ -331,6 +331,23 @@ class ScrubTest {
                 .contains("is missing");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"bucket", ""})
+    void aPolicyDeletesAnIndexOnlyAfterAnIntactSnapshot(String repository) {
+        create("\"remote_store.repository\": \"" + repository + "\"");
+        snapshot("nightly");
+        flipBit(blobs().getLast());
+        rest.put("/_cluster/settings", "{\"transient\": {\"plugins.index_state_management.job_interval\": \"1s\"}}");
+        rest.put("/_plugins/_ism/policies/archive", """
+                {"policy": {"default_state": "gone", "states": [{"name": "gone", "actions": [
+                  {"read_only": {}}, {"snapshot": {"repository": "bucket", "snapshot": "last"}}, {"delete": {}}]}]}}""");
+        rest.post("/_plugins/_ism/add/logs", "{\"policy_id\": \"archive\"}");
+        Poll.until("the index is deleted", () -> rest.send("GET", "/logs", "").status() == 404);
+
+        restore(rest.get("/_snapshot/bucket/last*").at("/snapshots/0/snapshot").asString());
+        assertThat(documents("restored")).isEqualTo(expected);
+    }
+
     private void restore(String snapshot) {
         rest.post(
                 "/_snapshot/bucket/" + snapshot + "/_restore?wait_for_completion=true",
