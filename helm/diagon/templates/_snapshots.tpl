@@ -9,7 +9,7 @@
 {{- if include "diagon.remoteStore.hasSnapshots" .Values -}}
 {{- $repository = include "diagon.remoteStore.repository" . | fromYaml -}}
 {{- end -}}
-{{- $options := dict "repository" $snapshots.name "include_security" .Values.security.enabled -}}
+{{- $options := dict "repository" $snapshots.name "expand_wildcards" "all" "include_security" .Values.security.enabled -}}
 {{- include "diagon.overlay" (list $options (deepCopy $snapshots.policy.options)) -}}
 {{- $policy := dict
     "enabled" $snapshots.policy.enabled

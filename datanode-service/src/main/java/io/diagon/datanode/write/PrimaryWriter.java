@@ -16,6 +16,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulk;
@@ -192,10 +193,11 @@ public final class PrimaryWriter {
                 .indexByUuid(shard.id().getIndexUuid())
 
                 // The target of a split takes writes when this node has stored the state that makes it the index.
-                .filter(index ->
-                        ClusterBlocks.forbidsWrites(index) || index.getSplit().getPhase() == Split.Phase.TARGET)
+                .filter(index -> ClusterBlocks.forbidsWrites(index)
+                        || index.getState() == IndexMetadata.State.CLOSED
+                        || index.getSplit().getPhase() == Split.Phase.TARGET)
                 .isPresent()) {
-            throw new SearchException(ErrorCode.UNAVAILABLE_SHARDS, "index has a write block");
+            throw new SearchException(ErrorCode.UNAVAILABLE_SHARDS, "index is closed or has a write block");
         }
     }
 

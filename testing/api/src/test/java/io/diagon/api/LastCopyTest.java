@@ -9,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nothing removes an index, a snapshot or a write whose successor does not have it. */
 class LastCopyTest extends SharedClusterTest {
@@ -136,7 +138,17 @@ class LastCopyTest extends SharedClusterTest {
     }
 
     @Test
-    void aWriteThatWaitsDuringTheStartOfABlockIsRefused() {
+    void aSnapshotCanHaveTheClosedIndices() {
+        rest.post("/books/_close", "");
+        rest.put("/_snapshot/backup/all?wait_for_completion=true", "{\"expand_wildcards\": \"all\"}");
+        rest.ok("DELETE", "/books", "");
+        rest.post("/_snapshot/backup/all/_restore?wait_for_completion=true", "");
+        assertThat(rest.get("/books/_count").get("count").asInt()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PUT, _block/write, 403", "POST, _close, 400"})
+    void aWriteThatWaitsDuringTheStartOfABlockIsRefused(String method, String block, int status) {
         rest.put("/routed", "{\"settings\": {\"number_of_replicas\": 0}}");
         rest.put("/books/_settings", "{\"number_of_replicas\": 1}");
         CompletableFuture<RestClient.Response> write =
@@ -149,9 +161,9 @@ class LastCopyTest extends SharedClusterTest {
         Poll.until(
                 "the bulk is routed",
                 () -> rest.get("/routed/_count").get("count").asInt() == 1);
-        rest.put("/books/_block/write", "");
+        rest.ok(method, "/books/" + block, "");
         rest.put("/books/_settings", "{\"number_of_replicas\": 0}");
-        assertThat(write.join().json().at("/items/0/index/status").asInt()).isEqualTo(403);
+        assertThat(write.join().json().at("/items/0/index/status").asInt()).isEqualTo(status);
     }
 
     @Test
