@@ -393,7 +393,7 @@ data:
           directory: /etc/diagon-secrets/transport
       snapshots:
         name: remote-store
-        policy: '{"creation":{"schedule":{"cron":{"expression":"0 * * * *","timezone":"UTC"}}},"deletion":{"condition":{"max_age":"14d","min_count":24}},"enabled":true,"snapshot_config":{"include_security":true,"repository":"remote-store"}}'
+        policy: '{"creation":{"schedule":{"cron":{"expression":"0 * * * *","timezone":"UTC"}}},"deletion":{"condition":{"max_age":"14d","min_count":24}},"enabled":true,"snapshot_config":{"expand_wildcards":"all","include_security":true,"repository":"remote-store"}}'
         repository: '{"settings":{"base_path":"books","bucket":"indices","endpoint":"https://s3.example.com","path_style_access":true},"type":"s3"}'
     management:
       server:
@@ -1194,7 +1194,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: 33c38cd08fd9b4a7afede4e15f974f507e658e1c79bd86f904a47e8fcf8e8bbb
+        checksum/config: e69c4ce37ff2396cc938fe8eb2d761310dd2fa7e778a50f09bf0659c90312eea
         kubectl.kubernetes.io/default-container: coordinator
     spec:
       serviceAccountName: search-diagon-coordinator

@@ -486,7 +486,7 @@ data:
         - 10.1.0.0/24
       snapshots:
         name: backup
-        policy: '{"creation":{"schedule":{"cron":{"expression":"0 * * * *","timezone":"UTC"}}},"deletion":{"condition":{"max_age":"14d","min_count":24}},"enabled":true,"snapshot_config":{"include_security":true,"indices":"logs-*","repository":"backup"}}'
+        policy: '{"creation":{"schedule":{"cron":{"expression":"0 * * * *","timezone":"UTC"}}},"deletion":{"condition":{"max_age":"14d","min_count":24}},"enabled":true,"snapshot_config":{"expand_wildcards":"all","include_security":true,"indices":"logs-*","repository":"backup"}}'
         repository: '{"settings":{"bucket":"backups","endpoint":"https://s3.example.com","path_style_access":true},"type":"s3"}'
     logging:
       structured:
@@ -1476,7 +1476,7 @@ spec:
         team: search
         tier: search
       annotations:
-        checksum/config: 66838e172fb3357ace0844c1f717df5a6018fe900e8ab7705bbc65f9efedb008
+        checksum/config: ad09947fa269b920e062c9ef690e9413348f74184ed950805546121d4b7d9c8a
         kubectl.kubernetes.io/default-container: coordinator
         linkerd.io/inject: disabled
         prometheus.io/path: /actuator/prometheus

@@ -283,7 +283,7 @@ data:
           directory: /etc/diagon-secrets/transport
       snapshots:
         name: backup
-        policy: '{"creation":{"schedule":{"cron":{"expression":"0 * * * *","timezone":"UTC"}}},"deletion":{"condition":{"max_age":"14d","min_count":24}},"enabled":true,"snapshot_config":{"include_security":true,"repository":"backup"}}'
+        policy: '{"creation":{"schedule":{"cron":{"expression":"0 * * * *","timezone":"UTC"}}},"deletion":{"condition":{"max_age":"14d","min_count":24}},"enabled":true,"snapshot_config":{"expand_wildcards":"all","include_security":true,"repository":"backup"}}'
         repository: '{"settings":{"location":"."},"type":"fs"}'
     management:
       server:
@@ -855,7 +855,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: e418a4dab6bd4fafd16aae933087a98e535af71eed05e5b3d419bc751c30bcf4
+        checksum/config: 8c0afb85ed6ea2549787d07e11bb835e13ed311fba7d83041572bd3fdec01490
         kubectl.kubernetes.io/default-container: coordinator
     spec:
       serviceAccountName: search-diagon-coordinator
