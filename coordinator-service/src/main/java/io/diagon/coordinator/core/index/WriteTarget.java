@@ -22,7 +22,7 @@ public record WriteTarget(IndexMetadata index, String routing) {
             if (requireAlias) {
                 throw requiresAlias(name);
             }
-            return Optional.of(new WriteTarget(open(index), ""));
+            return Optional.of(new WriteTarget(requireOpen(index), ""));
         }
         List<IndexMetadata> members = state.members(name);
         if (requireAlias && (members.isEmpty() || !members.getFirst().containsAliases(name))) {
@@ -40,7 +40,7 @@ public record WriteTarget(IndexMetadata index, String routing) {
                                 + "designated as a "
                                 + "write index"));
         return Optional.of(new WriteTarget(
-                open(target),
+                requireOpen(target),
                 target.getAliasesOrDefault(name, AliasMetadata.getDefaultInstance())
                         .getIndexRouting()));
     }
@@ -59,7 +59,7 @@ public record WriteTarget(IndexMetadata index, String routing) {
                             + ", can't execute a single index op");
         }
         if (members.size() == 1) {
-            IndexMetadata only = open(members.getFirst());
+            IndexMetadata only = requireOpen(members.getFirst());
             return new WriteTarget(only, only.getAliasesOrThrow(name).getIndexRouting());
         }
         return get(state, name, false);
@@ -83,7 +83,8 @@ public record WriteTarget(IndexMetadata index, String routing) {
         return DocumentRouter.shard(id, routing, index);
     }
 
-    private static IndexMetadata open(IndexMetadata index) {
+    /** Returns the index, or fails if it is closed. */
+    public static IndexMetadata requireOpen(IndexMetadata index) {
         if (index.getState() == IndexMetadata.State.CLOSED) {
             throw SearchException.indexClosed(index.getName());
         }

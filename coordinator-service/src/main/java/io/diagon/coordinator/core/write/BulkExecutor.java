@@ -171,13 +171,14 @@ public final class BulkExecutor {
         }
     }
 
-    /** Fails the items whose index has got a write block since they were routed. */
+    /** Fails the items whose index was closed or has got a write block since they were routed. */
     private List<RoutedItem> withoutBlocked(List<RoutedItem> items, BulkItemResponse[] responses) {
         ClusterState state = watcher.current();
         List<RoutedItem> open = new ArrayList<>();
         for (RoutedItem item : items) {
             try {
                 state.indexByUuid(item.after(state).index().getUuid())
+                        .map(WriteTarget::requireOpen)
                         .filter(ClusterBlocks::forbidsWrites)
                         .ifPresent(index -> IndexBlocks.check(state, index, IndexBlocks.Level.WRITE));
                 open.add(item);
