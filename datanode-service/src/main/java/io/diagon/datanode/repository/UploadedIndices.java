@@ -76,8 +76,9 @@ public final class UploadedIndices {
                     index.putUploads(
                             shard,
                             Uploads.idle(manifest.name(), manifest.content().getSummary()));
-                } else if (shards.containsKey(shard)) {
-                    inSync.addAllocationIds("damaged-upload");
+                } else {
+                    // An empty shard uploads too. So this one may have had documents, and must not start empty.
+                    inSync.addAllocationIds("no-intact-upload");
                 }
             }
             return index.build();

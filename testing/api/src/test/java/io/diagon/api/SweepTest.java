@@ -67,6 +67,27 @@ class SweepTest extends SharedClusterTest {
     }
 
     @Test
+    void anImportedShardWithoutAnUploadDoesNotStartEmpty() throws Exception {
+        rest.put("/two", """
+                {"settings": {"number_of_shards": 2, "number_of_replicas": 0, "remote_store.repository": "bucket"}}""");
+        String two = rest.text("GET", "/_cat/indices/two?h=uuid", "").strip();
+        fill("two", 0, 100);
+        rest.put(BUCKET + "/s?wait_for_completion=true", "");
+        rest.ok("DELETE", BUCKET + "/s", "");
+        rest.ok("DELETE", "/two", "");
+        forgetIndex();
+        blobs("indices").stream()
+                .filter(blob -> blob.toString().contains(two + "/1/"))
+                .forEach(Directories::remove);
+
+        rest.post(DANGLING.formatted(two), "");
+        assertThat(rest.get("/_cluster/health/two?wait_for_active_shards=1")
+                        .get("unassigned_shards")
+                        .asInt())
+                .isOne();
+    }
+
+    @Test
     void theBlobsOfADeletedIndexStayForTheGracePeriod() throws IOException {
         List<Path> blobs = blobs("indices");
         rest.ok("DELETE", "/logs", "");
