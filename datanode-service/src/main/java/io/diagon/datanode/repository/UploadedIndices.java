@@ -46,7 +46,7 @@ public final class UploadedIndices {
 
     /**
      * The indices that the state lacks, without deleted ones. Each shard is idle, with its newest intact manifest. A
-     * shard without an upload starts empty, and one with only damaged uploads does not start.
+     * shard without one does not start.
      */
     public static DanglingIndicesResponse list(BlobRepository repository, ClusterState state) {
         Set<String> deleted = UploadSweep.tombstones(repository);
