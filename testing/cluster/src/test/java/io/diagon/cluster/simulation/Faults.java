@@ -2,9 +2,11 @@ package io.diagon.cluster.simulation;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
+import io.diagon.cluster.Uploads;
 import io.diagon.cluster.simulation.SimulatedNetwork.Link;
 import io.diagon.cluster.simulation.jvm.Scheduler;
 import io.diagon.cluster.simulation.jvm.SimulatedProcess;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.RerouteCommand;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.common.ShardId;
@@ -105,6 +107,27 @@ final class Faults {
         }
         if (isActive && time.chance(followersInThousand)) {
             soon();
+        }
+    }
+
+    /** A primary dies just after it has made garbage, which its commit may name. It returns after a sweep. */
+    void onUploads(IndexMetadata before) {
+        if (!isActive
+                || !IndexSettings.DATA_LOCALITY.in(before.getSettingsMap()).equals("partial")) {
+            return;
+        }
+        for (ShardRouting copy : cluster.copies()) {
+            Set<String> old = simulation.bucket.segmentBlobs(Uploads.of(before, copy.getShard()));
+            Set<String> kept = simulation.bucket.segmentBlobs(Uploads.of(cluster.index(), copy.getShard()));
+            if (copy.getPrimary() && !kept.containsAll(old) && time.chance(500)) {
+                Simulation.count("kills before a sweep", 1);
+                cluster.nodes.stream()
+                        .filter(node -> node.host.equals(cluster.host(copy)))
+                        .forEach(node -> {
+                            outside.after(0, node::kill);
+                            outside.after(10_000, node::start);
+                        });
+            }
         }
     }
 

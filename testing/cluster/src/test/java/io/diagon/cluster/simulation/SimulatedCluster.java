@@ -177,6 +177,7 @@ final class SimulatedCluster {
             invariants.forEach(invariant -> invariant.committed(before, after));
         }
         Simulation.current().bucket.requireRecordedBlobs(after);
+        before.indexByUuid(index().getUuid()).ifPresent(faults::onUploads);
         List<ShardRouting> earlier = before.shards(index().getUuid());
         for (ShardRouting copy : copies()) {
             if (!earlier.contains(copy)) {
