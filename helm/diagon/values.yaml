@@ -402,7 +402,7 @@ snapshots:
     enabled: true
     # -- When a snapshot begins, as a cron expression in UTC
     schedule: 0 * * * *
-    # -- Which snapshots are deleted: `max_age`, `max_count`, and `min_count` that always stay
+    # -- Which snapshots are deleted: `max_age`, `max_count`, and `min_count` that always stay. Helm keeps each default unless you set it to `null`
     retention: {max_age: 14d, min_count: 24}
     # -- Options of each snapshot, such as `{indices: "logs-*"}`. Default: all indices, the global state and, with security, users and roles
     options: {}
