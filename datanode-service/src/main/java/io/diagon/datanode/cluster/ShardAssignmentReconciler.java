@@ -203,6 +203,9 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
             return; // an old state may call the copy a replica, which would give up its files
         }
         IndexShard before = registry.find(key);
+        if (before != null && !before.failureHandled().isDone()) {
+            return;
+        }
         RecoveryProgress recovery = before != null && before.recovery().continues(allocationId)
                 ? before.recovery()
                 : new RecoveryProgress(
@@ -272,6 +275,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
             unwanted.remove(shard);
             inBackground(key, executor, () -> {
                 shard.close(state.current().indexByUuid(key.indexUuid()).isPresent());
+                shard.failureHandled().join();
                 LOG.info("shard closed [{}][{}]", shard.id().getIndexName(), key.number());
             });
         }

@@ -16,6 +16,7 @@ import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.ShardRecord;
 import io.diagon.protocol.shard.ShardRecovery;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
@@ -275,10 +276,22 @@ public final class IndexShard {
     /** Closes the shard after a failure. It acknowledges nothing any more. */
     public void fail(Throwable cause) {
         if (lifecycle.fail(() -> noteFailure(cause))) {
-            release();
+            try {
+                release();
+            } finally {
+                lifecycle.failureHandled().complete(null);
+            }
             observer.failed();
             failureListener.failed(this, cause);
         }
+    }
+
+    /**
+     * Incomplete while {@link #fail} closes the engine, which may still end a commit. Until then no other engine may open
+     * the directory, because each would delete the segments that only the other names.
+     */
+    public CompletableFuture<Void> failureHandled() {
+        return lifecycle.failureHandled();
     }
 
     /**

@@ -19,6 +19,7 @@ final class ShardLifecycle {
     private final RefreshListeners refreshListeners;
     private final List<Runnable> closeListeners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private volatile CompletableFuture<Void> failureHandled = CompletableFuture.completedFuture(null);
     private volatile ShardState state = ShardState.CREATED;
     private volatile long mappingVersion = -1;
 
@@ -80,9 +81,15 @@ final class ShardLifecycle {
             return false;
         }
         before.run();
+        failureHandled = new CompletableFuture<>();
         state = ShardState.FAILED;
         notifyAll();
         return true;
+    }
+
+    /** The caller of a successful {@link #fail} completes it. */
+    CompletableFuture<Void> failureHandled() {
+        return failureHandled;
     }
 
     /** Returns false if the shard was closed before. */
