@@ -10,6 +10,7 @@ import io.diagon.protocol.node.NodeBulkResponse;
 import io.diagon.protocol.node.NodeGetRequest;
 import io.diagon.protocol.node.NodeResponse;
 import io.diagon.protocol.node.ShardWriteServiceGrpc;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -38,6 +39,7 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
 
     @Override
     public void bulk(NodeBulkRequest request, StreamObserver<NodeBulkResponse> observer) {
+        Context call = Context.current();
         Calls.answer(observer, () -> {
             NodeBulkResponse.Builder response = NodeBulkResponse.newBuilder()
                     .addAllShards(Calls.each(
@@ -45,7 +47,11 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
                             executor,
                             bulk -> CurrentUser.call(
                                     request.getUser(),
-                                    () -> writer.write(bulk, request.getRefresh(), request.getTimeoutMillis()))));
+                                    () -> writer.write(
+                                            bulk,
+                                            request.getRefresh(),
+                                            request.getTimeoutMillis(),
+                                            call::isCancelled))));
             ClusterState known = state.get();
             return response.setStateTerm(known.term())
                     .setStateVersion(known.version())

@@ -59,7 +59,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     private final List<WriteOperation> operations;
     private final @Nullable WriteResult[] results;
     private List<WriteOperation> applied = new ArrayList<>();
-    private final Runnable checkBlocks;
+    private final Runnable checkAllowed;
     private final RequestBreaker breaker;
     /** Pays for the sources in the results. */
     private final MemoryAccount response;
@@ -80,8 +80,8 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
             List<WriteOperation> operations,
             RequestBreaker breaker,
             MemoryAccount response,
-            Runnable checkBlocks) {
-        this.checkBlocks = checkBlocks;
+            Runnable checkAllowed) {
+        this.checkAllowed = checkAllowed;
         this.breaker = breaker;
         this.response = response;
         this.part = breaker.open();
@@ -152,7 +152,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     public void run() {
         assert shard.writeLock().isHeldByCurrentThread();
         applied = new ArrayList<>();
-        checkBlocks.run();
+        checkAllowed.run();
         begun = true;
         part.close();
         part = breaker.open();

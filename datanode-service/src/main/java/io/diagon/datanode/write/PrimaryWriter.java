@@ -23,6 +23,7 @@ import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.tracing.Trace;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -69,9 +70,12 @@ public final class PrimaryWriter {
     /**
      * Writes to one primary, and waits for it up to the timeout. Never throws a {@link SearchException}: the result has
      * the failure.
+     *
+     * @param isAbandoned whether the sender has stopped waiting for the result
      */
     @SuppressWarnings("try") // the permit is held, not used
-    public ShardBulkResult write(ShardBulk bulk, RefreshPolicy refresh, long timeoutMillis) {
+    public ShardBulkResult write(
+            ShardBulk bulk, RefreshPolicy refresh, long timeoutMillis, BooleanSupplier isAbandoned) {
         long start = System.nanoTime();
         long timeout = timeoutMillis > 0 ? timeoutMillis : DEFAULT_TIMEOUT_MILLIS;
         Trace trace = Trace.current().child("shard write", bulk.getShard(), start);
@@ -93,7 +97,10 @@ public final class PrimaryWriter {
                     bulk.getOperationsList(),
                     breaker,
                     memory,
-                    () -> requireUnblocked(shard));
+                    () -> {
+                        requireAwaited(isAbandoned);
+                        requireUnblocked(shard);
+                    });
             Trace parsing = trace.child("engine parse", System.nanoTime());
             batch.prepare();
             parsing.end();
@@ -198,6 +205,13 @@ public final class PrimaryWriter {
                         || index.getSplit().getPhase() == Split.Phase.TARGET)
                 .isPresent()) {
             throw new SearchException(ErrorCode.UNAVAILABLE_SHARDS, "index is closed or has a write block");
+        }
+    }
+
+    /** The sender may have repeated the write, and have sent later ones, which this attempt would overwrite. */
+    private static void requireAwaited(BooleanSupplier isAbandoned) {
+        if (isAbandoned.getAsBoolean()) {
+            throw new SearchException(ErrorCode.UNAVAILABLE_SHARDS, "the sender has abandoned the write");
         }
     }
 
