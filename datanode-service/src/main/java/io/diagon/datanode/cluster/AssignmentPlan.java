@@ -116,12 +116,11 @@ public final class AssignmentPlan {
     }
 
     /**
-     * An open primary never becomes a replica, and an open replica never becomes a different copy. A new primary starts
-     * anew.
+     * An open primary never becomes a replica, and no open copy becomes another one. Only an opening checks that the files
+     * are those of the assigned copy.
      */
     private static boolean mustReopen(LocalCopy view, ShardRouting copy) {
-        boolean isOther = !view.allocationId().equals(copy.getAllocationId());
-        return copy.getPrimary() ? isOther && copy.getCreateEmpty() : isOther || view.primary();
+        return !view.allocationId().equals(copy.getAllocationId()) || (view.primary() && !copy.getPrimary());
     }
 
     private static boolean inSync(IndexMetadata index, ShardRouting copy) {
@@ -150,13 +149,13 @@ public final class AssignmentPlan {
         if (open) {
             actions.add(new ShardAction.Close(key, view.state() == ShardState.STARTED && primary.isPresent()));
         }
-        if (view.clusterUuid().equals(state.clusterUuid()) && obsolete(key)) {
+        if (view.clusterUuid().equals(state.clusterUuid()) && isObsolete(state, nodeId, key)) {
             actions.add(new ShardAction.Delete(key));
         }
     }
 
     /** Files are kept while a copy of the shard is missing: they may save a copy of all files. */
-    private boolean obsolete(ShardKey key) {
+    static boolean isObsolete(ClusterState state, String nodeId, ShardKey key) {
         List<ShardRouting> copies = state.shards(key.indexUuid()).stream()
                 .filter(copy -> copy.getShard() == key.number() && !copy.getSearchOnly())
                 .toList();

@@ -294,6 +294,9 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
     private void delete(ShardKey key) {
         if (confirmed && !busy.contains(key) && registry.find(key) == null && mayDelete.test(key)) {
             inBackground(key, executor, () -> {
+                if (!AssignmentPlan.isObsolete(state.current(), nodeId, key)) {
+                    return; // other copies have failed while this task waited
+                }
                 store.delete(key);
                 forget(key);
                 LOG.info("shard deleted [{}][{}]", key.indexUuid(), key.number());

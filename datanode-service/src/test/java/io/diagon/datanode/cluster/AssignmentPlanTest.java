@@ -64,6 +64,14 @@ class AssignmentPlanTest {
     }
 
     @Test
+    void openReplicaIsNotPromotedAsAnotherCopy() {
+        AssignmentPlan.LocalCopy empty =
+                new AssignmentPlan.LocalCopy(ShardState.RECOVERING, "other", "cluster", false, 0, 0, 1);
+        assertThat(plan(routing("me", ShardRouting.State.INITIALIZING), Map.of(SHARD, empty)))
+                .containsExactly(new ShardAction.Close(SHARD, false));
+    }
+
+    @Test
     void recoveringShardIsOnlyUpdated() {
         assertThat(plan(routing("me", ShardRouting.State.INITIALIZING), Map.of(SHARD, view(ShardState.RECOVERING))))
                 .singleElement()
