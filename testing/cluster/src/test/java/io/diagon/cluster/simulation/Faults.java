@@ -75,6 +75,7 @@ final class Faults {
             .toList();
     private final int followersInThousand = time.pick(List.of(0, 100, 300));
     private final int aimedInThousand = time.pick(List.of(0, 0, 250));
+    boolean awaitsSweep;
     private boolean isActive;
     private boolean hasRestored;
 
@@ -110,7 +111,10 @@ final class Faults {
         }
     }
 
-    /** A primary dies just after it has made garbage, which its commit may name. It returns after a sweep. */
+    /**
+     * A primary dies just after it has made garbage, which its commit may name. That is the last fault of the run, because
+     * further ones would rarely let a sweep finish before the node returns.
+     */
     void onUploads(IndexMetadata before) {
         if (!isActive
                 || !IndexSettings.DATA_LOCALITY.in(before.getSettingsMap()).equals("partial")) {
@@ -123,10 +127,9 @@ final class Faults {
                 Simulation.count("kills before a sweep", 1);
                 cluster.nodes.stream()
                         .filter(node -> node.host.equals(cluster.host(copy)))
-                        .forEach(node -> {
-                            outside.after(0, node::kill);
-                            outside.after(10_000, node::start);
-                        });
+                        .forEach(node -> outside.after(0, node::kill));
+                awaitsSweep = true;
+                stop();
             }
         }
     }

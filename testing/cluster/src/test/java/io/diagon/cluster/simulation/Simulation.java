@@ -75,6 +75,9 @@ final class Simulation {
         cluster.faults.stop();
         network.setFaulty(false);
         bucket.setFaulty(false);
+        if (cluster.faults.awaitsSweep) {
+            time.sleep(15_000);
+        }
         cluster.nodes.forEach(SimulatedNode::start);
         damage.requireRepairOrReport(cluster);
         cluster.requireRecovery();
