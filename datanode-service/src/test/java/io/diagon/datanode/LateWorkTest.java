@@ -2,24 +2,24 @@ package io.diagon.datanode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.datanode.rpc.ShardWriteGrpcService;
 import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.node.NodeBulkRequest;
-import io.diagon.protocol.node.NodeBulkResponse;
 import io.diagon.protocol.node.ShardBulk;
+import io.diagon.protocol.node.ShardWriteServiceGrpc;
 import io.diagon.protocol.write.WriteOperation;
-import io.grpc.Context;
-import io.grpc.stub.StreamObserver;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /** Work that was given up must not meet the work that replaces it. */
 class LateWorkTest extends ReplicatedShardFixture {
@@ -29,22 +29,13 @@ class LateWorkTest extends ReplicatedShardFixture {
     void aFailedShardOpensAgainOnlyAfterItsEngineHasClosed() throws Exception {
         CountDownLatch openings = new CountDownLatch(2);
         CompletableFuture<Boolean> overlapped = new CompletableFuture<>();
-        EngineProvider real = engines;
-        engines = proxy(EngineProvider.class, (_, open, config) -> {
-            Object result = open.invoke(real, config);
-            if (!(result instanceof ShardEngine engine)) {
-                return result;
+        beforeEngineCalls(method -> {
+            switch (overlapped.isDone() ? "" : method) {
+                case "open" -> openings.countDown();
+                case "write" -> throw new SearchException(ErrorCode.IO, "the disk has failed");
+                case "close" -> overlapped.complete(openings.await(3, TimeUnit.SECONDS)); // a slow commit
+                default -> {}
             }
-            openings.countDown();
-            return proxy(ShardEngine.class, (_, method, arguments) -> {
-                if (method.getName().equals("write") && !overlapped.isDone()) {
-                    throw new SearchException(ErrorCode.IO, "the disk has failed");
-                }
-                if (method.getName().equals("close") && !overlapped.isDone()) {
-                    overlapped.complete(openings.await(3, TimeUnit.SECONDS)); // a slow commit
-                }
-                return method.invoke(engine, arguments);
-            });
         });
         startMaster(Map.of());
 
@@ -54,20 +45,44 @@ class LateWorkTest extends ReplicatedShardFixture {
 
     @Test
     void anAbandonedWriteIsNotApplied() throws Exception {
+        CompletableFuture<Void> waiting = new CompletableFuture<>();
+        CompletableFuture<Void> overtaken = new CompletableFuture<>();
+        CountDownLatch lateWrite = new CountDownLatch(1);
+        beforeEngineCalls(method -> {
+            if (method.equals("prepare") && waiting.complete(null)) {
+                overtaken.join();
+            } else if (method.equals("write") && overtaken.isDone()) {
+                lateWrite.countDown();
+            }
+        });
         startMaster(Map.of());
         Copy primary = startPrimary("node", "primary");
-        awaitWritten(primary, WRITE);
-        NodeBulkRequest request = NodeBulkRequest.newBuilder()
-                .addShards(ShardBulk.newBuilder().setShard(SHARD).addOperations(WRITE))
-                .build();
-        @SuppressWarnings("unchecked")
-        StreamObserver<NodeBulkResponse> nobody = proxy(StreamObserver.class, (_, _, _) -> null);
+        Future<?> first = ShardWriteServiceGrpc.newFutureStub(primary.channel())
+                .bulk(NodeBulkRequest.newBuilder()
+                        .addShards(ShardBulk.newBuilder()
+                                .setShard(SHARD)
+                                .addAllOperations(Collections.nCopies(100, WRITE)))
+                        .build());
+        waiting.get(1, TimeUnit.MINUTES);
 
-        try (Context.CancellableContext call = Context.current().withCancellation()) {
-            call.cancel(null);
-            call.run(() -> ((ShardWriteGrpcService) primary.node().services().write()).bulk(request, nobody));
-        }
-        assertThat(get(primary, "a").getVersion()).isOne();
+        first.cancel(true);
+        bulk(primary, index("a", "later"));
+        overtaken.complete(null);
+        assertThat(lateWrite.await(1, TimeUnit.SECONDS)).isFalse();
+    }
+
+    private void beforeEngineCalls(ThrowingConsumer<String> listener) {
+        EngineProvider real = engines;
+        engines = proxy(EngineProvider.class, (_, open, config) -> {
+            listener.accept(open.getName());
+            Object result = open.invoke(real, config);
+            return !(result instanceof ShardEngine)
+                    ? result
+                    : proxy(ShardEngine.class, (_, method, arguments) -> {
+                        listener.accept(method.getName());
+                        return method.invoke(result, arguments);
+                    });
+        });
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
