@@ -41,9 +41,11 @@ record ResizeSources(
                 .setDirectory(directory.toAbsolutePath().toString());
         if (index.getNumberOfShards() > source.getNumberOfShards()) {
             int slots = DocumentRouter.routingShards(index) / index.getNumberOfShards();
+            int parts = index.getNumberOfShards() / source.getNumberOfShards();
+            // The parts of a shard cover all slots, so they also keep a document that version 1.0 has misrouted.
             request.setRoutingShards(DocumentRouter.routingShards(index))
-                    .setFirstSlot(number * slots)
-                    .setEndSlot((number + 1) * slots);
+                    .setFirstSlot(number % parts == 0 ? 0 : number * slots)
+                    .setEndSlot((number + 1) % parts == 0 ? request.getRoutingShards() : (number + 1) * slots);
         }
         List<CommitSnapshot> commits = new ArrayList<>();
         try {

@@ -138,6 +138,13 @@ class LastCopyTest extends SharedClusterTest {
     }
 
     @Test
+    void anIdWithHalfASurrogatePairIsRefused() {
+        String bulk = "{\"index\": {\"_id\": \"a\\ud83d%s\"}}\n{}\n";
+        rest.bulk("/books/_bulk", bulk.formatted("\\ude00"));
+        assertThat(rest.send("POST", "/books/_bulk", bulk.formatted("")).text()).contains("half a surrogate pair");
+    }
+
+    @Test
     void aSnapshotCanHaveTheClosedIndices() {
         rest.post("/books/_close", "");
         rest.put("/_snapshot/backup/all?wait_for_completion=true", "{\"expand_wildcards\": \"all\"}");

@@ -31,6 +31,9 @@ public final class WriteValidation {
             problems.add("id [" + id + "] is too long, must be no longer than " + MAX_ID_BYTES + " bytes but was: "
                     + idBytes);
         }
+        if (hasLoneSurrogate(id) || hasLoneSurrogate(operation.getRouting())) {
+            problems.add("id or routing has half a surrogate pair");
+        }
         if (operation.hasIfSeqNo() != operation.hasIfPrimaryTerm()) {
             problems.add(
                     operation.hasIfSeqNo()
@@ -42,6 +45,16 @@ public final class WriteValidation {
             return Optional.empty();
         }
         return Optional.of(SearchException.validation(problems));
+    }
+
+    /** UTF-8 cannot store such a text. The shard would get another one, which may name another document. */
+    private static boolean hasLoneSurrogate(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i)) && Character.isBmpCodePoint(text.codePointAt(i++))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static void checkVersion(WriteOperation operation, List<String> problems) {
