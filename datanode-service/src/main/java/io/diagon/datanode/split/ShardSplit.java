@@ -212,7 +212,9 @@ final class ShardSplit implements Runnable {
 
     /** The shard may have an older document with the same id and another routing, which the operation has replaced. */
     private WriteOperation inShard(WriteOperation operation, int number) {
-        return DocumentRouter.shard(operation.getId(), operation.getRouting(), target) == number
+        int routed = DocumentRouter.shard(operation.getId(), operation.getRouting(), target);
+        // As in the linked segments, the nearest part keeps a document that version 1.0 has misrouted.
+        return Math.clamp(routed, numbers.getFirst(), numbers.getLast()) == number
                 ? operation
                 : operation.toBuilder()
                         .setType(WriteOperation.Type.DELETE)

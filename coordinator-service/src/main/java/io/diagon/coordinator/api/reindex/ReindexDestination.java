@@ -78,6 +78,8 @@ record ReindexDestination(
             case "discard" -> {}
             default -> operation.setRouting(routing.substring(1));
         }
-        return new BulkItem(index, operation.build(), false, null, pipeline);
+        WriteOperation built = operation.build();
+        return new BulkItem(
+                index, built, false, WriteValidation.check(built, index).orElse(null), pipeline);
     }
 }
