@@ -116,8 +116,8 @@ public final class AssignmentPlan {
     }
 
     /**
-     * An open primary never becomes a replica, and no open copy becomes another one. Only an opening checks that the files
-     * are those of the assigned copy.
+     * An open primary never becomes a replica, and no open copy becomes another one. Only an opening checks that the
+     * files are those of the assigned copy.
      */
     private static boolean mustReopen(LocalCopy view, ShardRouting copy) {
         return !view.allocationId().equals(copy.getAllocationId()) || (view.primary() && !copy.getPrimary());

@@ -203,7 +203,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
             return; // an old state may call the copy a replica, which would give up its files
         }
         IndexShard before = registry.find(key);
-        if (before != null && !before.failureHandled().isDone()) {
+        if (before != null && !before.filesReleased().isDone()) {
             return;
         }
         RecoveryProgress recovery = before != null && before.recovery().continues(allocationId)
@@ -275,7 +275,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
             unwanted.remove(shard);
             inBackground(key, executor, () -> {
                 shard.close(state.current().indexByUuid(key.indexUuid()).isPresent());
-                shard.failureHandled().join();
+                shard.filesReleased().join();
                 LOG.info("shard closed [{}][{}]", shard.id().getIndexName(), key.number());
             });
         }

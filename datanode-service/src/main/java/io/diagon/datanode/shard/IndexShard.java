@@ -58,6 +58,7 @@ public final class IndexShard {
     private volatile ShardSettings settings;
     private volatile IndexMetadata appliedIndex;
     private volatile @Nullable OpenedShard opened;
+    private volatile CompletableFuture<Void> wiped = CompletableFuture.completedFuture(null);
     private volatile AnalysisSettings appliedAnalysis;
     private volatile IndexMapping engineMapping;
     private volatile IndexMapping appliedMapping;
@@ -264,12 +265,17 @@ public final class IndexShard {
         if (!remote.recorded().getManifest().isEmpty()) {
             store.keepSpare(key()); // the primary may have started from blobs that nobody has read
         }
-        lifecycle.stopServing(() -> opened = null);
-        replicationState.markInSync(0);
-        lifecycle.release();
-        open.close(id);
-        replicationState.forgetHistory();
-        store.wipe(key());
+        wiped = new CompletableFuture<>();
+        try {
+            lifecycle.stopServing(() -> opened = null);
+            replicationState.markInSync(0);
+            lifecycle.release();
+            open.close(id);
+            replicationState.forgetHistory();
+            store.wipe(key());
+        } finally {
+            wiped.complete(null);
+        }
         close(false);
     }
 
@@ -287,11 +293,11 @@ public final class IndexShard {
     }
 
     /**
-     * Incomplete while {@link #fail} closes the engine, which may still end a commit. Until then no other engine may open
-     * the directory, because each would delete the segments that only the other names.
+     * Incomplete during {@link #closeAndWipe}, and while {@link #fail} closes the engine, which may still end a commit.
+     * No other engine may open the directory meanwhile: each would delete the segments that only the other names.
      */
-    public CompletableFuture<Void> failureHandled() {
-        return lifecycle.failureHandled();
+    public CompletableFuture<Void> filesReleased() {
+        return CompletableFuture.allOf(lifecycle.failureHandled(), wiped);
     }
 
     /**

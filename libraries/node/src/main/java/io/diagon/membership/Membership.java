@@ -170,10 +170,12 @@ public final class Membership implements AutoCloseable {
                 .setPosition(position(known))
                 .setTerm(known.term())
                 .setVersion(known.version());
-        RegisterResponse response;
-        while ((response = master.call(CALL_TIMEOUT, Duration.ZERO, stub -> stub.register(request.build())))
-                .getNeedsState()) {
+        Supplier<RegisterResponse> call =
+                () -> master.call(CALL_TIMEOUT, Duration.ZERO, stub -> stub.register(request.build()));
+        RegisterResponse response = call.get();
+        while (response.getNeedsState()) {
             request.setState(known.toMessage());
+            response = call.get();
         }
         registration = response;
         registered = self;

@@ -60,7 +60,7 @@ record ByQueryOperations(
         }
         WriteOperation part =
                 whole.toBuilder().setSource(filtering.apply(whole.getSource())).build();
-        return new BulkItem(item.index(), part, false, null, item.pipeline());
+        return new BulkItem(item.index(), part, false, item.rejection(), item.pipeline());
     }
 
     private Optional<BulkItem> scripted(FoundDocument hit, BulkItem item, Script present, UpdateScript page) {

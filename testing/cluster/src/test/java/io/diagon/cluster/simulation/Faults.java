@@ -112,8 +112,8 @@ final class Faults {
     }
 
     /**
-     * A primary dies just after it has made garbage, which its commit may name. That is the last fault of the run, because
-     * further ones would rarely let a sweep finish before the node returns.
+     * A primary dies just after it has made garbage, which its commit may name. That is the last fault of the run,
+     * because further ones would rarely let a sweep finish before the node returns.
      */
     void onUploads(IndexMetadata before) {
         if (!isActive
