@@ -10,8 +10,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -22,6 +25,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
@@ -210,7 +214,7 @@ final class RatisServer implements AutoCloseable {
                 return;
             }
             hasFailed = true;
-            server.close();
+            closeServer();
             featureLevel.requireSupported();
             if (directory.getUsableSpace() < RESTART_FREE_BYTES) {
                 throw new SearchException(ErrorCode.DISK_FULL, "the disk of the Raft log is full [" + directory + "]");
@@ -224,6 +228,29 @@ final class RatisServer implements AutoCloseable {
         } finally {
             lifecycle.unlock();
         }
+    }
+
+    /**
+     * Ratis 3.3 closes its log under the log's lock, and waits there for a thread that may need this lock. A failed
+     * write to a new segment leads to that deadlock. The wait ends with an interrupt, and only its stack shows
+     * the thread.
+     */
+    private void closeServer() throws IOException {
+        try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
+            var _ = timer.scheduleWithFixedDelay(RatisServer::endDeadlock, 2, 2, TimeUnit.SECONDS);
+            server.close();
+        }
+    }
+
+    private static void endDeadlock() {
+        Thread.getAllStackTraces().forEach((thread, stack) -> {
+            if (Stream.of(stack)
+                    .anyMatch(frame -> frame.getClassName().equals(AwaitToRun.class.getName())
+                            && frame.getMethodName().equals("close"))) {
+                LOG.warn("the Raft log does not close, so its thread is interrupted [{}]", thread.getName());
+                thread.interrupt();
+            }
+        });
     }
 
     RaftPeerId id() {
@@ -271,7 +298,7 @@ final class RatisServer implements AutoCloseable {
         lifecycle.lock();
         try {
             isClosed = true;
-            server.close();
+            closeServer();
         } finally {
             lifecycle.unlock();
         }
