@@ -1,10 +1,7 @@
 package io.diagon.cluster.simulation;
 
-import io.diagon.cluster.ShardCopies;
-import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.simulation.jvm.Scheduler;
-import io.diagon.datanode.shard.ShardStore;
-import io.diagon.engine.NativeShardEngine;
+import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.view.ViewFile;
 import io.diagon.settings.ClusterSettings;
 import java.nio.file.Files;
@@ -69,14 +66,10 @@ final class BlobDamage {
 
     /** Only a committed segment outlives its process. */
     private static boolean isOnPrimary(SimulatedCluster cluster, ViewFile file) {
-        return Scheduler.current()
-                .atomically(() -> cluster.copies().stream()
-                        .filter(copy -> copy.getPrimary() && ShardCopies.isActive(copy))
-                        .map(copy -> new ShardStore(
-                                        Simulation.current().directory.resolve(cluster.host(copy)))
-                                .engine(ShardKey.of(cluster.shard(copy.getShard()))))
-                        .flatMap(engine -> NativeShardEngine.describeCommit(engine).getSegmentsList().stream())
-                        .anyMatch(segment -> segment.getName().equals(file.getName()) && !segment.hasLocation()));
+        return cluster.copies().stream()
+                .filter(ShardRouting::getPrimary)
+                .flatMap(copy -> cluster.committedSegments(copy).stream())
+                .anyMatch(segment -> segment.getName().equals(file.getName()) && !segment.hasLocation());
     }
 
     /** Called when the other faults have ended. */

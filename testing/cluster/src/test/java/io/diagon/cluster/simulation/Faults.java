@@ -2,11 +2,9 @@ package io.diagon.cluster.simulation;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
-import io.diagon.cluster.Uploads;
 import io.diagon.cluster.simulation.SimulatedNetwork.Link;
 import io.diagon.cluster.simulation.jvm.Scheduler;
 import io.diagon.cluster.simulation.jvm.SimulatedProcess;
-import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.RerouteCommand;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.common.ShardId;
@@ -75,7 +73,7 @@ final class Faults {
             .toList();
     private final int followersInThousand = time.pick(List.of(0, 100, 300));
     private final int aimedInThousand = time.pick(List.of(0, 0, 250));
-    boolean awaitsSweep;
+    private boolean hasKilledAll;
     private boolean isActive;
     private boolean hasRestored;
 
@@ -112,26 +110,37 @@ final class Faults {
     }
 
     /**
-     * A primary dies just after it has made garbage, which its commit may name. That is the last fault of the run,
-     * because further ones would rarely let a sweep finish before the node returns.
+     * All copies die just after an upload has made garbage that the commit of a replica still names. A new node sweeps
+     * it, and that replica returns first. This is the last fault of the run: others would rarely let a sweep finish.
      */
-    void onUploads(IndexMetadata before) {
-        if (!isActive
-                || !IndexSettings.DATA_LOCALITY.in(before.getSettingsMap()).equals("partial")) {
-            return;
-        }
-        for (ShardRouting copy : cluster.copies()) {
-            Set<String> old = simulation.bucket.segmentBlobs(Uploads.of(before, copy.getShard()));
-            Set<String> kept = simulation.bucket.segmentBlobs(Uploads.of(cluster.index(), copy.getShard()));
-            if (copy.getPrimary() && !kept.containsAll(old) && time.chance(500)) {
-                Simulation.count("kills before a sweep", 1);
-                cluster.nodes.stream()
-                        .filter(node -> node.host.equals(cluster.host(copy)))
-                        .forEach(node -> outside.after(0, node::kill));
-                awaitsSweep = true;
-                stop();
+    void onUpload() {
+        List<String> behind = cluster.copies().stream()
+                .filter(copy -> !hasKilledAll && needsGarbage(copy))
+                .map(cluster::host)
+                .toList();
+        if (!behind.isEmpty()) {
+            Simulation.count("kills before a sweep", 1);
+            hasKilledAll = true;
+            stop();
+            for (SimulatedNode node : cluster.nodes) {
+                if (cluster.copies().stream().map(cluster::host).anyMatch(node.host::equals)) {
+                    outside.after(0, node::kill);
+                    outside.after(behind.contains(node.host) ? 12_000 : 16_000, node::start);
+                }
             }
+            outside.after(0, () -> cluster.addNode(false));
         }
+    }
+
+    private boolean needsGarbage(ShardRouting copy) {
+        List<String> recorded = simulation
+                .bucket
+                .recordedFiles(cluster.masters.state())
+                .map(file -> file.getLocation().getBlob())
+                .toList();
+        return cluster.committedSegments(copy).stream()
+                .anyMatch(file -> file.hasLocation()
+                        && !recorded.contains(file.getLocation().getBlob()));
     }
 
     /**

@@ -54,9 +54,6 @@ final class ScheduledEngine {
         while (method.getName().equals("close") && !merges.isEmpty()) {
             time.sleep(10); // the engine would wait in native code
         }
-        if (method.getName().equals("write")) {
-            requireBlobs((WriteBatch) arguments[0]);
-        }
         try {
             Object result = method.invoke(engine, arguments);
             switch (method.getName()) {
@@ -71,18 +68,6 @@ final class ScheduledEngine {
             return result;
         } catch (InvocationTargetException e) {
             throw e.getCause();
-        }
-    }
-
-    /** The cache would hide that the current primary needs a blob that is gone. */
-    private void requireBlobs(WriteBatch batch) {
-        SimulatedCluster cluster = MachineHooks.node().cluster;
-        if (Simulation.current().usesBucket
-                && cluster.keepsPromises()
-                && batch.getPrimaryTerm() == cluster.index().getPrimaryTerms(shard)) {
-            Simulation.current()
-                    .bucket
-                    .requireBlobs(engine.describe().getSegmentsList().stream(), "a primary needs a swept blob");
         }
     }
 

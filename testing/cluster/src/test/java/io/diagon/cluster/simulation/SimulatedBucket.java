@@ -8,7 +8,6 @@ import io.diagon.datanode.settings.DataNodeSettings;
 import io.diagon.engine.ViewFiles;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.snapshot.Repository;
-import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.protocol.view.ViewFile;
 import io.diagon.storage.BlobStore;
 import io.diagon.storage.FileBlobStore;
@@ -23,8 +22,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A real directory of blobs, whose requests stall and fail. A request that fails may still take effect. */
@@ -106,26 +103,14 @@ final class SimulatedBucket {
 
     /** The product deletes no blob of a recorded manifest. */
     void requireRecordedBlobs(ClusterState state) {
-        requireBlobs(recordedFiles(state), "a recorded blob is missing");
-    }
-
-    void requireBlobs(Stream<ViewFile> files, String violation) {
-        files.filter(ViewFile::hasLocation)
+        recordedFiles(state)
                 .map(file -> file.getLocation().getBlob())
                 .distinct()
                 .forEach(blob -> Invariant.require(
                         Files.exists(root.resolve(blob))
                                 || Simulation.current().damage.concerns(blob),
-                        violation,
+                        "a recorded blob is missing",
                         blob));
-    }
-
-    /** The blobs of the segments that a shard's recorded manifest names. */
-    Set<String> segmentBlobs(ShardUpload upload) {
-        return filesOfManifests.getOrDefault(upload.getManifest(), List.of()).stream()
-                .filter(file -> file.getName().endsWith(".seg"))
-                .map(file -> file.getLocation().getBlob())
-                .collect(Collectors.toSet());
     }
 
     /** The recorded manifests themselves, and their files. */

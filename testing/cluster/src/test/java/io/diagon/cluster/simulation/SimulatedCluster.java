@@ -1,9 +1,12 @@
 package io.diagon.cluster.simulation;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.simulation.jvm.Scheduler;
 import io.diagon.cluster.simulation.jvm.SimulatedProcess;
+import io.diagon.datanode.shard.ShardStore;
+import io.diagon.engine.NativeShardEngine;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -12,6 +15,7 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.node.RefreshPolicy;
+import io.diagon.protocol.view.ViewFile;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.Setting;
@@ -177,7 +181,9 @@ final class SimulatedCluster {
             invariants.forEach(invariant -> invariant.committed(before, after));
         }
         Simulation.current().bucket.requireRecordedBlobs(after);
-        before.indexByUuid(index().getUuid()).ifPresent(faults::onUploads);
+        before.indexByUuid(index().getUuid())
+                .filter(old -> !old.getUploadsMap().equals(index().getUploadsMap()))
+                .ifPresent(_ -> faults.onUpload());
         List<ShardRouting> earlier = before.shards(index().getUuid());
         for (ShardRouting copy : copies()) {
             if (!earlier.contains(copy)) {
@@ -209,6 +215,18 @@ final class SimulatedCluster {
                 .nodes()
                 .getOrDefault(copy.getNodeId(), Node.getDefaultInstance())
                 .getHost();
+    }
+
+    /** Those on the disk of an active primary or replica; empty for any other copy. */
+    List<ViewFile> committedSegments(ShardRouting copy) {
+        if (copy.getSearchOnly() || !ShardCopies.isActive(copy)) {
+            return List.of();
+        }
+        return time.atomically(() -> {
+            ShardStore store = new ShardStore(Simulation.current().directory.resolve(host(copy)));
+            return NativeShardEngine.describeCommit(store.engine(ShardKey.of(shard(copy.getShard()))))
+                    .getSegmentsList();
+        });
     }
 
     String describe(ShardRouting copy) {

@@ -3,6 +3,8 @@ package io.diagon.cluster.simulation;
 import io.diagon.cluster.simulation.jvm.JdkHooks;
 import io.diagon.cluster.simulation.jvm.Scheduler;
 import io.diagon.cluster.simulation.jvm.SimulatedProcess;
+import io.diagon.protocol.node.RefreshPolicy;
+import io.diagon.settings.IndexSettings;
 import io.diagon.storage.DurableFiles;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
@@ -75,12 +77,13 @@ final class Simulation {
         cluster.faults.stop();
         network.setFaulty(false);
         bucket.setFaulty(false);
-        if (cluster.faults.awaitsSweep) {
-            time.sleep(15_000);
-        }
+
         cluster.nodes.forEach(SimulatedNode::start);
         damage.requireRepairOrReport(cluster);
         cluster.requireRecovery();
+        if (usesBucket && time.chance(200)) {
+            mergeRemoteSegments(cluster);
+        }
         count(
                 "acknowledged writes",
                 cluster.shards()
@@ -90,6 +93,17 @@ final class Simulation {
         if (usesBucket && clusters.size() == 1 && time.chance(200)) {
             requireSweep(cluster);
         }
+    }
+
+    /** Under faults, few segments live long enough to leave the disk before their merge. */
+    private void mergeRemoteSegments(SimulatedCluster cluster) {
+        cluster.set(IndexSettings.DATA_LOCALITY, "partial");
+        time.sleep(7000);
+        for (int segment = 0; segment < 12; segment++) {
+            cluster.clients.write(cluster.masters.state(), 0, RefreshPolicy.IMMEDIATE);
+        }
+        time.sleep(5000);
+        cluster.requireRecovery();
     }
 
     /** The blobs of a deleted index go, unless a snapshot may name them. */
