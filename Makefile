@@ -119,6 +119,11 @@ images: build
 	scripts/prerequisites unzip
 	scripts/images $(IMAGES)
 
+# Writes the pages and manifests that come from declarations in the code. Needs `scripts/build --tests`
+generate:
+	scripts/maven --quiet test -Dnative.skip=true -Dchecks.skip -Dtests.unused=false -Dgenerated.write=true \
+	  -Dtest=$$(git grep --untracked -l 'GeneratedFile\.check' -- '*Test.java' | xargs basename -s .java | paste -sd,)
+
 format:
 	scripts/prerequisites $(CLANG_FORMAT)
 	scripts/maven spotless:apply

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.http;
 
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.testing.GeneratedFile;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -12,13 +13,13 @@ final class EndpointsPage {
     private static final String HEAD = """
     # Endpoints
 
-    <!-- Generated from the routes in the code: %s -->
+    %s
 
     These are all routes of the REST API, by the permission that they need. OpenSearch's documentation describes their bodies. A path that begins with
     `[/{index}]` stands for both forms. The routes of `_plugins/_security` exist only with [security](../guides/security.md).
 
     Every route takes %s, and some take [parameters without effect](parameters.md).
-    """.formatted(ParametersPage.COMMAND, names(GlobalParameters.ALL.parameters()));
+    """.formatted(GeneratedFile.NOTICE, names(GlobalParameters.ALL.parameters()));
 
     private EndpointsPage() {}
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.coordinator.CoordinatorApplication;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.testing.Certificates;
+import io.diagon.testing.GeneratedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,12 +87,6 @@ class ParameterDeclarationsTest {
     }
 
     private static void assertPage(String name, String page) throws IOException {
-        Path file = Path.of("../docs/reference", name);
-        if (Boolean.getBoolean("parameters.write")) {
-            Files.writeString(file, page);
-        }
-        assertThat(Files.readString(file))
-                .as("write %s anew with: %s", file, ParametersPage.COMMAND)
-                .isEqualTo(page);
+        GeneratedFile.check(Path.of("docs/reference", name), page);
     }
 }

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.http;
 
+import io.diagon.testing.GeneratedFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,20 +12,18 @@ import java.util.stream.Collectors;
 
 /** Generates {@code docs/reference/parameters.md} from the declarations of the routes. */
 final class ParametersPage {
-    static final String COMMAND = "mvn -pl coordinator-service -am test -Dnative.skip=true -Dtests.unused=false"
-            + " -Dtest=ParameterDeclarationsTest -Dparameters.write=true";
 
     private static final String HEAD = """
             # URL parameters without effect
 
-            <!-- Generated from the declarations in the code: %s -->
+            %s
 
             A route reads a URL parameter, or rejects it with status 400. The parameters on this page are the exceptions: clients of OpenSearch send them,
             so Diagon Search accepts them with any value, and they change nothing. A path that begins with `[/{index}]` stands for both forms.
 
             | Parameter | Why it has no effect | Routes |
             |---|---|---|
-            """.formatted(COMMAND);
+            """.formatted(GeneratedFile.NOTICE);
 
     private ParametersPage() {}
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import com.marcnuri.helm.TemplateCommand;
+import io.diagon.testing.GeneratedFile;
 import io.diagon.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,7 +87,7 @@ class ChartRenderTest {
         boolean oldest = render.kubernetes().equals(Render.KUBERNETES.getFirst())
                 && render.name().equals("default");
         if (newest || oldest) {
-            ChartFiles.checkGenerated(
+            GeneratedFile.check(
                     ChartFiles.GOLDEN.resolve(render.name() + "-" + render.kubernetes() + ".yaml"),
                     render.withoutLong(20_000));
         }
@@ -115,7 +116,7 @@ class ChartRenderTest {
                 .contains("Job")
                 .doesNotContain("Secret");
         assertThat(manifests).doesNotContain("helm.sh", "was/hook", "managed-by");
-        ChartFiles.checkGenerated(Repository.ROOT.resolve("k8s").resolve(file), manifests);
+        GeneratedFile.check(Repository.ROOT.resolve("k8s").resolve(file), manifests);
     }
 
     private static String plain(String document) {

@@ -2,6 +2,7 @@ package io.diagon.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.GeneratedFile;
 import io.diagon.testing.Repository;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -32,7 +33,7 @@ class ValuesTableTest {
         Path file = Repository.CHART.resolve("README.md");
         String readme = Repository.read(file);
         assertThat(readme).contains(BEGIN, END);
-        ChartFiles.checkGenerated(
+        GeneratedFile.check(
                 file,
                 readme.substring(0, readme.indexOf(BEGIN) + BEGIN.length())
                         + ofChart().markdown()

@@ -14,39 +14,39 @@ final class Addresses {
 
     private Addresses() {}
 
-    static void define(Functions table) {
-        add(
-                table,
-                "ip",
-                1,
-                Type.KEYWORD,
-                call -> Buckets.each(call, value -> InetAddresses.toAddrString(address(value))));
+    static void define(Functions.Chapter table) {
+        table.function("ip(text)", Type.KEYWORD)
+                .example("ip('0:0:0:0:0:0:0:1')", "::1")
+                .body(checked(call -> Buckets.each(call, value -> InetAddresses.toAddrString(address(value)))));
         // These texts have the order of the addresses.
-        add(table, "key of ip", 1, Type.KEYWORD, call -> Buckets.each(call, value -> key(address(value))));
-        add(
-                table,
-                "ip of key",
-                1,
-                Type.KEYWORD,
-                call -> InetAddresses.toAddrString(address(call.text(0).replaceAll("(....)(?!$)", "$1:"))));
-        add(table, "cidrmatch", 2, Type.BOOLEAN, call -> {
-            Tuple<InetAddress, Integer> network = InetAddresses.parseCidr(call.text(1));
-            BigInteger first = new BigInteger(key(network.v1()), 16);
-            int hostBits = Byte.SIZE * network.v1().getAddress().length - network.v2();
-            return Conditions.any(
-                    call,
-                    value -> new BigInteger(key(address(value)), 16).xor(first).bitLength() <= hostBits);
-        });
+        table.function("key of ip(address)", Type.KEYWORD)
+                .body(checked(call -> Buckets.each(call, value -> key(address(value)))));
+        table.function("ip of key(key)", Type.KEYWORD)
+                .body(checked(
+                        call -> InetAddresses.toAddrString(address(call.text(0).replaceAll("(....)(?!$)", "$1:")))));
+        table.function("cidrmatch(address, network)", Type.BOOLEAN)
+                .example("cidrmatch('10.1.2.3', '10.0.0.0/8')", "true")
+                .body(checked(call -> {
+                    Tuple<InetAddress, Integer> network = InetAddresses.parseCidr(call.text(1));
+                    BigInteger first = new BigInteger(key(network.v1()), 16);
+                    int hostBits = Byte.SIZE * network.v1().getAddress().length - network.v2();
+                    return Conditions.any(
+                            call,
+                            value -> new BigInteger(key(address(value)), 16)
+                                            .xor(first)
+                                            .bitLength()
+                                    <= hostBits);
+                }));
     }
 
-    private static void add(Functions table, String name, int arguments, Type type, Scalar.Body body) {
-        table.add(name, arguments, arguments, type, call -> {
+    private static Scalar.Body checked(Scalar.Body body) {
+        return call -> {
             try {
                 return body.apply(call);
             } catch (IllegalArgumentException malformed) {
                 throw Values.invalid(String.valueOf(malformed.getMessage()));
             }
-        });
+        };
     }
 
     private static InetAddress address(Object value) {

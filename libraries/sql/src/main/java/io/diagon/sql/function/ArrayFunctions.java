@@ -35,59 +35,48 @@ public final class ArrayFunctions {
                                 && call.getOperands().size() == 3));
     }
 
-    static void define(Functions table) {
-        table.add(
-                "array",
-                0,
-                Functions.ANY_NUMBER,
-                types -> types.isEmpty() ? Type.KEYWORD : Type.widest(types),
-                true,
-                call -> collect(IntStream.range(0, call.size()).mapToObj(call::orNull)));
-        table.add("mvappend", 1, Functions.ANY_NUMBER, ArrayFunctions::mixed, true, call -> {
-            List<?> values =
-                    collect(call.from(0)).stream().filter(Objects::nonNull).toList();
-            return values.isEmpty() ? null : values;
-        });
-        table.add(
-                "array_length, mvcount",
-                1,
-                1,
-                Type.INTEGER,
-                call -> call.list(0).size());
-        table.add("mvjoin", 2, 2, Type.KEYWORD, call -> TextFunctions.join(call.text(1), present(call)));
-        table.add(
-                "mvdedup",
-                1,
-                1,
-                List::getFirst,
-                false,
-                call -> present(call).distinct().toList());
-        table.add(
-                "split",
-                2,
-                2,
-                Type.KEYWORD,
-                call -> collect(
+    static void define(Functions.Chapter table) {
+        table.function("array(...)", types -> types.isEmpty() ? Type.KEYWORD : Type.widest(types))
+                .takingNulls()
+                .pplExample("array(1, 2)", "[1,2]")
+                .body(call -> collect(IntStream.range(0, call.size()).mapToObj(call::orNull)));
+        table.function("mvappend(value, ...)", ArrayFunctions::mixed)
+                .takingNulls()
+                .pplExample("mvappend(array(1, 2), 3)", "[1,2,3]")
+                .body(call -> {
+                    List<?> values = collect(call.from(0)).stream()
+                            .filter(Objects::nonNull)
+                            .toList();
+                    return values.isEmpty() ? null : values;
+                });
+        table.function("array_length, mvcount(array)", Type.INTEGER)
+                .pplExample("array_length(array(5, 6))", "2")
+                .body(call -> call.list(0).size());
+        table.function("mvjoin(array, separator)", Type.KEYWORD)
+                .pplExample("mvjoin(array('a', 'b'), '-')", "a-b")
+                .body(call -> TextFunctions.join(call.text(1), present(call)));
+        table.function("mvdedup(array)", List::getFirst)
+                .pplExample("mvdedup(array(2, 1, 2))", "[2,1]")
+                .body(call -> present(call).distinct().toList());
+        table.function("split(text, separator)", Type.KEYWORD)
+                .pplExample("split('a-b', '-')", "[\"a\",\"b\"]")
+                .body(call -> collect(
                         call.text(1).isEmpty()
                                 ? call.text(0).codePoints().mapToObj(Character::toString)
                                 : Splitter.on(Patterns.checked(call.text(1))).splitToStream(call.text(0))));
-        table.add(
-                "mvfind",
-                2,
-                2,
-                Type.INTEGER,
-                call -> positions(call)
+        table.function("mvfind(array, regex)", Type.INTEGER)
+                .pplExample("mvfind(array('ab', 'cd'), 'c.')", "1")
+                .body(call -> positions(call)
                         .filter(i -> holds(call, i))
                         .boxed()
                         .findFirst()
                         .orElse(null));
-        table.add("mvindex", 2, 3, List::getFirst, false, ArrayFunctions::slice);
-        table.add(
-                "mvzip",
-                2,
-                3,
-                Type.KEYWORD,
-                call -> collect(positions(call)
+        table.function("mvindex(array, first, last?)", List::getFirst)
+                .pplExample("mvindex(array(5, 6, 7), 1, -1)", "[6,7]")
+                .body(ArrayFunctions::slice);
+        table.function("mvzip(array, other, separator?)", Type.KEYWORD)
+                .pplExample("mvzip(array('a'), array('b'), '=')", "[\"a=b\"]")
+                .body(call -> collect(positions(call)
                         .limit(call.list(1).size())
                         .mapToObj(i -> TextFunctions.join(
                                 call.size() > 2 ? call.text(2) : ",",
@@ -95,41 +84,36 @@ public final class ArrayFunctions {
                                                 call.list(0).get(i),
                                                 call.list(1).get(i))
                                         .filter(Objects::nonNull)))));
-        table.add("forall", 2, 2, Type.BOOLEAN, call -> positions(call).allMatch(i -> holds(call, i)));
-        table.add("exists", 2, 2, Type.BOOLEAN, call -> positions(call).anyMatch(i -> holds(call, i)));
-        table.add(
-                "filter",
-                2,
-                2,
-                List::getFirst,
-                false,
-                call -> positions(call)
+        table.function("forall(array, lambda)", Type.BOOLEAN)
+                .pplExample("forall(array(1, 2), x -> x > 1)", "false")
+                .body(call -> positions(call).allMatch(i -> holds(call, i)));
+        table.function("exists(array, lambda)", Type.BOOLEAN)
+                .pplExample("exists(array(1, 2), x -> x > 1)", "true")
+                .body(call -> positions(call).anyMatch(i -> holds(call, i)));
+        table.function("filter(array, lambda)", List::getFirst)
+                .pplExample("filter(array(1, 2), x -> x > 1)", "[2]")
+                .body(call -> positions(call)
                         .filter(i -> holds(call, i))
                         .mapToObj(call.list(0)::get)
                         .toList());
-        table.add(
-                "transform",
-                2,
-                2,
-                List::getLast,
-                false,
-                call -> collect(positions(call)
+        table.function("transform(array, lambda)", List::getLast)
+                .pplExample("transform(array(1, 2), x -> x * 10)", "[10,20]")
+                .body(call -> collect(positions(call)
                         .mapToObj(i -> call.lambda(1).apply(call.list(0).get(i), (long) i))));
-        table.add("reduce", 3, 4, List::getLast, true, call -> {
-            Object result = call.orNull(1);
-            for (Object value : call.list(0)) {
-                result = call.lambda(2).apply(result, value);
-            }
-            return call.orNull(0) == null
-                    ? null
-                    : call.size() > 3 ? call.lambda(3).apply(result, null) : result;
-        });
-        table.add(
-                "weighted average",
-                1,
-                1,
-                Type.DOUBLE,
-                call -> positions(call)
+        table.function("reduce(array, start, lambda, finish?)", List::getLast)
+                .takingNulls()
+                .pplExample("reduce(array(1, 2), 10, (total, x) -> total + x)", "13")
+                .body(call -> {
+                    Object result = call.orNull(1);
+                    for (Object value : call.list(0)) {
+                        result = call.lambda(2).apply(result, value);
+                    }
+                    return call.orNull(0) == null
+                            ? null
+                            : call.size() > 3 ? call.lambda(3).apply(result, null) : result;
+                });
+        table.function("weighted average(array)", Type.DOUBLE)
+                .body(call -> positions(call)
                                 .mapToDouble(i ->
                                         (i + 1) * Values.toDouble(call.list(0).get(i)))
                                 .sum()
@@ -137,20 +121,12 @@ public final class ArrayFunctions {
         // Any text is above any number.
         Comparator<Object> order =
                 Comparator.comparing(String.class::isInstance).thenComparing(Values::compare);
-        table.add(
-                "max of",
-                1,
-                Functions.ANY_NUMBER,
-                ArrayFunctions::mixed,
-                true,
-                call -> call.from(0).max(order).orElse(null));
-        table.add(
-                "min of",
-                1,
-                Functions.ANY_NUMBER,
-                ArrayFunctions::mixed,
-                true,
-                call -> call.from(0).min(order).orElse(null));
+        table.function("max of(value, ...)", ArrayFunctions::mixed)
+                .takingNulls()
+                .body(call -> call.from(0).max(order).orElse(null));
+        table.function("min of(value, ...)", ArrayFunctions::mixed)
+                .takingNulls()
+                .body(call -> call.from(0).min(order).orElse(null));
     }
 
     /** Numbers stay numbers beside texts. */

@@ -41,44 +41,30 @@ public final class Buckets {
 
     private Buckets() {}
 
-    static void define(Functions table) {
-        // The arguments are a value, a width and a unit, which is empty for numbers.
-        table.add(
-                "span",
-                3,
-                3,
-                types -> types.getFirst().isNumeric() ? types.getFirst().widest(types.get(1)) : types.getFirst(),
-                false,
-                call -> each(
+    static void define(Functions.Chapter table) {
+        // The unit is empty for numbers.
+        table.function(
+                        "span(value, width, unit)",
+                        types ->
+                                types.getFirst().isNumeric() ? types.getFirst().widest(types.get(1)) : types.getFirst())
+                .example("span(timestamp('2024-02-15 10:20:30'), 6, 'h')", "2024-02-15 06:00:00")
+                .body(call -> each(
                         call,
                         value -> call.text(2).isEmpty()
                                 ? floor(value, call.get(1))
                                 : floor(Times.toTimestamp(value), call.whole(1), call.text(2))));
-        table.add(
-                "span from",
-                4,
-                4,
-                Type.TIMESTAMP,
-                call -> each(
+        table.function("span from(time, width, unit, origin)", Type.TIMESTAMP)
+                .body(call -> each(
                         call, value -> floor(Times.toTimestamp(value), call.whole(1), call.text(2), call.time(3))));
-        table.add(
-                "bin of",
-                2,
-                2,
-                Type.KEYWORD,
-                call -> each(call, value -> {
+        table.function("bin of(number, width)", Type.KEYWORD)
+                .body(call -> each(call, value -> {
                     BigDecimal width = decimal(call.get(1));
                     BigDecimal start =
                             decimal(value).divide(width, 0, RoundingMode.FLOOR).multiply(width);
                     return start.toPlainString() + "-" + start.add(width).toPlainString();
                 }));
-        // The arguments are a value, a factor and a base.
-        table.add(
-                "logarithmic bin of",
-                3,
-                3,
-                Type.KEYWORD,
-                call -> each(call, value -> {
+        table.function("logarithmic bin of(number, factor, base)", Type.KEYWORD)
+                .body(call -> each(call, value -> {
                     double number = Values.toDouble(value);
                     DoubleUnaryOperator bound = exponent -> call.real(1) * Math.pow(call.real(2), exponent);
                     double nearest = Math.rint(Math.log(number / call.real(1)) / Math.log(call.real(2)));

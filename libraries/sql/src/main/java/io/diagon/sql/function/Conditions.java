@@ -4,7 +4,6 @@ import io.diagon.sql.value.JsonValues;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -17,115 +16,71 @@ import org.jspecify.annotations.Nullable;
 final class Conditions {
     private Conditions() {}
 
-    static void define(Functions table) {
-        Map.<String, IntPredicate>of(
-                        "=",
-                        sign -> sign == 0,
-                        "<",
-                        sign -> sign < 0,
-                        "<=",
-                        sign -> sign <= 0,
-                        ">",
-                        sign -> sign > 0,
-                        ">=",
-                        sign -> sign >= 0)
-                .forEach((name, holds) -> table.add(
-                        name,
-                        2,
-                        2,
-                        Type.BOOLEAN,
-                        call -> any(call, value -> holds.test(Values.compare(value, call.get(1))))));
-        table.add(
-                "between",
-                3,
-                3,
-                Type.BOOLEAN,
-                call -> any(
+    static void define(Functions.Chapter table) {
+        table.function("=(a, b)", Type.BOOLEAN).body(comparison(sign -> sign == 0));
+        table.function("<(a, b)", Type.BOOLEAN).body(comparison(sign -> sign < 0));
+        table.function("<=(a, b)", Type.BOOLEAN).body(comparison(sign -> sign <= 0));
+        table.function(">(a, b)", Type.BOOLEAN).body(comparison(sign -> sign > 0));
+        table.function(">=(a, b)", Type.BOOLEAN).body(comparison(sign -> sign >= 0));
+        table.function("between(value, low, high)", Type.BOOLEAN)
+                .example("2 BETWEEN 1 AND 3", "true")
+                .body(call -> any(
                         call,
                         value -> Values.compare(value, call.get(1)) >= 0 && Values.compare(value, call.get(2)) <= 0));
-        table.add("in", 2, Functions.ANY_NUMBER, _ -> Type.BOOLEAN, true, Conditions::in);
-        table.add(
-                "like",
-                2,
-                2,
-                Type.BOOLEAN,
-                call -> any(call, value -> Patterns.like(Values.toText(value), call.text(1))));
-        table.add(
-                "like with case",
-                2,
-                2,
-                Type.BOOLEAN,
-                call -> any(call, value -> Patterns.likeWithCase(Values.toText(value), call.text(1))));
-        table.add(
-                "regexp_match, regex_match",
-                2,
-                2,
-                Type.BOOLEAN,
-                call -> any(
+        table.function("in(value, candidate, ...)", Type.BOOLEAN)
+                .takingNulls()
+                .example("2 IN (1, 2)", "true")
+                .body(Conditions::in);
+        table.function("like(text, pattern)", Type.BOOLEAN)
+                .example("'Oslo' LIKE 'o_l%'", "true")
+                .body(call -> any(call, value -> Patterns.like(Values.toText(value), call.text(1))));
+        table.function("like with case(text, pattern)", Type.BOOLEAN)
+                .body(call -> any(call, value -> Patterns.likeWithCase(Values.toText(value), call.text(1))));
+        table.function("regexp_match, regex_match(text, regex)", Type.BOOLEAN)
+                .example("regexp_match('Oslo', 's.o')", "true")
+                .body(call -> any(
                         call,
                         value -> Patterns.matcher(call.text(1), Values.toText(value))
                                 .find()));
-        table.add(
-                "isblank",
-                1,
-                1,
-                _ -> Type.BOOLEAN,
-                true,
-                call -> call.list(0).stream()
+        table.function("isblank(text)", Type.BOOLEAN)
+                .takingNulls()
+                .example("isblank(' ')", "true")
+                .body(call -> call.list(0).stream()
                         .allMatch(value -> value == null || value.toString().isBlank()));
-        table.add(
-                "isempty",
-                1,
-                1,
-                _ -> Type.BOOLEAN,
-                true,
-                call -> call.list(0).stream().allMatch(value -> value == null || value.equals("")));
-        table.add(
-                "regexp",
-                2,
-                2,
-                Type.INTEGER,
-                call -> any(
+        table.function("isempty(text)", Type.BOOLEAN)
+                .takingNulls()
+                .example("isempty(' ')", "false")
+                .body(call -> call.list(0).stream().allMatch(value -> value == null || value.equals("")));
+        table.function("regexp(text, regex)", Type.INTEGER)
+                .example("'Oslo' REGEXP 'O.*'", "1")
+                .body(call -> any(
                         call,
                         value -> Patterns.matcher(call.text(1), Values.toText(value))
                                 .matches()));
-        table.add(
-                "xor",
-                2,
-                Functions.ANY_NUMBER,
-                Type.BOOLEAN,
-                call -> call.from(0).filter(Values::toBoolean).count() % 2 == 1);
-        table.add(
-                "coalesce, ifnull",
-                1,
-                Functions.ANY_NUMBER,
-                Type::widest,
-                true,
-                call -> call.from(0).findFirst().orElse(null));
-        table.add(
-                "nullif",
-                2,
-                2,
-                List::getFirst,
-                true,
-                call -> call.from(0).count() == 2 && Values.compare(call.get(0), call.get(1)) == 0
+        table.function("xor(a, b, ...)", Type.BOOLEAN)
+                .example("true XOR true", "false")
+                .body(call -> call.from(0).filter(Values::toBoolean).count() % 2 == 1);
+        table.function("coalesce, ifnull(value, ...)", Type::widest)
+                .takingNulls()
+                .example("coalesce(NULL, 2)", "2")
+                .body(call -> call.from(0).findFirst().orElse(null));
+        table.function("nullif(a, b)", List::getFirst)
+                .takingNulls()
+                .example("nullif(2, 2)", "null")
+                .body(call -> call.from(0).count() == 2 && Values.compare(call.get(0), call.get(1)) == 0
                         ? null
                         : call.orNull(0));
-        table.add(
-                "greatest",
-                1,
-                Functions.ANY_NUMBER,
-                Type::widest,
-                false,
-                call -> call.from(0).max(Values::compare).orElseThrow());
-        table.add(
-                "least",
-                1,
-                Functions.ANY_NUMBER,
-                Type::widest,
-                false,
-                call -> call.from(0).min(Values::compare).orElseThrow());
-        table.add("member of", 2, 2, Type.STRUCT, call -> JsonValues.at(call.get(0), call.text(1)));
+        table.function("greatest(value, ...)", Type::widest)
+                .example("greatest(1, 3, 2)", "3")
+                .body(call -> call.from(0).max(Values::compare).orElseThrow());
+        table.function("least(value, ...)", Type::widest)
+                .example("least(2, 1, 3)", "1")
+                .body(call -> call.from(0).min(Values::compare).orElseThrow());
+        table.function("member of(object, path)", Type.STRUCT).body(call -> JsonValues.at(call.get(0), call.text(1)));
+    }
+
+    private static Scalar.Body comparison(IntPredicate holds) {
+        return call -> any(call, value -> holds.test(Values.compare(value, call.get(1))));
     }
 
     static boolean any(Arguments call, Predicate<Object> holds) {

@@ -28,65 +28,51 @@ final class Conversions {
 
     private Conversions() {}
 
-    static void define(Functions table) {
-        table.add(
-                "number or null",
-                1,
-                1,
-                Type.STRUCT,
-                call -> call.get(0) instanceof List ? call.get(0) : number(call.text(0)));
-        table.add(
-                "tonumber",
-                1,
-                2,
-                Type.DOUBLE,
-                call -> call.small(1, 10) == 10
+    static void define(Functions.Chapter table) {
+        for (Type type : Type.values()) {
+            table.function("to " + type + "(value)", type)
+                    .body(call -> type == Type.INTEGER
+                            ? Buckets.each(call, value -> Math.toIntExact(Values.toLong(value)))
+                            : call.get(0));
+        }
+        table.function("number or null(value)", Type.STRUCT)
+                .body(call -> call.get(0) instanceof List ? call.get(0) : number(call.text(0)));
+        table.function("tonumber(text, base?)", Type.DOUBLE)
+                .example("tonumber('ff', 16)", "255.0")
+                .body(call -> call.small(1, 10) == 10
                         ? number(call.text(0))
                         : (Object) Long.parseLong(call.text(0), call.small(1, 10)));
-        table.add(
-                "tostring",
-                1,
-                2,
-                Type.KEYWORD,
-                call -> call.size() == 2
+        table.function("tostring(value, format?)", Type.KEYWORD)
+                .example("tostring(3661, 'duration')", "01:01:01")
+                .body(call -> call.size() == 2
                         ? format(call)
                         : call.get(0) instanceof Boolean ? call.text(0).toUpperCase(Locale.ROOT) : call.get(0));
-        table.add("strftime", 2, 2, Type.KEYWORD, call -> {
-            LocalDateTime time = call.get(0) instanceof Number || number(call.text(0)) != null
-                    ? Times.ofMillis(0)
-                            .plus(DateFunctions.seconds(
-                                    call.real(0) / (Math.abs(call.real(0)) < MAX_SECONDS ? 1 : 1000)))
-                    : call.time(0);
-            return DateFormats.format(time, toMySql(call.text(1), time));
-        });
-        table.add(
-                "convert mktime",
-                2,
-                2,
-                Type.DOUBLE,
-                call -> (call.get(0) instanceof LocalDateTime time
+        table.function("strftime(time, format)", Type.KEYWORD)
+                .example("strftime(86400, '%F')", "1970-01-02")
+                .body(call -> {
+                    LocalDateTime time = call.get(0) instanceof Number || number(call.text(0)) != null
+                            ? Times.ofMillis(0)
+                                    .plus(DateFunctions.seconds(
+                                            call.real(0) / (Math.abs(call.real(0)) < MAX_SECONDS ? 1 : 1000)))
+                            : call.time(0);
+                    return DateFormats.format(time, toMySql(call.text(1), time));
+                });
+        table.function("convert mktime(time, format)", Type.DOUBLE)
+                .body(call -> (call.get(0) instanceof LocalDateTime time
                                 ? time
                                 : DateFormats.parse(call.text(0), toMySql(call.text(1), Times.ofMillis(0))))
                         .toEpochSecond(ZoneOffset.UTC));
-        table.add(
-                "convert auto",
-                1,
-                1,
-                Type.DOUBLE,
-                call -> MEMORY.matcher(call.text(0).strip()).matches()
+        table.function("convert auto(text)", Type.DOUBLE)
+                .body(call -> MEMORY.matcher(call.text(0).strip()).matches()
                         ? kilobytes(call.text(0))
                         : lenient(call.text(0)));
-        table.add("convert num", 1, 1, Type.DOUBLE, call -> lenient(call.text(0)));
-        table.add(
-                "convert rmcomma",
-                1,
-                1,
-                Type.DOUBLE,
-                call -> number(call.text(0).replace(",", "")));
-        table.add("convert rmunit", 1, 1, Type.DOUBLE, call -> leading(call.text(0)));
-        table.add("convert memk", 1, 1, Type.DOUBLE, call -> kilobytes(call.text(0)));
-        table.add("convert dur2sec", 1, 1, Type.DOUBLE, call -> seconds(HOURS, call.text(0)));
-        table.add("convert mstime", 1, 1, Type.DOUBLE, call -> seconds(MINUTES, call.text(0)));
+        table.function("convert num(text)", Type.DOUBLE).body(call -> lenient(call.text(0)));
+        table.function("convert rmcomma(text)", Type.DOUBLE)
+                .body(call -> number(call.text(0).replace(",", "")));
+        table.function("convert rmunit(text)", Type.DOUBLE).body(call -> leading(call.text(0)));
+        table.function("convert memk(text)", Type.DOUBLE).body(call -> kilobytes(call.text(0)));
+        table.function("convert dur2sec(text)", Type.DOUBLE).body(call -> seconds(HOURS, call.text(0)));
+        table.function("convert mstime(text)", Type.DOUBLE).body(call -> seconds(MINUTES, call.text(0)));
     }
 
     private static @Nullable Number number(String text) {

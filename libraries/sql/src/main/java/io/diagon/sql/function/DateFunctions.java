@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 
 /** The functions of dates and times, with the names and the rules of MySQL. All timestamps are in UTC. */
 final class DateFunctions {
@@ -33,155 +32,179 @@ final class DateFunctions {
 
     private DateFunctions() {}
 
-    static void define(Functions table) {
-        part(table, "year", LocalDateTime::getYear);
-        part(table, "quarter", time -> time.get(IsoFields.QUARTER_OF_YEAR));
-        part(table, "month, month_of_year", LocalDateTime::getMonthValue);
-        part(table, "day, dayofmonth, day_of_month", LocalDateTime::getDayOfMonth);
-        part(table, "dayofweek, day_of_week", time -> time.getDayOfWeek().getValue() % 7 + 1);
-        part(table, "weekday", time -> time.getDayOfWeek().getValue() - 1);
-        part(table, "dayofyear, day_of_year", LocalDateTime::getDayOfYear);
-        part(table, "hour, hour_of_day", LocalDateTime::getHour);
-        part(table, "minute, minute_of_hour", LocalDateTime::getMinute);
-        part(table, "minute_of_day", time -> time.get(ChronoField.MINUTE_OF_DAY));
-        part(table, "second, second_of_minute", LocalDateTime::getSecond);
-        part(table, "microsecond", time -> time.get(ChronoField.MICRO_OF_SECOND));
-        table.add(
-                "week, weekofyear, week_of_year",
-                1,
-                2,
-                Type.INTEGER,
-                call -> DateFormats.week(call.time(0), call.small(1, 0)));
-        table.add(
-                "yearweek",
-                1,
-                2,
-                Type.INTEGER,
-                call -> 100 * DateFormats.weekYear(call.time(0), call.small(1, 0))
+    static void define(Functions.Chapter table) {
+        table.function("year(date)", Type.INTEGER)
+                .example("year('2024-02-15')", "2024")
+                .body(call -> call.time(0).getYear());
+        table.function("quarter(date)", Type.INTEGER)
+                .example("quarter('2024-02-15')", "1")
+                .body(call -> call.time(0).get(IsoFields.QUARTER_OF_YEAR));
+        table.function("month, month_of_year(date)", Type.INTEGER)
+                .example("month('2024-02-15')", "2")
+                .body(call -> call.time(0).getMonthValue());
+        table.function("day, dayofmonth, day_of_month(date)", Type.INTEGER)
+                .example("day('2024-02-15')", "15")
+                .body(call -> call.time(0).getDayOfMonth());
+        table.function("dayofweek, day_of_week(date)", Type.INTEGER)
+                .example("dayofweek('2024-02-15')", "5")
+                .body(call -> call.time(0).getDayOfWeek().getValue() % 7 + 1);
+        table.function("weekday(date)", Type.INTEGER)
+                .example("weekday('2024-02-15')", "3")
+                .body(call -> call.time(0).getDayOfWeek().getValue() - 1);
+        table.function("dayofyear, day_of_year(date)", Type.INTEGER)
+                .example("dayofyear('2024-02-15')", "46")
+                .body(call -> call.time(0).getDayOfYear());
+        table.function("hour, hour_of_day(time)", Type.INTEGER)
+                .example("hour('10:20:30')", "10")
+                .body(call -> call.time(0).getHour());
+        table.function("minute, minute_of_hour(time)", Type.INTEGER)
+                .example("minute('10:20:30')", "20")
+                .body(call -> call.time(0).getMinute());
+        table.function("minute_of_day(time)", Type.INTEGER)
+                .example("minute_of_day('10:20:30')", "620")
+                .body(call -> call.time(0).get(ChronoField.MINUTE_OF_DAY));
+        table.function("second, second_of_minute(time)", Type.INTEGER)
+                .example("second('10:20:30')", "30")
+                .body(call -> call.time(0).getSecond());
+        table.function("microsecond(time)", Type.INTEGER)
+                .example("microsecond('10:20:30.25')", "250000")
+                .body(call -> call.time(0).get(ChronoField.MICRO_OF_SECOND));
+        table.function("week, weekofyear, week_of_year(date, mode?)", Type.INTEGER)
+                .example("week('2024-02-15', 3)", "7")
+                .body(call -> DateFormats.week(call.time(0), call.small(1, 0)));
+        table.function("yearweek(date, mode?)", Type.INTEGER)
+                .example("yearweek('2024-02-15')", "202406")
+                .body(call -> 100 * DateFormats.weekYear(call.time(0), call.small(1, 0))
                         + DateFormats.week(call.time(0), call.small(1, 0) | 2));
-        table.add("extract", 2, 2, Type.LONG, call -> extract(call.text(0), call.time(1)));
-        table.add("dayname", 1, 1, Type.KEYWORD, call -> DateFormats.format(call.time(0), "%W"));
-        table.add("monthname", 1, 1, Type.KEYWORD, call -> DateFormats.format(call.time(0), "%M"));
-        table.add(
-                "date_format, time_format", 2, 2, Type.KEYWORD, call -> DateFormats.format(call.time(0), call.text(1)));
-        table.add("str_to_date", 2, 2, Type.TIMESTAMP, call -> DateFormats.parse(call.text(0), call.text(1)));
-        table.add("get_format", 2, 2, Type.KEYWORD, call -> DateFormats.standard(call.text(0), call.text(1)));
+        table.function("extract(unit, time)", Type.LONG)
+                .example("extract(YEAR_MONTH FROM '2024-02-15')", "202402")
+                .body(call -> extract(call.text(0), call.time(1)));
+        table.function("dayname(date)", Type.KEYWORD)
+                .example("dayname('2024-02-15')", "Thursday")
+                .body(call -> DateFormats.format(call.time(0), "%W"));
+        table.function("monthname(date)", Type.KEYWORD)
+                .example("monthname('2024-02-15')", "February")
+                .body(call -> DateFormats.format(call.time(0), "%M"));
+        table.function("date_format, time_format(time, format)", Type.KEYWORD)
+                .example("date_format('2024-02-15', '%d.%m.%Y')", "15.02.2024")
+                .body(call -> DateFormats.format(call.time(0), call.text(1)));
+        table.function("str_to_date(text, format)", Type.TIMESTAMP)
+                .example("str_to_date('15.02.2024', '%d.%m.%Y')", "2024-02-15 00:00:00")
+                .body(call -> DateFormats.parse(call.text(0), call.text(1)));
+        table.function("get_format(type, standard)", Type.KEYWORD)
+                .example("get_format(DATE, 'USA')", "%m.%d.%Y")
+                .body(call -> DateFormats.standard(call.text(0), call.text(1)));
         defineConversions(table);
         defineArithmetic(table);
     }
 
-    private static void part(Functions table, String names, ToIntFunction<LocalDateTime> part) {
-        table.add(names, 1, 1, Type.INTEGER, call -> part.applyAsInt(call.time(0)));
-    }
-
-    private static void defineConversions(Functions table) {
-        table.add("date", 1, 1, Type.DATE, call -> call.time(0));
-        table.add("time", 1, 1, Type.TIME, call -> call.time(0));
-        table.add(
-                "timestamp",
-                1,
-                2,
-                Type.TIMESTAMP,
-                call -> call.time(0).plusNanos(call.size() == 1 ? 0 : nanoOfDay(call, 1)));
-        table.add("datetime", 1, 2, Type.TIMESTAMP, call -> {
-            OffsetDateTime time = Times.parse(call.text(0));
-            return call.size() == 1
-                    ? time.toLocalDateTime()
-                    : time.atZoneSameInstant(zone(call.text(1))).toLocalDateTime();
-        });
-        table.add(
-                "convert_tz",
-                3,
-                3,
-                Type.TIMESTAMP,
-                call -> Times.parse(call.text(0))
+    private static void defineConversions(Functions.Chapter table) {
+        table.function("date(time)", Type.DATE)
+                .example("date('2024-02-15 10:20:30')", "2024-02-15")
+                .body(call -> call.time(0));
+        table.function("time(time)", Type.TIME)
+                .example("time('2024-02-15 10:20:30')", "10:20:30")
+                .body(call -> call.time(0));
+        table.function("timestamp(date, time?)", Type.TIMESTAMP)
+                .example("timestamp('2024-02-15', '10:20:30')", "2024-02-15 10:20:30")
+                .body(call -> call.time(0).plusNanos(call.size() == 1 ? 0 : nanoOfDay(call, 1)));
+        table.function("datetime(text, zone?)", Type.TIMESTAMP)
+                .example("datetime('2024-02-15 10:20:30+02:00', '+00:00')", "2024-02-15 08:20:30")
+                .body(call -> {
+                    OffsetDateTime time = Times.parse(call.text(0));
+                    return call.size() == 1
+                            ? time.toLocalDateTime()
+                            : time.atZoneSameInstant(zone(call.text(1))).toLocalDateTime();
+                });
+        table.function("convert_tz(time, from_zone, to_zone)", Type.TIMESTAMP)
+                .example("convert_tz('2024-02-15 10:20:30', '+00:00', '+02:00')", "2024-02-15 12:20:30")
+                .body(call -> Times.parse(call.text(0))
                         .atZoneSimilarLocal(zone(call.text(1)))
                         .withZoneSameInstant(zone(call.text(2)))
                         .toLocalDateTime());
-        table.add(
-                "makedate",
-                2,
-                2,
-                Type.DATE,
-                call -> call.real(0) < 0 || Math.round(call.real(1)) < 1
+        table.function("makedate(year, day_of_year)", Type.DATE)
+                .example("makedate(2024, 46)", "2024-02-15")
+                .body(call -> call.real(0) < 0 || Math.round(call.real(1)) < 1
                         ? null
                         : LocalDate.of(Times.fullYear(Math.toIntExact(Math.round(call.real(0)))), 1, 1)
                                 .plusDays(Math.round(call.real(1)) - 1));
-        table.add(
-                "maketime",
-                3,
-                3,
-                Type.TIME,
-                call -> call.real(2) < 0 || call.real(2) >= 60
+        table.function("maketime(hour, minute, second)", Type.TIME)
+                .example("maketime(10, 20, 30)", "10:20:30")
+                .body(call -> call.real(2) < 0 || call.real(2) >= 60
                         ? null
                         : LocalTime.of(
                                         Math.toIntExact(Math.round(call.real(0))),
                                         Math.toIntExact(Math.round(call.real(1))))
                                 .plus(seconds(call.real(2))));
-        table.add("from_days", 1, 1, Type.DATE, call -> YEAR_ZERO.plusDays(call.whole(0)));
-        table.add("to_days", 1, 1, Type.LONG, call -> ChronoUnit.DAYS.between(YEAR_ZERO, call.time(0)));
-        table.add("to_seconds", 1, 1, Type.LONG, call -> ChronoUnit.SECONDS.between(YEAR_ZERO, call.time(0)));
-        table.add("sec_to_time", 1, 1, Type.TIME, call -> LocalTime.MIDNIGHT.plus(seconds(call.real(0))));
-        table.add(
-                "time_to_sec",
-                1,
-                1,
-                Type.LONG,
-                call -> call.time(0).toLocalTime().toSecondOfDay());
-        table.add(
-                "unix_timestamp",
-                1,
-                1,
-                Type.DOUBLE,
-                call -> call.time(0).toEpochSecond(ZoneOffset.UTC)
+        table.function("from_days(days)", Type.DATE)
+                .example("from_days(719528)", "1970-01-01")
+                .body(call -> YEAR_ZERO.plusDays(call.whole(0)));
+        table.function("to_days(date)", Type.LONG)
+                .example("to_days('1970-01-01')", "719528")
+                .body(call -> ChronoUnit.DAYS.between(YEAR_ZERO, call.time(0)));
+        table.function("to_seconds(time)", Type.LONG)
+                .example("to_seconds('1970-01-01')", "62167219200")
+                .body(call -> ChronoUnit.SECONDS.between(YEAR_ZERO, call.time(0)));
+        table.function("sec_to_time(seconds)", Type.TIME)
+                .example("sec_to_time(3661)", "01:01:01")
+                .body(call -> LocalTime.MIDNIGHT.plus(seconds(call.real(0))));
+        table.function("time_to_sec(time)", Type.LONG)
+                .example("time_to_sec('01:01:01')", "3661")
+                .body(call -> call.time(0).toLocalTime().toSecondOfDay());
+        table.function("unix_timestamp(time)", Type.DOUBLE)
+                .example("unix_timestamp('1970-01-02')", "86400.0")
+                .body(call -> call.time(0).toEpochSecond(ZoneOffset.UTC)
                         + call.time(0).get(ChronoField.NANO_OF_SECOND) / 1e9);
-        table.add("from_unixtime", 1, 2, types -> types.size() == 1 ? Type.TIMESTAMP : Type.KEYWORD, false, call -> {
-            LocalDateTime time = Times.ofMillis(0).plus(seconds(call.real(0)));
-            return call.real(0) < 0 ? null : call.size() == 1 ? time : DateFormats.format(time, call.text(1));
-        });
+        table.function("from_unixtime(seconds, format?)", types -> types.size() == 1 ? Type.TIMESTAMP : Type.KEYWORD)
+                .example("from_unixtime(86400)", "1970-01-02 00:00:00")
+                .body(call -> {
+                    LocalDateTime time = Times.ofMillis(0).plus(seconds(call.real(0)));
+                    return call.real(0) < 0 ? null : call.size() == 1 ? time : DateFormats.format(time, call.text(1));
+                });
     }
 
-    private static void defineArithmetic(Functions table) {
+    private static void defineArithmetic(Functions.Chapter table) {
         // With a number of days, a date stays a date. With an interval, it becomes a timestamp.
         Function<List<Type>, Type> shifted =
                 types -> types.size() == 2 && types.getFirst() == Type.DATE ? Type.DATE : Type.TIMESTAMP;
-        table.add(
-                "date_add, adddate",
-                2,
-                3,
-                shifted,
-                false,
-                call -> call.time(0).plus(call.whole(1), unit(call.size() == 2 ? "day" : call.text(2))));
-        table.add(
-                "date_sub, subdate",
-                2,
-                3,
-                shifted,
-                false,
-                call -> call.time(0).minus(call.whole(1), unit(call.size() == 2 ? "day" : call.text(2))));
+        table.function("date_add, adddate(time, amount, unit?)", shifted)
+                .example("date_add('2024-02-15', INTERVAL 1 MONTH)", "2024-03-15 00:00:00")
+                .body(call -> call.time(0).plus(call.whole(1), unit(call.size() == 2 ? "day" : call.text(2))));
+        table.function("date_sub, subdate(time, amount, unit?)", shifted)
+                .example("date_sub(date('2024-02-15'), 15)", "2024-01-31")
+                .body(call -> call.time(0).minus(call.whole(1), unit(call.size() == 2 ? "day" : call.text(2))));
         Function<List<Type>, Type> clock = types -> types.getFirst() == Type.TIME ? Type.TIME : Type.TIMESTAMP;
-        table.add("addtime", 2, 2, clock, false, call -> call.time(0).plusNanos(nanoOfDay(call, 1)));
-        table.add("subtime", 2, 2, clock, false, call -> call.time(0).minusNanos(nanoOfDay(call, 1)));
-        table.add("timediff", 2, 2, Type.TIME, call -> call.time(0).minusNanos(nanoOfDay(call, 1)));
-        table.add("timestampadd", 3, 3, Type.TIMESTAMP, call -> call.time(2).plus(call.whole(1), unit(call.text(0))));
-        table.add("timestampdiff", 3, 3, Type.LONG, call -> unit(call.text(0)).between(call.time(1), call.time(2)));
-        table.add(
-                "datediff",
-                2,
-                2,
-                Type.LONG,
-                call -> ChronoUnit.DAYS.between(
+        table.function("addtime(time, duration)", clock)
+                .example("addtime(time('10:20:30'), '01:00:00')", "11:20:30")
+                .body(call -> call.time(0).plusNanos(nanoOfDay(call, 1)));
+        table.function("subtime(time, duration)", clock)
+                .example("subtime(time('10:20:30'), '01:00:00')", "09:20:30")
+                .body(call -> call.time(0).minusNanos(nanoOfDay(call, 1)));
+        table.function("timediff(end, start)", Type.TIME)
+                .example("timediff('10:20:30', '10:00:00')", "00:20:30")
+                .body(call -> call.time(0).minusNanos(nanoOfDay(call, 1)));
+        table.function("timestampadd(unit, amount, time)", Type.TIMESTAMP)
+                .example("timestampadd(HOUR, 2, '2024-02-15')", "2024-02-15 02:00:00")
+                .body(call -> call.time(2).plus(call.whole(1), unit(call.text(0))));
+        table.function("timestampdiff(unit, start, end)", Type.LONG)
+                .example("timestampdiff(HOUR, '2024-02-15', '2024-02-15 10:20:30')", "10")
+                .body(call -> unit(call.text(0)).between(call.time(1), call.time(2)));
+        table.function("datediff(end, start)", Type.LONG)
+                .example("datediff('2024-03-01', '2024-02-15')", "15")
+                .body(call -> ChronoUnit.DAYS.between(
                         call.time(1).toLocalDate(), call.time(0).toLocalDate()));
-        table.add("last_day", 1, 1, Type.DATE, call -> call.time(0).with(TemporalAdjusters.lastDayOfMonth()));
-        table.add("date_trunc", 2, 2, Type.TIMESTAMP, call -> truncate(call.time(1), unit(call.text(0))));
-        table.add(
-                "period_add",
-                2,
-                2,
-                Type.INTEGER,
-                call -> extract("year_month", period(call, 0).plusMonths(call.whole(1))));
-        table.add(
-                "period_diff", 2, 2, Type.INTEGER, call -> ChronoUnit.MONTHS.between(period(call, 1), period(call, 0)));
+        table.function("last_day(date)", Type.DATE)
+                .example("last_day('2024-02-15')", "2024-02-29")
+                .body(call -> call.time(0).with(TemporalAdjusters.lastDayOfMonth()));
+        table.function("date_trunc(unit, time)", Type.TIMESTAMP)
+                .example("date_trunc('month', '2024-02-15')", "2024-02-01 00:00:00")
+                .body(call -> truncate(call.time(1), unit(call.text(0))));
+        table.function("period_add(period, months)", Type.INTEGER)
+                .example("period_add(202411, 3)", "202502")
+                .body(call -> extract("year_month", period(call, 0).plusMonths(call.whole(1))));
+        table.function("period_diff(end, start)", Type.INTEGER)
+                .example("period_diff(202502, 202411)", "3")
+                .body(call -> ChronoUnit.MONTHS.between(period(call, 1), period(call, 0)));
     }
 
     private static long nanoOfDay(Arguments call, int position) {

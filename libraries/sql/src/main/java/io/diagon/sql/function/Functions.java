@@ -1,66 +1,69 @@
 package io.diagon.sql.function;
 
 import io.diagon.sql.value.Type;
-import io.diagon.sql.value.Values;
-import java.util.Collections;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/** The table of all scalar functions. */
+/** The table of all scalar functions. Immutable once the class is loaded. */
 public final class Functions {
-    static final int ANY_NUMBER = Integer.MAX_VALUE;
+    private static final List<Chapter> CHAPTERS = List.of(
+            chapter("Conditions", Conditions::define), chapter("Numbers", MathFunctions::define),
+            chapter("Texts", TextFunctions::define), chapter("Parts of texts", Extractions::define),
+            chapter("Dates and times", DateFunctions::define), chapter("Buckets", Buckets::define),
+            chapter("Arrays", ArrayFunctions::define), chapter("JSON", JsonFunctions::define),
+            chapter("Conversions", Conversions::define), chapter("IP addresses", Addresses::define));
 
-    private static final Functions TABLE = new Functions();
+    private static final Map<String, Scalar> BY_NAME = CHAPTERS.stream()
+            .flatMap(chapter -> chapter.functions.stream())
+            .flatMap(function -> function.names().stream().map(name -> Map.entry(name, function.scalar())))
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
-    private final Map<String, Scalar> byName = new HashMap<>();
+    /** The functions under one heading of the reference. */
+    public record Chapter(String title, List<FunctionDeclaration> functions) {
+        /** @param signature as {@link FunctionDeclaration} describes it */
+        FunctionDeclaration function(String signature, Type result) {
+            return function(signature, _ -> result);
+        }
 
-    private Functions() {
-        Conditions.define(this);
-        MathFunctions.define(this);
-        TextFunctions.define(this);
-        DateFunctions.define(this);
-        ArrayFunctions.define(this);
-        JsonFunctions.define(this);
-        Conversions.define(this);
-        Buckets.define(this);
-        Extractions.define(this);
-        Addresses.define(this);
-        for (Type type : Type.values()) {
-            add(
-                    "to " + type,
-                    1,
-                    1,
-                    type,
-                    call -> type == Type.INTEGER
-                            ? Buckets.each(call, value -> Math.toIntExact(Values.toLong(value)))
-                            : call.get(0));
+        /** @param result gets the types of the arguments */
+        FunctionDeclaration function(String signature, Function<List<Type>, Type> result) {
+            functions.add(new FunctionDeclaration(signature, result));
+            return functions.getLast();
         }
     }
 
-    public static Optional<Scalar> find(String name) {
-        return Optional.ofNullable(TABLE.byName.get(name));
+    private Functions() {}
+
+    private static Chapter chapter(String title, Consumer<Chapter> define) {
+        Chapter chapter = new Chapter(title, new ArrayList<>());
+        define.accept(chapter);
+        return new Chapter(title, List.copyOf(chapter.functions));
     }
 
+    /** All declarations, in the order of the reference. */
+    public static List<Chapter> chapters() {
+        return CHAPTERS;
+    }
+
+    /** @param name in lower case */
+    public static Optional<Scalar> find(String name) {
+        return Optional.ofNullable(BY_NAME.get(name));
+    }
+
+    /** For a name that the planner knows. */
     public static Scalar get(String name) {
         return find(name).orElseThrow();
     }
 
+    /** All names, sorted. */
     public static Set<String> names() {
-        return Collections.unmodifiableSet(TABLE.byName.keySet());
-    }
-
-    /** @param names with commas between them. Plans use the first */
-    void add(String names, int min, int max, Type result, Scalar.Body body) {
-        add(names, min, max, _ -> result, false, body);
-    }
-
-    void add(String names, int min, int max, Function<List<Type>, Type> result, boolean takesNulls, Scalar.Body body) {
-        List<String> all = List.of(names.split(", ", -1));
-        Scalar function = new Scalar(all.getFirst(), min, max, result, takesNulls, body);
-        all.forEach(name -> byName.put(name, function));
+        return new TreeSet<>(BY_NAME.keySet());
     }
 }

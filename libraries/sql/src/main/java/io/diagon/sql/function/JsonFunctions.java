@@ -28,65 +28,75 @@ final class JsonFunctions {
 
     private JsonFunctions() {}
 
-    static void define(Functions table) {
-        table.add(
-                "json_valid",
-                1,
-                1,
-                _ -> Type.BOOLEAN,
-                true,
-                call -> call.orNull(0) != null
+    static void define(Functions.Chapter table) {
+        table.function("json_valid(text)", Type.BOOLEAN)
+                .takingNulls()
+                .example("json_valid('[1,')", "false")
+                .body(call -> call.orNull(0) != null
                         && (parse(call.get(0)) != null || call.text(0).strip().equals("null")));
-        table.add("json", 1, 1, Type.KEYWORD, call -> parse(call.get(0)) == null ? null : call.get(0));
-        table.add(
-                "json_array",
-                0,
-                Functions.ANY_NUMBER,
-                _ -> Type.KEYWORD,
-                true,
-                call -> write(IntStream.range(0, call.size())
+        table.function("json(text)", Type.KEYWORD)
+                .example("json('[1]')", "[1]")
+                .body(call -> parse(call.get(0)) == null ? null : call.get(0));
+        table.function("json_array(...)", Type.KEYWORD)
+                .takingNulls()
+                .example("json_array(1, 'a')", "[1,\"a\"]")
+                .body(call -> write(IntStream.range(0, call.size())
                         .mapToObj(i -> plain(call.orNull(i)))
                         .toList()));
-        table.add("json_object", 0, Functions.ANY_NUMBER, _ -> Type.KEYWORD, true, call -> {
-            Map<String, @Nullable Object> object = new LinkedHashMap<>();
-            forPairs(call, 0, object::put);
-            return write(object);
-        });
-        table.add(
-                "json_array_length",
-                1,
-                1,
-                Type.INTEGER,
-                call -> parse(call.get(0)) instanceof List<?> array ? array.size() : null);
-        table.add(
-                "json elements", 1, 1, Type.STRUCT, call -> parse(call.get(0)) instanceof List<?> array ? array : null);
-        table.add(
-                "json_keys",
-                1,
-                1,
-                Type.KEYWORD,
-                call -> parse(call.get(0)) instanceof Map<?, ?> object ? write(object.keySet()) : null);
-        document(table, "json_extract", (root, call) -> {
-            List<?> found = call.from(1)
-                    .map(path -> JsonPath.parse(Values.toText(path)).read(root))
-                    .toList();
-            return found.size() == 1 ? found.getFirst() : found;
-        });
-        document(table, "json_delete", (root, call) -> {
-            call.from(1)
-                    .forEach(path -> JsonPath.parse(Values.toText(path))
-                            .find(root)
-                            .reversed()
-                            .forEach(JsonPath.Place::remove));
-            return root;
-        });
-        edit(table, "json_set", JsonPath.Place::set);
-        edit(table, "json_append", (place, value) -> append(place, Collections.singletonList(value)));
+        table.function("json_object(...)", Type.KEYWORD)
+                .takingNulls()
+                .example("json_object('a', 1)", "{\"a\":1}")
+                .body(call -> {
+                    Map<String, @Nullable Object> object = new LinkedHashMap<>();
+                    forPairs(call, 0, object::put);
+                    return write(object);
+                });
+        table.function("json_array_length(json)", Type.INTEGER)
+                .example("json_array_length('[5, 6]')", "2")
+                .body(call -> parse(call.get(0)) instanceof List<?> array ? array.size() : null);
+        table.function("json elements(json)", Type.STRUCT)
+                .body(call -> parse(call.get(0)) instanceof List<?> array ? array : null);
+        table.function("json_keys(json)", Type.KEYWORD)
+                .example("json_keys('{\"a\": 1}')", "[\"a\"]")
+                .body(call -> parse(call.get(0)) instanceof Map<?, ?> object ? write(object.keySet()) : null);
+        table.function("json_extract(json, path, ...)", Type.KEYWORD)
+                .atMost(MAX_ARGUMENTS)
+                .takingNulls()
+                .example("json_extract('{\"a\": [5, 6]}', 'a{1}')", "6")
+                .body(document((root, call) -> {
+                    List<?> found = call.from(1)
+                            .map(path -> JsonPath.parse(Values.toText(path)).read(root))
+                            .toList();
+                    return found.size() == 1 ? found.getFirst() : found;
+                }));
+        table.function("json_delete(json, path, ...)", Type.KEYWORD)
+                .atMost(MAX_ARGUMENTS)
+                .takingNulls()
+                .example("json_delete('{\"a\": 1, \"b\": 2}', 'a')", "{\"b\":2}")
+                .body(document((root, call) -> {
+                    call.from(1)
+                            .forEach(path -> JsonPath.parse(Values.toText(path))
+                                    .find(root)
+                                    .reversed()
+                                    .forEach(JsonPath.Place::remove));
+                    return root;
+                }));
+        table.function("json_set(json, path, value, ...)", Type.KEYWORD)
+                .atMost(MAX_ARGUMENTS)
+                .takingNulls()
+                .example("json_set('{\"a\": 1}', 'a', 2)", "{\"a\":2}")
+                .body(edit(JsonPath.Place::set));
+        table.function("json_append(json, path, value, ...)", Type.KEYWORD)
+                .atMost(MAX_ARGUMENTS)
+                .takingNulls()
+                .example("json_append('{\"a\": [1]}', 'a', 2)", "{\"a\":[1,2]}")
+                .body(edit((place, value) -> append(place, Collections.singletonList(value))));
         // OpenSearch reads the numbers of this array as doubles.
-        edit(
-                table,
-                "json_extend",
-                (place, value) -> append(
+        table.function("json_extend(json, path, array, ...)", Type.KEYWORD)
+                .atMost(MAX_ARGUMENTS)
+                .takingNulls()
+                .example("json_extend('{\"a\": [1]}', 'a', '[true]')", "{\"a\":[1,true]}")
+                .body(edit((place, value) -> append(
                         place,
                         value != null && parse(value) instanceof List<?> array
                                 ? array.stream()
@@ -94,15 +104,17 @@ final class JsonFunctions {
                                                 ? (Object) number.doubleValue()
                                                 : each)
                                         .toList()
-                                : Collections.singletonList(value)));
-        table.add("json_extract_all", 1, 1, Type.STRUCT, call -> {
-            Map<String, List<String>> leaves = new LinkedHashMap<>();
-            addLeaves("", parse(call.get(0)), leaves, new long[1]);
-            Map<String, String> texts = new LinkedHashMap<>();
-            leaves.forEach(
-                    (path, values) -> texts.put(path, values.size() == 1 ? values.getFirst() : values.toString()));
-            return texts;
-        });
+                                : Collections.singletonList(value))));
+        table.function("json_extract_all(json)", Type.STRUCT)
+                .example("json_extract_all('{\"a\": {\"b\": 1}}')", "{\"a.b\":\"1\"}")
+                .body(call -> {
+                    Map<String, List<String>> leaves = new LinkedHashMap<>();
+                    addLeaves("", parse(call.get(0)), leaves, new long[1]);
+                    Map<String, String> texts = new LinkedHashMap<>();
+                    leaves.forEach((path, values) ->
+                            texts.put(path, values.size() == 1 ? values.getFirst() : values.toString()));
+                    return texts;
+                });
     }
 
     private interface Reader {
@@ -114,16 +126,16 @@ final class JsonFunctions {
         void set(T target, @Nullable Object value);
     }
 
-    private static void document(Functions table, String name, Reader reader) {
-        table.add(name, 2, MAX_ARGUMENTS, _ -> Type.KEYWORD, true, call -> {
+    private static Scalar.Body document(Reader reader) {
+        return call -> {
             Object root = call.orNull(0) == null ? null : parse(call.get(0));
             Object result = root == null ? null : reader.read(root, call);
             return result == null || result instanceof String ? result : write(result);
-        });
+        };
     }
 
-    private static void edit(Functions table, String name, Setter<JsonPath.Place> change) {
-        document(table, name, (root, call) -> {
+    private static Scalar.Body edit(Setter<JsonPath.Place> change) {
+        return document((root, call) -> {
             long[] added = {0};
             forPairs(
                     call,

@@ -4,7 +4,6 @@ import io.diagon.sql.value.Type;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
@@ -18,82 +17,111 @@ final class MathFunctions {
 
     private MathFunctions() {}
 
-    static void define(Functions table) {
-        arithmetic(table, "add", Math::addExact, Double::sum);
-        arithmetic(table, "subtract", Math::subtractExact, (a, b) -> a - b);
-        arithmetic(table, "multiply", Math::multiplyExact, (a, b) -> a * b);
-        arithmetic(table, "divide", (a, b) -> b == 0 ? null : Math.divideExact(a, b), (a, b) -> a / b);
-        arithmetic(table, "mod, modulus", (a, b) -> b == 0 ? null : a % b, (a, b) -> a % b);
-        table.add(
-                "div",
-                2,
-                2,
-                Type.LONG,
-                call -> call.real(1) == 0
+    static void define(Functions.Chapter table) {
+        table.function("add(a, b)", MathFunctions::numeric)
+                .example("2 + 3", "5")
+                .body(arithmetic(Math::addExact, Double::sum));
+        table.function("subtract(a, b)", MathFunctions::numeric)
+                .example("2 - 3", "-1")
+                .body(arithmetic(Math::subtractExact, (a, b) -> a - b));
+        table.function("multiply(a, b)", MathFunctions::numeric)
+                .example("2 * 3", "6")
+                .body(arithmetic(Math::multiplyExact, (a, b) -> a * b));
+        table.function("divide(a, b)", MathFunctions::numeric)
+                .example("7 / 2", "3")
+                .body(arithmetic((a, b) -> b == 0 ? null : Math.divideExact(a, b), (a, b) -> a / b));
+        table.function("mod, modulus(a, b)", MathFunctions::numeric)
+                .example("7 % 4", "3")
+                .body(arithmetic((a, b) -> b == 0 ? null : a % b, (a, b) -> a % b));
+        table.function("div(a, b)", Type.LONG)
+                .example("7.5 DIV 2", "3")
+                .body(call -> call.real(1) == 0
                         ? null
                         : isWhole(call, 0) && isWhole(call, 1)
                                 ? (Object) Math.divideExact(call.whole(0), call.whole(1))
                                 : (Object) (call.real(0) / call.real(1)));
-        keepingType(table, "negate", 1, call -> Math.negateExact(call.whole(0)), call -> -call.real(0));
-        keepingType(table, "abs", 1, call -> Math.absExact(call.whole(0)), call -> Math.abs(call.real(0)));
-        Map.of("round", RoundingMode.HALF_UP, "truncate", RoundingMode.DOWN)
-                .forEach((name, mode) -> keepingType(
-                        table,
-                        name,
-                        2,
-                        call -> rounded(BigDecimal.valueOf(call.whole(0)), call, mode)
-                                .longValueExact(),
-                        call -> rounded(BigDecimal.valueOf(call.real(0)), call, mode)
-                                .doubleValue()));
-        table.add("ceil, ceiling", 1, 1, Type.LONG, call -> isWhole(call, 0) ? call.get(0) : Math.ceil(call.real(0)));
-        table.add("floor", 1, 1, Type.LONG, call -> isWhole(call, 0) ? call.get(0) : Math.floor(call.real(0)));
-        table.add("sign, signum", 1, 1, Type.INTEGER, call -> Math.signum(call.real(0)));
-        real(table, "acos", Math::acos);
-        real(table, "asin", Math::asin);
-        real(table, "cbrt", Math::cbrt);
-        real(table, "cos", Math::cos);
-        real(table, "cosh", Math::cosh);
-        real(table, "cot", x -> 1 / Math.tan(x));
-        real(table, "degrees", Math::toDegrees);
-        real(table, "exp", Math::exp);
-        real(table, "expm1", Math::expm1);
-        real(table, "ln", Math::log);
-        real(table, "log10", Math::log10);
-        real(table, "log2", x -> Math.log(x) / Math.log(2));
-        real(table, "radians", Math::toRadians);
-        real(table, "rint", Math::rint);
-        real(table, "sin", Math::sin);
-        real(table, "sinh", Math::sinh);
-        real(table, "sqrt", Math::sqrt);
-        real(table, "tan", Math::tan);
-        real(table, "tanh", Math::tanh);
-        table.add(
-                "atan, atan2",
-                1,
-                2,
-                Type.DOUBLE,
-                call -> call.size() == 1 ? Math.atan(call.real(0)) : Math.atan2(call.real(0), call.real(1)));
-        table.add(
-                "log",
-                1,
-                2,
-                Type.DOUBLE,
-                call -> call.size() == 1 ? Math.log(call.real(0)) : Math.log(call.real(1)) / Math.log(call.real(0)));
-        table.add("pow, power", 2, 2, Type.DOUBLE, call -> Math.pow(call.real(0), call.real(1)));
-        table.add("e", 0, 0, Type.DOUBLE, _ -> Math.E);
-        table.add("pi", 0, 0, Type.DOUBLE, _ -> Math.PI);
-        table.add(
-                "rand",
-                0,
-                1,
-                Type.FLOAT,
-                call -> (call.size() == 0 ? ThreadLocalRandom.current() : new Random(call.whole(0))).nextFloat());
-        table.add(
-                "conv",
-                3,
-                3,
-                Type.KEYWORD,
-                call -> Long.toString(Long.parseLong(call.text(0), call.small(1, 0)), call.small(2, 0)));
+        table.function("negate(number)", MathFunctions::numeric)
+                .example("-(1 + 1)", "-2")
+                .body(byType(call -> Math.negateExact(call.whole(0)), call -> -call.real(0)));
+        table.function("abs(number)", MathFunctions::numeric)
+                .example("abs(-2)", "2")
+                .body(byType(call -> Math.absExact(call.whole(0)), call -> Math.abs(call.real(0))));
+        table.function("round(number, digits?)", MathFunctions::likeFirst)
+                .example("round(2.345, 2)", "2.35")
+                .body(rounding(RoundingMode.HALF_UP));
+        table.function("truncate(number, digits?)", MathFunctions::likeFirst)
+                .example("truncate(199, -2)", "100")
+                .body(rounding(RoundingMode.DOWN));
+        table.function("ceil, ceiling(number)", Type.LONG)
+                .example("ceil(1.2)", "2")
+                .body(call -> isWhole(call, 0) ? call.get(0) : Math.ceil(call.real(0)));
+        table.function("floor(number)", Type.LONG)
+                .example("floor(-1.2)", "-2")
+                .body(call -> isWhole(call, 0) ? call.get(0) : Math.floor(call.real(0)));
+        table.function("sign, signum(number)", Type.INTEGER)
+                .example("sign(-7)", "-1")
+                .body(call -> Math.signum(call.real(0)));
+        table.function("acos(number)", Type.DOUBLE).example("acos(1)", "0.0").body(real(Math::acos));
+        table.function("asin(number)", Type.DOUBLE)
+                .example("asin(1)", "1.5707963267948966")
+                .body(real(Math::asin));
+        table.function("cbrt(number)", Type.DOUBLE).example("cbrt(27)", "3.0").body(real(Math::cbrt));
+        table.function("cos(radians)", Type.DOUBLE).example("cos(pi())", "-1.0").body(real(Math::cos));
+        table.function("cosh(number)", Type.DOUBLE).example("cosh(0)", "1.0").body(real(Math::cosh));
+        table.function("cot(radians)", Type.DOUBLE)
+                .example("round(cot(1), 3)", "0.642")
+                .body(real(x -> 1 / Math.tan(x)));
+        table.function("degrees(radians)", Type.DOUBLE)
+                .example("degrees(pi())", "180.0")
+                .body(real(Math::toDegrees));
+        table.function("exp(number)", Type.DOUBLE)
+                .example("round(exp(2), 3)", "7.389")
+                .body(real(Math::exp));
+        table.function("expm1(number)", Type.DOUBLE)
+                .example("round(expm1(1), 3)", "1.718")
+                .body(real(Math::expm1));
+        table.function("ln(number)", Type.DOUBLE).example("ln(e())", "1.0").body(real(Math::log));
+        table.function("log10(number)", Type.DOUBLE)
+                .example("log10(1000)", "3.0")
+                .body(real(Math::log10));
+        table.function("log2(number)", Type.DOUBLE)
+                .example("log2(8)", "3.0")
+                .body(real(x -> Math.log(x) / Math.log(2)));
+        table.function("radians(degrees)", Type.DOUBLE)
+                .example("radians(180)", "3.141592653589793")
+                .body(real(Math::toRadians));
+        table.function("rint(number)", Type.DOUBLE).example("rint(2.5)", "2.0").body(real(Math::rint));
+        table.function("sin(radians)", Type.DOUBLE)
+                .example("sin(pi() / 2)", "1.0")
+                .body(real(Math::sin));
+        table.function("sinh(number)", Type.DOUBLE)
+                .example("round(sinh(1), 3)", "1.175")
+                .body(real(Math::sinh));
+        table.function("sqrt(number)", Type.DOUBLE).example("sqrt(9)", "3.0").body(real(Math::sqrt));
+        table.function("tan(radians)", Type.DOUBLE)
+                .example("round(tan(1), 3)", "1.557")
+                .body(real(Math::tan));
+        table.function("tanh(number)", Type.DOUBLE)
+                .example("round(tanh(1), 3)", "0.762")
+                .body(real(Math::tanh));
+        table.function("atan, atan2(y, x?)", Type.DOUBLE)
+                .example("degrees(atan(1, -1))", "135.0")
+                .body(call -> call.size() == 1 ? Math.atan(call.real(0)) : Math.atan2(call.real(0), call.real(1)));
+        table.function("log(base?, number)", Type.DOUBLE)
+                .example("log(2, 8)", "3.0")
+                .body(call ->
+                        call.size() == 1 ? Math.log(call.real(0)) : Math.log(call.real(1)) / Math.log(call.real(0)));
+        table.function("pow, power(base, exponent)", Type.DOUBLE)
+                .example("pow(2, 10)", "1024.0")
+                .body(call -> Math.pow(call.real(0), call.real(1)));
+        table.function("e()", Type.DOUBLE).example("e()", "2.718281828459045").body(_ -> Math.E);
+        table.function("pi()", Type.DOUBLE).example("pi()", "3.141592653589793").body(_ -> Math.PI);
+        table.function("rand(seed?)", Type.FLOAT)
+                .example("rand(3)", "0.73105735")
+                .body(call -> (call.size() == 0 ? ThreadLocalRandom.current() : new Random(call.whole(0))).nextFloat());
+        table.function("conv(digits, from_base, to_base)", Type.KEYWORD)
+                .example("conv('ff', 16, 2)", "11111111")
+                .body(call -> Long.toString(Long.parseLong(call.text(0), call.small(1, 0)), call.small(2, 0)));
     }
 
     private static boolean isWhole(Arguments call, int position) {
@@ -106,34 +134,31 @@ final class MathFunctions {
         return widest == Type.FLOAT ? widest : widest.compareTo(Type.LONG) <= 0 ? Type.LONG : Type.DOUBLE;
     }
 
-    private static void arithmetic(
-            Functions table, String name, BiFunction<Long, Long, @Nullable Long> whole, DoubleBinaryOperator real) {
-        table.add(
-                name,
-                2,
-                2,
-                MathFunctions::numeric,
-                false,
-                call -> isWhole(call, 0) && isWhole(call, 1)
-                        ? (Object) whole.apply(call.whole(0), call.whole(1))
-                        : (Object) real.applyAsDouble(call.real(0), call.real(1)));
+    private static Type likeFirst(List<Type> types) {
+        return numeric(types.subList(0, 1));
     }
 
-    private static void keepingType(Functions table, String name, int max, Scalar.Body whole, Scalar.Body real) {
-        table.add(
-                name,
-                1,
-                max,
-                types -> numeric(types.subList(0, 1)),
-                false,
-                call -> (isWhole(call, 0) ? whole : real).apply(call));
+    private static Scalar.Body arithmetic(BiFunction<Long, Long, @Nullable Long> whole, DoubleBinaryOperator real) {
+        return call -> isWhole(call, 0) && isWhole(call, 1)
+                ? (Object) whole.apply(call.whole(0), call.whole(1))
+                : (Object) real.applyAsDouble(call.real(0), call.real(1));
+    }
+
+    private static Scalar.Body byType(Scalar.Body whole, Scalar.Body real) {
+        return call -> (isWhole(call, 0) ? whole : real).apply(call);
+    }
+
+    private static Scalar.Body rounding(RoundingMode mode) {
+        return byType(
+                call -> rounded(BigDecimal.valueOf(call.whole(0)), call, mode).longValueExact(),
+                call -> rounded(BigDecimal.valueOf(call.real(0)), call, mode).doubleValue());
     }
 
     private static BigDecimal rounded(BigDecimal number, Arguments call, RoundingMode mode) {
         return number.setScale(Math.clamp(call.small(1, 0), -MAX_SCALE, MAX_SCALE), mode);
     }
 
-    private static void real(Functions table, String name, DoubleUnaryOperator function) {
-        table.add(name, 1, 1, Type.DOUBLE, call -> function.applyAsDouble(call.real(0)));
+    private static Scalar.Body real(DoubleUnaryOperator function) {
+        return call -> function.applyAsDouble(call.real(0));
     }
 }

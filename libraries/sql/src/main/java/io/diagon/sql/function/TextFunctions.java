@@ -19,101 +19,108 @@ final class TextFunctions {
 
     private TextFunctions() {}
 
-    static void define(Functions table) {
-        table.add(
-                "ascii",
-                1,
-                1,
-                Type.INTEGER,
-                call -> call.text(0).codePoints().findFirst().orElse(0));
-        table.add(
-                "length, octet_length",
-                1,
-                1,
-                Type.INTEGER,
-                call -> call.text(0).getBytes(StandardCharsets.UTF_8).length);
-        table.add("char_length, character_length", 1, 1, Type.INTEGER, call -> characters(call.text(0)));
-        table.add("strcmp", 2, 2, Type.INTEGER, call -> Integer.signum(Values.compare(call.text(0), call.text(1))));
-        table.add("locate, position", 2, 3, Type.INTEGER, call -> {
-            String text = call.text(1);
-            int found = call.small(2, 1) < 1
-                    ? -1
-                    : Patterns.indexOf(text, call.text(0), offset(text, call.small(2, 1) - 1));
-            return found < 0 ? 0 : text.codePointCount(0, found) + 1;
-        });
-        table.add("crc32", 1, 1, Type.LONG, call -> {
-            CRC32 checksum = new CRC32();
-            checksum.update(call.text(0).getBytes(StandardCharsets.UTF_8));
-            return checksum.getValue();
-        });
-        text(table, "lower, lcase", 1, 1, call -> call.text(0).toLowerCase(Locale.ROOT));
-        text(table, "upper, ucase", 1, 1, call -> checked(call.text(0)).toUpperCase(Locale.ROOT));
-        text(table, "md5", 1, 1, call -> digest("MD5", call.text(0)));
-        text(table, "sha1", 1, 1, call -> digest("SHA-1", call.text(0)));
-        text(table, "sha2", 2, 2, call -> digest("SHA-" + call.whole(1), call.text(0)));
-        text(table, "ltrim", 1, 1, call -> call.text(0).stripLeading());
-        text(table, "rtrim", 1, 1, call -> call.text(0).stripTrailing());
-        text(
-                table,
-                "trim",
-                1,
-                3,
-                call -> call.size() < 3 ? call.text(0).strip() : trim(call.text(0), call.text(1), call.text(2)));
-        text(
-                table,
-                "reverse",
-                1,
-                1,
-                call -> new StringBuilder(call.text(0)).reverse().toString());
-        text(table, "left", 2, 2, call -> substring(call.text(0), 1, call.small(1, 0)));
-        text(
-                table,
-                "right",
-                2,
-                2,
-                call -> call.text(0).substring(offset(call.text(0), characters(call.text(0)) - call.small(1, 0))));
-        text(
-                table,
-                "substring, substr",
-                2,
-                3,
-                call -> substring(call.text(0), call.small(1, 0), call.small(2, Integer.MAX_VALUE / 2)));
-        text(table, "substring_index", 3, 3, call -> {
-            List<String> parts = List.of(Patterns.split(call.text(0), call.text(1)));
-            int count = Math.clamp(call.whole(2), -parts.size(), parts.size());
-            return String.join(
-                    call.text(1),
-                    count < 0 ? parts.subList(parts.size() + count, parts.size()) : parts.subList(0, count));
-        });
-        text(table, "concat", 1, Functions.ANY_NUMBER, call -> join("", call.from(0)));
-        text(table, "concat_ws", 2, Functions.ANY_NUMBER, call -> join(call.text(0), call.from(1)));
-        text(table, "space", 1, 1, call -> repeat(" ", call.small(0, 0)));
-        text(table, "repeat", 2, 2, call -> repeat(call.text(0), call.small(1, 0)));
-        text(
-                table,
-                "replace",
-                3,
-                3,
-                call -> call.text(1).isEmpty()
+    static void define(Functions.Chapter table) {
+        table.function("ascii(text)", Type.INTEGER)
+                .example("ascii('Abc')", "65")
+                .body(call -> call.text(0).codePoints().findFirst().orElse(0));
+        table.function("length, octet_length(text)", Type.INTEGER)
+                .example("length('Köln')", "5")
+                .body(call -> call.text(0).getBytes(StandardCharsets.UTF_8).length);
+        table.function("char_length, character_length(text)", Type.INTEGER)
+                .example("char_length('Köln')", "4")
+                .body(call -> characters(call.text(0)));
+        table.function("strcmp(a, b)", Type.INTEGER)
+                .example("strcmp('a', 'c')", "-1")
+                .body(call -> Integer.signum(Values.compare(call.text(0), call.text(1))));
+        table.function("locate, position(part, text, start?)", Type.INTEGER)
+                .example("locate('a', 'banana', 3)", "4")
+                .body(call -> {
+                    String text = call.text(1);
+                    int found = call.small(2, 1) < 1
+                            ? -1
+                            : Patterns.indexOf(text, call.text(0), offset(text, call.small(2, 1) - 1));
+                    return found < 0 ? 0 : text.codePointCount(0, found) + 1;
+                });
+        table.function("crc32(text)", Type.LONG)
+                .example("crc32('abc')", "891568578")
+                .body(call -> {
+                    CRC32 checksum = new CRC32();
+                    checksum.update(call.text(0).getBytes(StandardCharsets.UTF_8));
+                    return checksum.getValue();
+                });
+        table.function("lower, lcase(text)", Type.KEYWORD)
+                .example("lower('Oslo')", "oslo")
+                .body(call -> call.text(0).toLowerCase(Locale.ROOT));
+        table.function("upper, ucase(text)", Type.KEYWORD)
+                .example("upper('Oslo')", "OSLO")
+                .body(call -> checked(call.text(0)).toUpperCase(Locale.ROOT));
+        table.function("md5(text)", Type.KEYWORD)
+                .example("left(md5('abc'), 8)", "90015098")
+                .body(call -> digest("MD5", call.text(0)));
+        table.function("sha1(text)", Type.KEYWORD)
+                .example("left(sha1('abc'), 8)", "a9993e36")
+                .body(call -> digest("SHA-1", call.text(0)));
+        table.function("sha2(text, bits)", Type.KEYWORD)
+                .example("left(sha2('abc', 256), 8)", "ba7816bf")
+                .body(call -> digest("SHA-" + call.whole(1), call.text(0)));
+        table.function("ltrim(text)", Type.KEYWORD)
+                .example("ltrim(' a')", "a")
+                .body(call -> call.text(0).stripLeading());
+        table.function("rtrim(text)", Type.KEYWORD)
+                .example("rtrim('a ')", "a")
+                .body(call -> call.text(0).stripTrailing());
+        table.function("trim(text, part?, side?)", Type.KEYWORD)
+                .example("trim(LEADING '0' FROM '070')", "70")
+                .body(call -> call.size() < 3 ? call.text(0).strip() : trim(call.text(0), call.text(1), call.text(2)));
+        table.function("reverse(text)", Type.KEYWORD)
+                .example("reverse('abc')", "cba")
+                .body(call -> new StringBuilder(call.text(0)).reverse().toString());
+        table.function("left(text, length)", Type.KEYWORD)
+                .example("left('search', 3)", "sea")
+                .body(call -> substring(call.text(0), 1, call.small(1, 0)));
+        table.function("right(text, length)", Type.KEYWORD)
+                .example("right('search', 4)", "arch")
+                .body(call ->
+                        call.text(0).substring(offset(call.text(0), characters(call.text(0)) - call.small(1, 0))));
+        table.function("substring, substr(text, start, length?)", Type.KEYWORD)
+                .example("substring('search', 2, 3)", "ear")
+                .body(call -> substring(call.text(0), call.small(1, 0), call.small(2, Integer.MAX_VALUE / 2)));
+        table.function("substring_index(text, separator, count)", Type.KEYWORD)
+                .example("substring_index('a.b.c', '.', -2)", "b.c")
+                .body(call -> {
+                    List<String> parts = List.of(Patterns.split(call.text(0), call.text(1)));
+                    int count = Math.clamp(call.whole(2), -parts.size(), parts.size());
+                    return String.join(
+                            call.text(1),
+                            count < 0 ? parts.subList(parts.size() + count, parts.size()) : parts.subList(0, count));
+                });
+        table.function("concat(text, ...)", Type.KEYWORD)
+                .example("concat('a', 'b')", "ab")
+                .body(call -> join("", call.from(0)));
+        table.function("concat_ws(separator, text, ...)", Type.KEYWORD)
+                .example("concat_ws('-', 'a', 'b')", "a-b")
+                .body(call -> join(call.text(0), call.from(1)));
+        table.function("space(count)", Type.KEYWORD)
+                .example("length(space(3))", "3")
+                .body(call -> repeat(" ", call.small(0, 0)));
+        table.function("repeat(text, count)", Type.KEYWORD)
+                .example("repeat('ab', 2)", "abab")
+                .body(call -> repeat(call.text(0), call.small(1, 0)));
+        table.function("replace(text, part, replacement)", Type.KEYWORD)
+                .example("replace('a.b', '.', '-')", "a-b")
+                .body(call -> call.text(1).isEmpty()
                         ? call.text(0)
                         : replace(
                                 Patterns.matcher(Pattern.quote(call.text(1)), call.text(0)),
                                 Matcher.quoteReplacement(call.text(2)),
                                 0));
         // Both $1 and \1 name a group.
-        text(
-                table,
-                "regexp_replace",
-                3,
-                4,
-                call -> replace(
+        table.function("regexp_replace(text, regex, replacement, occurrence?)", Type.KEYWORD)
+                .example("regexp_replace('a1b22', '[0-9]+', '#', 2)", "a1b#")
+                .body(call -> replace(
                         Patterns.matcher(call.text(1), call.text(0)),
                         call.text(2).replaceAll("\\\\(\\d)", "\\$$1"),
                         call.small(3, 0)));
-    }
-
-    private static void text(Functions table, String names, int min, int max, Scalar.Body body) {
-        table.add(names, min, max, Type.KEYWORD, body);
     }
 
     private static int characters(String text) {

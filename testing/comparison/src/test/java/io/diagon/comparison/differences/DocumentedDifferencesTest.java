@@ -2,13 +2,13 @@ package io.diagon.comparison.differences;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.GeneratedFile;
 import io.diagon.testing.Repository;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** The documentation has the list of known differences. {@code -Ddifferences.write=true} writes it. */
+/** The documentation has the list of known differences. {@code make generate} writes it. */
 class DocumentedDifferencesTest {
     private static final Path PAGE = Repository.ROOT.resolve("docs/reference/compatibility.md");
     private static final String BEGIN = "<!-- Generated from testing/comparison/differences -->\n\n";
@@ -22,12 +22,7 @@ class DocumentedDifferencesTest {
                 + BEGIN
                 + KnownDifferences.documentation()
                 + page.substring(page.indexOf(END));
-        if (Boolean.getBoolean("differences.write")) {
-            Files.writeString(PAGE, expected);
-        }
-        assertThat(Repository.read(PAGE))
-                .as("write it with -Ddifferences.write=true")
-                .isEqualTo(expected);
+        GeneratedFile.check(PAGE, expected);
     }
 
     @Test
