@@ -40,8 +40,13 @@ DIAGON_ALSO_AVX2 uint64_t sum_of_squares(std::span<const uint32_t> codes, uint32
 
 class StatsAggregator final : public Aggregator {
  public:
-  StatsAggregator(const v1::ValueSource& source, const char* name, bool extended, const AggregationContext& context)
-      : context_(context), source_(source, context, name, Accepts::kNumbers), name_(name), extended_(extended) {}
+  StatsAggregator(const v1::ValueSource& source, const char* name, bool extended, double sigma,
+                  const AggregationContext& context)
+      : context_(context),
+        source_(source, context, name, Accepts::kNumbers),
+        name_(name),
+        extended_(extended),
+        sigma_(sigma) {}
 
   void begin_segment(size_t segment) override {
     column_ = source_.column(segment);
@@ -128,12 +133,13 @@ class StatsAggregator final : public Aggregator {
     if (extended_) {
       double squares = owner < squares_.size() ? squares_[owner].value : 0;
       double differences = std::max(0.0, squares - stats.sum.value * stats.sum.value / count);
-      double variance = differences / count;
+      // The coordinator has checked the name. Its suffix chooses between the sample and the population.
+      double variance = differences / (property.ends_with("_sampling") ? count - 1 : count);
       if (property == "sum_of_squares") return squares;
-      if (property == "variance" || property == "variance_population") return variance;
-      if (property == "std_deviation" || property == "std_deviation_population") return std::sqrt(variance);
-      if (property == "variance_sampling") return differences / (count - 1);
-      if (property == "std_deviation_sampling") return std::sqrt(differences / (count - 1));
+      if (property.starts_with("variance")) return variance;
+      if (property.starts_with("std_deviation")) return std::sqrt(variance);
+      if (property.starts_with("std_upper")) return stats.sum.value / count + sigma_ * std::sqrt(variance);
+      if (property.starts_with("std_lower")) return stats.sum.value / count - sigma_ * std::sqrt(variance);
     }
     throw Error(ErrorCode::kIllegalArgument,
                 "Unknown value key [" + std::string(property) + "] for single-value metric aggregation");
@@ -270,6 +276,7 @@ class StatsAggregator final : public Aggregator {
   ValuesSource source_;
   std::string_view name_;
   bool extended_;
+  double sigma_;
   const Column* column_ = nullptr;
   uint32_t max_doc_ = 0;
   std::vector<Stats> stats_;
@@ -318,7 +325,8 @@ std::pair<const char*, const v1::ValueSource*> stats_source(const v1::Aggregatio
 
 std::unique_ptr<Aggregator> make_stats(const v1::Aggregation& aggregation, const AggregationContext& context) {
   const auto [name, source] = stats_source(aggregation);
-  return std::make_unique<StatsAggregator>(*source, name, aggregation.has_extended_stats(), context);
+  return std::make_unique<StatsAggregator>(*source, name, aggregation.has_extended_stats(),
+                                           aggregation.extended_stats().sigma(), context);
 }
 
 std::unique_ptr<Aggregator> share_stats(const v1::Aggregation& aggregation, const v1::Aggregation& earlier,

@@ -97,7 +97,7 @@ async function completeQuery(language, before, after, context) {
   // A first part that no field begins with is the alias of a table.
   const prefix = word.slice(0, word.indexOf('.') + 1);
   if (prefix && !fields.some(field => field.name.startsWith(prefix))) return {from: context.pos - word.length + prefix.length, options};
-  return result(word, [...options, ...labelled(language.keywords), ...labelled(language.functions, 'function')]);
+  return result(word, [...options, ...labelled(language.keywords), ...labelled([...language.functions, ...api.functions], 'function')]);
 }
 
 async function completeBody(request, sheet, context) {

@@ -1,4 +1,4 @@
-// The common keys of request bodies, for completion. The cluster tells which types of queries and aggregations exist.
+// The common keys of request bodies, for completion. The cluster tells the types of queries, and the members of aggregations.
 //
 // A shape maps the keys of an object to their values. A value is another shape, a function that returns one, an array of a value, FIELD, or else the
 // literal to insert. The key ANY stands for every name, and FIELDS for the names of fields.
@@ -43,17 +43,10 @@ const query = () => ({
 
 const aggregations = () => ({
   [ANY]: {
-    ...Object.fromEntries(api.aggregations.map(name => [name, /_bucket$|^bucket_|derivative|cumulative|moving|serial/.test(name) ? {buckets_path: ''} : field])),
-    terms: {...field, size: 10, order: {_count: 'desc', _key: 'asc'}, min_doc_count: 1, missing: '', include: '', exclude: ''},
-    histogram: {...field, interval: 10, min_doc_count: 0},
-    date_histogram: {...field, calendar_interval: 'day', fixed_interval: '1h', time_zone: '', format: '', min_doc_count: 0},
-    auto_date_histogram: {...field, buckets: 20},
-    range: {...field, ranges: [{from: 0, to: 0}]},
-    date_range: {...field, ranges: [{from: '', to: ''}]},
-    percentiles: {...field, percents: [50]},
+    ...Object.fromEntries(Object.entries(api.aggregations)
+      .map(([name, {members, example}]) => [name, {...members, ...example, ...('field' in members && field)}])),
     filter: query,
     filters: {filters: {[ANY]: query}},
-    global: {},
     nested: {path: FIELD},
     composite: {size: 10, sources: [aggregations], after: {}},
     multi_terms: {terms: [field], size: 10},

@@ -1,5 +1,6 @@
 // What the editor knows of SQL and PPL. A query is the member "query" of a request to one of their paths.
-const FUNCTIONS = 'count sum avg min max percentile match match_phrase query_string coalesce ifnull concat lower upper length round date_format now'.split(' ');
+// The cluster tells the functions of one row.
+const FUNCTIONS = 'count sum avg min max percentile match match_phrase query_string now'.split(' ');
 
 const SQL = {
   keywords: 'SELECT DISTINCT FROM WHERE GROUP BY HAVING ORDER ASC DESC LIMIT OFFSET LEFT JOIN ON AS AND OR NOT IN LIKE BETWEEN IS NULL CASE WHEN THEN ELSE END UNION WITH OVER PARTITION'
@@ -14,7 +15,7 @@ const PPL = {
   commands: `addcoltotals addtotals append appendcol appendpipe bin chart convert dedup eval eventstats expand fieldformat fields fillnull flatten foreach grok head
     join lookup mvcombine mvexpand nomv parse patterns rare regex rename replace reverse rex search sort spath stats streamstats table timechart timewrap top
     transpose trendline union where`.split(/\s+/),
-  functions: [...FUNCTIONS, ...'dc values span like if case isnull isnotnull'.split(' ')],
+  functions: [...FUNCTIONS, ...'dc values if case isnull isnotnull'.split(' ')],
   beforeIndex: /\b(?:(?:source|index)\s*=\s*|(?:lookup|describe)\s+)`?/.source,
 };
 

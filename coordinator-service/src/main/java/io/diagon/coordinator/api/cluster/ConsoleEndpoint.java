@@ -12,11 +12,13 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.aggregation.AggregationParser;
+import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.NodeSample;
 import io.diagon.protocol.shard.NodeSamples;
 import io.diagon.settings.IndexSettings;
+import io.diagon.sql.function.Functions;
 import java.util.Collection;
 import java.util.Map;
 import org.springframework.stereotype.Component;
@@ -54,11 +56,35 @@ final class ConsoleEndpoint implements RestEndpoint {
             });
             json.writeEndObject();
             writeNames("queries", QueryParser.names(), json);
-            writeNames("aggregations", AggregationParser.names(), json);
+            writeAggregations(json);
+            writeNames(
+                    "functions",
+                    Functions.names().stream()
+                            .filter(name -> name.matches("\\w+"))
+                            .toList(),
+                    json);
             json.writeObjectPropertyStart("index_defaults");
             IndexSettings.catalogue().defaults().forEach(json::writeStringProperty);
             json.writeEndObject();
         });
+    }
+
+    /** For each type, an example of its body and of each member. */
+    private static void writeAggregations(JsonGenerator json) {
+        json.writeObjectPropertyStart("aggregations");
+        for (AggregationType type : AggregationParser.types()) {
+            json.writeObjectPropertyStart(type.name());
+            json.writeName("example").writeRawValue(type.example());
+            json.writeObjectPropertyStart("members");
+            type.members().stream()
+                    .filter(member -> member.whyNoEffect().isEmpty())
+                    .forEach(member -> json.writeName(member.name())
+                            .writeRawValue(member.type().examples().stream()
+                                    .findFirst()
+                                    .orElse("\"\"")));
+            json.writeEndObject().writeEndObject();
+        }
+        json.writeEndObject();
     }
 
     private static void writeNames(String property, Collection<String> names, JsonGenerator json) {

@@ -2,7 +2,7 @@ package io.diagon.coordinator.core.search;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.diagon.dsl.reduce.TopHitsMerger;
+import io.diagon.dsl.aggregation.metric.TopHitsMetric;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
@@ -174,7 +174,7 @@ public final class SearchLimits {
                 settings,
                 "Number of filters is too large, must be less than or equal to: [%2$d] but was [%1$d]. This limit");
         if (aggregation.hasTopHits()) {
-            checkInner(TopHitsMerger.request(aggregation), "Top hits", "the top hits aggregator", settings);
+            checkInner(TopHitsMetric.request(aggregation), "Top hits", "the top hits aggregator", settings);
         }
         aggregation.getSubAggregationsList().forEach(inner -> checkAggregation(inner, settings));
     }

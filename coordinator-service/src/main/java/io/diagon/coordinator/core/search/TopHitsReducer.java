@@ -2,7 +2,7 @@ package io.diagon.coordinator.core.search;
 
 import io.diagon.coordinator.core.search.QueryPhase.ShardQueryResult;
 import io.diagon.coordinator.core.search.SearchHits.SearchHit;
-import io.diagon.dsl.reduce.SortKeyComparator;
+import io.diagon.dsl.SortKeyComparator;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ValueFormat;

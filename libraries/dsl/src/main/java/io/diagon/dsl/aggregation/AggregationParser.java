@@ -1,105 +1,73 @@
 package io.diagon.dsl.aggregation;
 
-import io.diagon.dsl.FieldCatalog.UnmappedType;
 import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.aggregation.metric.Metric;
+import io.diagon.dsl.aggregation.metric.Metrics;
+import io.diagon.dsl.aggregation.type.AggregationType;
+import io.diagon.dsl.aggregation.type.Place;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.reduce.OrderPaths;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
-import io.diagon.protocol.aggregation.NestedAggregation;
-import io.diagon.protocol.aggregation.PipelineAggregation;
-import io.diagon.protocol.aggregation.SamplerAggregation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Parses {@code aggs} with their sub-aggregations. New aggregation types are registered here. */
+/** Parses {@code aggs} with their sub-aggregations. A new type joins the list here, or that of {@link Metrics}. */
 public final class AggregationParser {
     private static final int MAX_DEPTH = 20;
-    /** The documents that {@code sampler} takes from each shard. */
-    private static final int DEFAULT_SAMPLE = 100;
 
     private static final Pattern NAME = Pattern.compile("[^\\[\\]>]+");
 
-    /** Parses the parameters of one aggregation type. */
-    @FunctionalInterface
-    private interface TypeParser {
-        void parse(String name, Json body, Aggregation.Builder aggregation, QueryContext context);
-    }
+    private static final List<AggregationType> WITH_BUCKETS = List.of(
+            TermsAggregations.TERMS,
+            TermsAggregations.MULTI_TERMS,
+            TermsAggregations.RARE_TERMS,
+            TermsAggregations.SIGNIFICANT_TERMS,
+            TermsAggregations.SIGNIFICANT_TEXT,
+            TermsAggregations.ADJACENCY_MATRIX,
+            CompositeAggregations.COMPOSITE,
+            HistogramAggregations.HISTOGRAM,
+            HistogramAggregations.DATE_HISTOGRAM,
+            AutoHistogramAggregations.OF_DATES,
+            AutoHistogramAggregations.VARIABLE_WIDTH,
+            RangeAggregations.RANGE,
+            RangeAggregations.DATE_RANGE,
+            RangeAggregations.GEO_DISTANCE,
+            IpRangeAggregations.IP_RANGE,
+            GeoAggregations.GEOHASH_GRID,
+            GeoAggregations.GEOTILE_GRID,
+            FilterAggregations.FILTERS,
+            FilterAggregations.FILTER,
+            FilterAggregations.MISSING,
+            FilterAggregations.GLOBAL,
+            FilterAggregations.NESTED,
+            FilterAggregations.REVERSE_NESTED,
+            FilterAggregations.CHILDREN,
+            FilterAggregations.PARENT,
+            FilterAggregations.SAMPLER,
+            FilterAggregations.DIVERSIFIED_SAMPLER);
 
-    private static final Map<String, TypeParser> TYPES = Map.ofEntries(
-            Map.entry("terms", TermsAggregations::terms),
-            Map.entry("significant_terms", TermsAggregations::significantTerms),
-            Map.entry("composite", CompositeAggregations::composite),
-            Map.entry("multi_terms", CompositeAggregations::multiTerms),
-            Map.entry("significant_text", TermsAggregations::significantText),
-            Map.entry("rare_terms", TermsAggregations::rareTerms),
-            Map.entry("adjacency_matrix", TermsAggregations::adjacencyMatrix),
-            Map.entry("sampler", AggregationParser::sampler),
-            Map.entry("diversified_sampler", AggregationParser::diversifiedSampler),
-            Map.entry("histogram", HistogramAggregations::histogram),
-            Map.entry("date_histogram", HistogramAggregations::dateHistogram),
-            Map.entry("auto_date_histogram", AutoHistogramAggregations::date),
-            Map.entry("variable_width_histogram", AutoHistogramAggregations::variableWidth),
-            Map.entry("range", RangeAggregations::range),
-            Map.entry("date_range", RangeAggregations::dateRange),
-            Map.entry("geo_distance", RangeAggregations::geoDistance),
-            Map.entry("ip_range", IpRangeAggregations::ipRange),
-            Map.entry("geohash_grid", GeoAggregations::geohashGrid),
-            Map.entry("geotile_grid", GeoAggregations::geotileGrid),
-            Map.entry("geo_bounds", GeoAggregations::bounds),
-            Map.entry("geo_centroid", GeoAggregations::centroid),
-            Map.entry("filters", RangeAggregations::filters),
-            Map.entry("filter", RangeAggregations::filter),
-            Map.entry("missing", RangeAggregations::missing),
-            Map.entry("global", RangeAggregations::global),
-            Map.entry("nested", AggregationParser::nested),
-            Map.entry("reverse_nested", AggregationParser::reverseNested),
-            Map.entry("children", (name, body, aggregation, context) -> join(name, body, aggregation, false)),
-            Map.entry("parent", (name, body, aggregation, context) -> join(name, body, aggregation, true)),
-            Map.entry("derivative", pipeline(PipelineAggregation.Type.DERIVATIVE)),
-            Map.entry("cumulative_sum", pipeline(PipelineAggregation.Type.CUMULATIVE_SUM)),
-            Map.entry("serial_diff", pipeline(PipelineAggregation.Type.SERIAL_DIFF)),
-            Map.entry("moving_fn", pipeline(PipelineAggregation.Type.MOVING_FN)),
-            Map.entry("moving_avg", pipeline(PipelineAggregation.Type.MOVING_AVG)),
-            Map.entry("bucket_sort", pipeline(PipelineAggregation.Type.BUCKET_SORT)),
-            Map.entry("bucket_script", pipeline(PipelineAggregation.Type.BUCKET_SCRIPT)),
-            Map.entry("bucket_selector", pipeline(PipelineAggregation.Type.BUCKET_SELECTOR)),
-            Map.entry("avg_bucket", pipeline(PipelineAggregation.Type.AVG_BUCKET)),
-            Map.entry("min_bucket", pipeline(PipelineAggregation.Type.MIN_BUCKET)),
-            Map.entry("max_bucket", pipeline(PipelineAggregation.Type.MAX_BUCKET)),
-            Map.entry("sum_bucket", pipeline(PipelineAggregation.Type.SUM_BUCKET)),
-            Map.entry("stats_bucket", pipeline(PipelineAggregation.Type.STATS_BUCKET)),
-            Map.entry("extended_stats_bucket", pipeline(PipelineAggregation.Type.EXTENDED_STATS_BUCKET)),
-            Map.entry("percentiles_bucket", pipeline(PipelineAggregation.Type.PERCENTILES_BUCKET)),
-            Map.entry("percentile_ranks", MetricAggregations::percentileRanks),
-            Map.entry("median_absolute_deviation", MetricAggregations::medianAbsoluteDeviation),
-            Map.entry("weighted_avg", MetricAggregations::weightedAvg),
-            Map.entry("string_stats", MetricAggregations::stringStats),
-            Map.entry("matrix_stats", MetricAggregations::matrixStats),
-            Map.entry("top_hits", TopHitsAggregations::topHits),
-            Map.entry("scripted_metric", ScriptAggregations::scriptedMetric),
-            Map.entry("avg", MetricAggregations::avg),
-            Map.entry("min", MetricAggregations::min),
-            Map.entry("max", MetricAggregations::max),
-            Map.entry("sum", MetricAggregations::sum),
-            Map.entry("value_count", MetricAggregations::valueCount),
-            Map.entry("stats", MetricAggregations::stats),
-            Map.entry("extended_stats", MetricAggregations::extendedStats),
-            Map.entry("percentiles", MetricAggregations::percentiles),
-            Map.entry("cardinality", MetricAggregations::cardinality));
+    private static final Map<String, AggregationType> TYPES = Stream.concat(
+                    WITH_BUCKETS.stream(),
+                    Stream.concat(Metrics.ofShards().stream(), Metrics.pipelines().stream())
+                            .map(Metric::type))
+            .collect(Collectors.toUnmodifiableMap(AggregationType::name, type -> type));
 
     private AggregationParser() {}
 
-    private static TypeParser pipeline(PipelineAggregation.Type type) {
-        return (name, body, aggregation, context) ->
-                aggregation.setPipeline(PipelineAggregations.parse(type, name, body, context));
+    /** All types, in the order of their names. */
+    public static List<AggregationType> types() {
+        return names().stream().map(TYPES::get).toList();
     }
 
-    /** The types of aggregations. */
+    /** The names of all types. */
     public static SortedSet<String> names() {
         return new TreeSet<>(TYPES.keySet());
     }
@@ -160,7 +128,6 @@ public final class AggregationParser {
                     }
                     type = member.getKey();
                     parseType(name, type, value, aggregation, context);
-                    checkFormat(type, value, context);
                 }
             }
         }
@@ -173,9 +140,8 @@ public final class AggregationParser {
 
     private static void parseType(
             String name, String type, Json value, Aggregation.Builder aggregation, QueryContext context) {
-        TypeParser parser = TYPES.get(type);
-
-        if (parser == null) {
+        AggregationType declared = TYPES.get(type);
+        if (declared == null) {
             throw value.error(ErrorCode.PARSING, "Unknown aggregation type [" + type + "]");
         }
         if (!value.isObject()) {
@@ -184,91 +150,7 @@ public final class AggregationParser {
                     "Expected [START_OBJECT] under [" + type + "], but got a ["
                             + value.kind().token() + "] in [" + name + "]");
         }
-        parser.parse(name, ScriptAggregations.toFields(type, value, aggregation, context), aggregation, context);
-    }
-
-    private static void nested(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        readPath("nested", body, aggregation.getNestedBuilder());
-        if (aggregation.getNested().getPath().isEmpty()) {
-            throw body.error(ErrorCode.PARSING, "Missing [path] field for nested aggregation [" + name + "]");
-        }
-    }
-
-    private static void reverseNested(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        readPath("reverse_nested", body, aggregation.getNestedBuilder().setReverse(true));
-    }
-
-    private static void join(String name, Json body, Aggregation.Builder aggregation, boolean toParents) {
-        body.members().forEach((key, value) -> {
-            String token = value.kind().token();
-            if (!value.isString()) {
-                throw value.error(ErrorCode.PARSING, "Unexpected token " + token + " in [" + name + "].");
-            }
-            if (!key.equals("type")) {
-                throw value.error(
-                        ErrorCode.PARSING, "Unknown key for a " + token + " in [" + name + "]: [" + key + "].");
-            }
-            aggregation.getJoinBuilder().setType(value.asText()).setParent(toParents);
-        });
-        if (!aggregation.hasJoin()) {
-            throw body.error(
-                    ErrorCode.PARSING,
-                    "Missing [child_type] field for " + (toParents ? "parent" : "children") + " aggregation [" + name
-                            + "]");
-        }
-    }
-
-    private static void sampler(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        aggregation.getSamplerBuilder().setShardSize(DEFAULT_SAMPLE);
-        body.members().forEach((key, value) -> {
-            if (!key.equals("shard_size")) {
-                throw AggregationParameters.unknownField("sampler", key, value);
-            }
-            aggregation.getSamplerBuilder().setShardSize(AggregationParameters.positive(value, key, name));
-        });
-    }
-
-    private static void diversifiedSampler(
-            String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        SamplerAggregation.Builder sampler =
-                aggregation.getSamplerBuilder().setShardSize(DEFAULT_SAMPLE).setMaxDocsPerValue(1);
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "shard_size" -> sampler.setShardSize(AggregationParameters.positive(value, key, name));
-                case "max_docs_per_value" ->
-                    sampler.setMaxDocsPerValue(
-                            (int) Math.min(Integer.MAX_VALUE, AggregationParameters.nonNegative(value, key, name)));
-                default -> {
-                    if (!AggregationParameters.readValueSource(key, value, sampler.getSourceBuilder())) {
-                        throw AggregationParameters.unknownField("diversified_sampler", key, value);
-                    }
-                }
-            }
-        });
-        AggregationParameters.requireField(body, sampler.getSourceBuilder());
-    }
-
-    private static void readPath(String type, Json body, NestedAggregation.Builder nested) {
-        body.members().forEach((key, value) -> {
-            if (!key.equals("path")) {
-                throw AggregationParameters.unknownField(type, key, value);
-            }
-            nested.setPath(value.asText());
-        });
-    }
-
-    private static void checkFormat(String type, Json parameters, QueryContext context) {
-        Json format = parameters.members().get("format");
-        Json field = parameters.members().get("field");
-        if (format != null && field != null) {
-            UnmappedType unmapped =
-                    switch (type) {
-                        case "terms", "significant_terms" -> UnmappedType.NONE;
-                        case "date_histogram", "date_range", "auto_date_histogram" -> UnmappedType.DATE;
-                        default -> UnmappedType.NUMBER;
-                    };
-            context.fields().checkFormat(field.asText(), format, unmapped);
-        }
+        declared.parser().accept(value, new Place(type, aggregation, context));
     }
 
     private static void validate(Json definition, String type, Aggregation.Builder aggregation) {
@@ -304,6 +186,6 @@ public final class AggregationParser {
                                 + "]. Global aggregations can only be defined as top level aggregations");
             }
         }
-        BucketOrderParser.validate(orders, aggregation.getSubAggregationsList(), definition);
+        OrderPaths.validate(orders, aggregation.getSubAggregationsList(), definition);
     }
 }

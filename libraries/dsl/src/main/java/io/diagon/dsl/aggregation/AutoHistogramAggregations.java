@@ -1,14 +1,20 @@
 package io.diagon.dsl.aggregation;
 
-import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.TimeZones;
+import static io.diagon.dsl.aggregation.type.MemberType.INTEGER;
+import static io.diagon.dsl.aggregation.type.MemberType.POSITIVE;
+import static io.diagon.dsl.aggregation.type.MemberType.TIME_ZONE;
+
+import io.diagon.dsl.aggregation.type.AggregationType;
+import io.diagon.dsl.aggregation.type.Input;
+import io.diagon.dsl.aggregation.type.MemberType;
+import io.diagon.dsl.aggregation.type.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
-import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.AutoHistogramAggregation;
 import io.diagon.protocol.aggregation.CalendarUnit;
+import java.util.Locale;
 
-/** Parses {@code auto_date_histogram} and {@code variable_width_histogram}, whose buckets depend on the data. */
+/** {@code auto_date_histogram} and {@code variable_width_histogram}, whose buckets depend on the data. */
 final class AutoHistogramAggregations {
     private static final int DEFAULT_BUCKETS = 10;
     /** OpenSearch's limit: search.max_buckets, divided by the 30 seconds or minutes that one bucket can have. */
@@ -16,59 +22,41 @@ final class AutoHistogramAggregations {
 
     private static final int MAX_BUFFER = 50_000;
 
+    static final AggregationType OF_DATES = AggregationType.of(
+            "auto_date_histogram",
+            "{'field': 'sold'}",
+            Input.DATES
+                    .members(AutoHistogramAggregation.Builder::getSourceBuilder)
+                    .optional(
+                            "buckets",
+                            POSITIVE.where(count -> count <= MAX_DATE_BUCKETS, "less than " + MAX_DATE_BUCKETS),
+                            AutoHistogramAggregation.Builder::setBuckets)
+                    .optional(
+                            "minimum_interval",
+                            MemberType.oneOf("second", "minute", "hour", "day", "month", "year")
+                                    .map(unit -> CalendarUnit.valueOf(unit.toUpperCase(Locale.ROOT))),
+                            AutoHistogramAggregation.Builder::setMinimumUnit)
+                    .optional("time_zone", TIME_ZONE, AutoHistogramAggregation.Builder::setTimeZone),
+            each -> each.getAutoHistogramBuilder().setDate(true).setBuckets(DEFAULT_BUCKETS));
+
+    static final AggregationType VARIABLE_WIDTH = AggregationType.of(
+            "variable_width_histogram",
+            "{'field': 'stock'}",
+            Input.NUMBERS
+                    .members(AutoHistogramAggregation.Builder::getSourceBuilder)
+                    .optional("buckets", POSITIVE.like("1"), AutoHistogramAggregation.Builder::setBuckets)
+                    .optional(
+                            "shard_size",
+                            INTEGER.like("100").where(size -> size > 1, "greater than 1"),
+                            AutoHistogramAggregation.Builder::setShardSize)
+                    .deferred("initial_buffer", POSITIVE.like("100"))
+                    .then(AutoHistogramAggregations::setClusters),
+            each -> each.getAutoHistogramBuilder().setBuckets(DEFAULT_BUCKETS));
+
     private AutoHistogramAggregations() {}
 
-    static void date(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        AutoHistogramAggregation.Builder histogram =
-                aggregation.getAutoHistogramBuilder().setDate(true).setBuckets(DEFAULT_BUCKETS);
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "buckets" -> {
-                    int buckets = value.asInt();
-                    if (buckets <= 0) {
-                        throw value.error(
-                                ErrorCode.ILLEGAL_ARGUMENT, "buckets must be greater than 0 for [" + name + "]");
-                    }
-                    if (buckets > MAX_DATE_BUCKETS) {
-                        throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "buckets must be less than " + MAX_DATE_BUCKETS);
-                    }
-                    histogram.setBuckets(buckets);
-                }
-                case "minimum_interval" -> histogram.setMinimumUnit(unit(value));
-                case "time_zone" -> histogram.setTimeZone(TimeZones.parse(value));
-                default -> readSource("auto_date_histogram", key, value, histogram);
-            }
-        });
-        AggregationParameters.requireField(body, histogram.getSourceBuilder());
-    }
-
-    private static CalendarUnit unit(Json value) {
-        return switch (value.asText()) {
-            case "second" -> CalendarUnit.SECOND;
-            case "minute" -> CalendarUnit.MINUTE;
-            case "hour" -> CalendarUnit.HOUR;
-            case "day" -> CalendarUnit.DAY;
-            case "month" -> CalendarUnit.MONTH;
-            case "year" -> CalendarUnit.YEAR;
-            default ->
-                throw value.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "minimum_interval must be one of [[year, second, month, day, hour, minute]]");
-        };
-    }
-
-    static void variableWidth(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        AutoHistogramAggregation.Builder histogram =
-                aggregation.getAutoHistogramBuilder().setBuckets(DEFAULT_BUCKETS);
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "buckets" -> histogram.setBuckets(atLeast(1, value, key, name));
-                case "shard_size" -> histogram.setShardSize(atLeast(2, value, key, name));
-                case "initial_buffer" -> atLeast(1, value, key, name);
-                default -> readSource("variable_width_histogram", key, value, histogram);
-            }
-        });
-        AggregationParameters.requireField(body, histogram.getSourceBuilder());
+    private static void setClusters(AutoHistogramAggregation.Builder histogram, Json body, Place place) {
+        String name = place.name();
         int buckets = histogram.getBuckets();
         int shardSize = histogram.getShardSize() == 0 ? clusters(buckets) : histogram.getShardSize();
         Json buffer = body.members().get("initial_buffer");
@@ -85,21 +73,5 @@ final class AutoHistogramAggregations {
 
     private static int clusters(int buckets) {
         return (int) Math.min(Integer.MAX_VALUE, 50L * buckets);
-    }
-
-    private static int atLeast(int min, Json value, String parameter, String name) {
-        int number = value.asInt();
-        if (number < min) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    parameter + " must be greater than [" + (min - 1) + "] for [" + name + "]");
-        }
-        return number;
-    }
-
-    private static void readSource(String type, String key, Json value, AutoHistogramAggregation.Builder histogram) {
-        if (!AggregationParameters.readValueSource(key, value, histogram.getSourceBuilder())) {
-            throw AggregationParameters.unknownField(type, key, value);
-        }
     }
 }

@@ -1,18 +1,22 @@
 package io.diagon.dsl.aggregation;
 
-import io.diagon.dsl.FieldCatalog.UnmappedType;
-import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.TimeZones;
+import static io.diagon.dsl.aggregation.type.MemberType.BOOLEAN;
+import static io.diagon.dsl.aggregation.type.MemberType.NUMBER;
+import static io.diagon.dsl.aggregation.type.MemberType.POSITIVE;
+
+import io.diagon.dsl.aggregation.type.AggregationType;
+import io.diagon.dsl.aggregation.type.Input;
+import io.diagon.dsl.aggregation.type.MemberType;
+import io.diagon.dsl.aggregation.type.Members;
+import io.diagon.dsl.aggregation.type.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.AggregationOrBuilder;
 import io.diagon.protocol.aggregation.CompositeAggregation;
 import io.diagon.protocol.aggregation.DateHistogramAggregation;
-import io.diagon.protocol.aggregation.GeoGrid;
+import io.diagon.protocol.aggregation.HistogramAggregation;
 import io.diagon.protocol.aggregation.KeySource;
-import io.diagon.protocol.aggregation.TermsAggregation;
-import io.diagon.protocol.aggregation.ValueSource;
 import io.diagon.protocol.common.Value;
 import java.util.HashSet;
 import java.util.List;
@@ -22,33 +26,70 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Parses {@code composite} and {@code multi_terms}, whose keys have the values of several sources. */
+/** {@code composite}, whose keys have the values of several sources. */
 final class CompositeAggregations {
     private static final int DEFAULT_SIZE = 10;
-    private static final int DEFAULT_ZOOM = 7;
+
+    private static final Members<KeySource.Builder> KEY = new Members<KeySource.Builder>()
+            .optional("missing_bucket", BOOLEAN, KeySource.Builder::setMissingBucket)
+            .optional("order", MemberType.oneOf("asc", "desc").map("desc"::equals), KeySource.Builder::setDescending)
+            .deferred("missing_order", MemberType.json("choice"))
+            .then((key, body, _) ->
+                    key.setMissingLast(isMissingLast(body.members().get("missing_order"), key)));
+
+    private static final Map<String, Members<KeySource.Builder>> SOURCES = Map.of(
+            "terms",
+                    source(Input.KEYS.members(KeySource.Builder::getTermsBuilder))
+                            .without("format"),
+            "histogram",
+                    source(Input.NUMBERS
+                            .members(HistogramAggregation.Builder::getSourceBuilder)
+                            .without("format")
+                            .required(
+                                    "interval",
+                                    NUMBER.where(width -> width > 0, "greater than 0"),
+                                    HistogramAggregation.Builder::setInterval)
+                            .within(KeySource.Builder::getHistogramBuilder)),
+            "date_histogram",
+                    source(Input.DATES
+                            .members(DateHistogramAggregation.Builder::getSourceBuilder)
+                            .with(HistogramAggregations.INTERVALS)
+                            .within(KeySource.Builder::getDateHistogramBuilder)),
+            "geotile_grid",
+                    source(Input.POINTS
+                            .members(KeySource.Builder::getTermsBuilder)
+                            .without("format")
+                            .with(GeoAggregations.TILES.within(KeySource.Builder::getGridBuilder))));
+
+    static final AggregationType COMPOSITE = AggregationType.of(
+            "composite",
+            "{'sources': [{'a': {'terms': {'field': 'tag'}}}]}",
+            new Members<CompositeAggregation.Builder>()
+                    .deferred(
+                            "sources",
+                            MemberType.json(
+                                    "sources",
+                                    "[{'a': {'histogram': {'field': 'price', 'interval': 10, 'missing_bucket': true}}}]",
+                                    "[{'a': {'date_histogram': {'field': 'sold', 'fixed_interval': '2d'}}}]",
+                                    "[{'a': {'geotile_grid': {'field': 'place', 'order': 'desc'}}}]"))
+                    .optional("size", POSITIVE, CompositeAggregation.Builder::setSize)
+                    .deferred("after", MemberType.json("key", "{'a': 't1'}"))
+                    .then(CompositeAggregations::readSources),
+            each -> each.getCompositeBuilder().setSize(DEFAULT_SIZE));
 
     private CompositeAggregations() {}
 
-    static void composite(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        CompositeAggregation.Builder composite =
-                CompositeAggregation.newBuilder().setSize(DEFAULT_SIZE);
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "sources" -> value.asList().forEach(source -> composite.addSources(source(source, context)));
-                case "size" -> composite.setSize(AggregationParameters.positive(value, key, name));
-                case "after" -> {}
-                default -> throw AggregationParameters.unknownField("composite", key, value);
-            }
-        });
-        if (!body.members().containsKey("sources")) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "Required [sources]");
-        }
+    private static Members<KeySource.Builder> source(Members<KeySource.Builder> own) {
+        return own.without("missing", "valueType").with(KEY);
+    }
+
+    private static void readSources(CompositeAggregation.Builder composite, Json body, Place place) {
+        body.required("sources").asList().forEach(source -> composite.addSources(readSource(source, place)));
         requireDistinctNames(body, composite);
         Json after = body.members().get("after");
         if (after != null) {
             parseAfter(after, composite);
         }
-        aggregation.setComposite(composite);
     }
 
     private static void requireDistinctNames(Json body, CompositeAggregation.Builder composite) {
@@ -69,94 +110,22 @@ final class CompositeAggregations {
         }
     }
 
-    private static KeySource source(Json definition, QueryContext context) {
+    private static KeySource readSource(Json definition, Place place) {
         Map.Entry<String, Json> source = onlyMember(definition);
         Map.Entry<String, Json> type = onlyMember(source.getValue());
         if (!type.getValue().isObject()) {
             throw unexpectedToken("START_OBJECT", type.getValue());
         }
         KeySource.Builder key = KeySource.newBuilder().setName(source.getKey());
-        ValueSource.Builder values =
-                switch (type.getKey()) {
-                    case "terms" -> key.getTermsBuilder();
-                    case "histogram" -> key.getHistogramBuilder().getSourceBuilder();
-                    case "date_histogram" -> key.getDateHistogramBuilder().getSourceBuilder();
-                    case "geotile_grid" -> {
-                        key.getGridBuilder().setTiles(true).setPrecision(DEFAULT_ZOOM);
-                        yield key.getTermsBuilder();
-                    }
-                    default -> throw definition.error(ErrorCode.PARSING, "invalid source type: " + type.getKey());
-                };
-        Map<String, Json> parameters = type.getValue().members();
-        parameters.forEach((name, value) -> {
-            switch (name) {
-                case "field" -> values.setField(value.asText());
-                case "value_type" -> values.setValueType(AggregationParameters.valueType(value));
-                case "missing_bucket" -> key.setMissingBucket(value.asBoolean());
-                case "missing_order" -> {}
-                case "order" -> key.setDescending(isDescending(value));
-                case "script" ->
-                    throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "this aggregation does not support [script]");
-                default -> {
-                    if (!readTypeParameter(name, value, key, values)) {
-                        throw AggregationParameters.unknownField(type.getKey(), name, value);
-                    }
-                }
-            }
-        });
-        key.setMissingLast(isMissingLast(parameters.get("missing_order"), key));
-        AggregationParameters.requireField(definition, values);
-        if (parameters.containsKey("format")) {
-            context.fields().checkFormat(values.getField(), parameters.get("format"), UnmappedType.DATE);
+        Members<KeySource.Builder> members = SOURCES.get(type.getKey());
+        if (members == null) {
+            throw definition.error(ErrorCode.PARSING, "invalid source type: " + type.getKey());
         }
-        if (key.hasDateHistogram()) {
-            HistogramAggregations.requireInterval(definition, key.getDateHistogramBuilder());
+        if (type.getKey().equals("geotile_grid")) {
+            key.setGrid(GeoAggregations.DEFAULT_TILES);
         }
-        if (key.hasHistogram() && !(key.getHistogram().getInterval() > 0)) {
-            throw definition.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "[interval] must be greater than 0 for [histogram] source");
-        }
+        members.read(key, type.getValue(), place.enter(type.getKey()));
         return key.build();
-    }
-
-    private static boolean readTypeParameter(
-            String name, Json value, KeySource.Builder key, ValueSource.Builder values) {
-        if (key.hasDateHistogram()) {
-            DateHistogramAggregation.Builder histogram = key.getDateHistogramBuilder();
-            if (name.equals("format")) {
-                values.setFormat(value.asText());
-                return true;
-            }
-            return HistogramAggregations.readInterval(name, value, histogram);
-        }
-        if (key.hasHistogram() && name.equals("interval")) {
-            key.getHistogramBuilder().setInterval(value.asDouble());
-            return true;
-        }
-        if (key.hasGrid()) {
-            GeoGrid.Builder grid = key.getGridBuilder();
-            switch (name) {
-                case "precision" -> grid.setPrecision(GeoAggregations.zoom(value));
-                case "bounds" -> GeoAggregations.bounds(value, grid);
-                default -> {
-                    return false;
-                }
-            }
-            return true;
-        }
-        return false;
-    }
-
-    private static boolean isDescending(Json order) {
-        return switch (order.asText().toLowerCase(Locale.ROOT)) {
-            case "asc" -> false;
-            case "desc" -> true;
-            default ->
-                throw order.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "No enum constant org.opensearch.search.sort.SortOrder."
-                                + order.asText().toUpperCase(Locale.ROOT));
-        };
     }
 
     /** By default, a missing value is lower than all others. */
@@ -256,58 +225,5 @@ final class CompositeAggregations {
                 ErrorCode.PARSING,
                 "Failed to parse object: expecting token of type [" + expected + "] but found ["
                         + found.kind().token() + "]");
-    }
-
-    static void multiTerms(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        TermsAggregation.Builder terms = TermsAggregations.builder(1);
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "terms" ->
-                    value.asList().forEach(source -> terms.addKeySources(multiTermsSource(source, context)));
-                case "order" -> terms.clearOrder().addAllOrder(BucketOrderParser.parse(value));
-                case "show_term_doc_count_error" -> terms.setShowTermDocCountError(value.asBoolean());
-                case "collect_mode" -> value.asText();
-                default -> {
-                    if (!TermsAggregations.readSize(key, value, name, terms)) {
-                        throw AggregationParameters.unknownField("multi_terms", key, value);
-                    }
-                }
-            }
-        });
-        int sources = terms.getKeySourcesCount();
-        if (sources < 2) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "multi term aggregation must has at least 2 terms. Found [" + sources + "] in [" + name + "]"
-                            + (sources == 1 ? " Use terms aggregation for single term aggregation" : ""));
-        }
-        terms.setShardSize(TermsAggregations.shardSize(terms));
-        aggregation.setTerms(terms);
-    }
-
-    private static KeySource multiTermsSource(Json definition, QueryContext context) {
-        KeySource.Builder source = KeySource.newBuilder();
-        ValueSource.Builder values = source.getTermsBuilder();
-        definition.members().forEach((key, value) -> {
-            switch (key) {
-                case "time_zone" -> source.setTimeZone(TimeZones.parse(value));
-                default -> {
-                    if (!AggregationParameters.readValueSource(key, value, values)) {
-                        throw AggregationParameters.unknownField("field_config", key, value);
-                    }
-                }
-            }
-        });
-        if (values.getField().isEmpty()) {
-            throw definition.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[field] and [script] cannot both be null.  Please specify one or the other.");
-        }
-        AggregationParameters.inferValueType(values, context);
-        Json format = definition.members().get("format");
-        if (format != null) {
-            context.fields().checkFormat(values.getField(), format, UnmappedType.NONE);
-        }
-        return source.build();
     }
 }

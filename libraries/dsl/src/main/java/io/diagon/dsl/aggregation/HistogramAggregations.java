@@ -1,53 +1,109 @@
 package io.diagon.dsl.aggregation;
 
+import static io.diagon.dsl.aggregation.type.MemberType.BOOLEAN;
+import static io.diagon.dsl.aggregation.type.MemberType.COUNT;
+import static io.diagon.dsl.aggregation.type.MemberType.NUMBER;
+import static io.diagon.dsl.aggregation.type.MemberType.TIME_ZONE;
+
 import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.TimeZones;
+import io.diagon.dsl.aggregation.type.AggregationType;
+import io.diagon.dsl.aggregation.type.BucketOrders;
+import io.diagon.dsl.aggregation.type.Input;
+import io.diagon.dsl.aggregation.type.MemberType;
+import io.diagon.dsl.aggregation.type.Members;
+import io.diagon.dsl.aggregation.type.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
-import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.CalendarUnit;
 import io.diagon.protocol.aggregation.DateHistogramAggregation;
 import io.diagon.protocol.aggregation.HistogramAggregation;
-import io.diagon.protocol.aggregation.ValueSource;
 import io.diagon.settings.TimeValues;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Parses {@code histogram} and {@code date_histogram}. */
+/** {@code histogram} and {@code date_histogram}. */
 final class HistogramAggregations {
     /** The engine's limit for times, 63 million years. Rounding a time beyond it could overflow 64 bits. */
     private static final double MAX_MILLIS = 2e18;
 
+    private static final Members<HistogramAggregation.Builder> OF_NUMBERS = Input.NUMBERS
+            .members(HistogramAggregation.Builder::getSourceBuilder)
+            .optional("interval", NUMBER, HistogramAggregation.Builder::setInterval)
+            .optional("offset", NUMBER, HistogramAggregation.Builder::setOffset)
+            .optional("min_doc_count", COUNT, HistogramAggregation.Builder::setMinDocCount)
+            .optional("keyed", BOOLEAN, HistogramAggregation.Builder::setKeyed)
+            .optional(
+                    "order",
+                    BucketOrders.ORDER,
+                    (histogram, orders) -> histogram.clearOrder().addAllOrder(orders))
+            .object(
+                    "extended_bounds",
+                    bounds(
+                            NUMBER.like("-10", "90"),
+                            HistogramAggregation.Builder::setExtendedMin,
+                            HistogramAggregation.Builder::setExtendedMax))
+            .object(
+                    "hard_bounds",
+                    bounds(
+                            NUMBER.like("10"),
+                            HistogramAggregation.Builder::setHardMin,
+                            HistogramAggregation.Builder::setHardMax))
+            .then(HistogramAggregations::validate);
+
+    static final AggregationType HISTOGRAM = AggregationType.of(
+            "histogram",
+            "{'field': 'price', 'interval': 10}",
+            OF_NUMBERS,
+            each -> each.getHistogramBuilder().addOrder(BucketOrders.order("_key", true)));
+
+    /** Where the intervals start and end. */
+    static final Members<DateHistogramAggregation.Builder> INTERVALS = new Members<DateHistogramAggregation.Builder>()
+            .optional(
+                    "calendar_interval",
+                    MemberType.json("unit", "'week'", "'1M'"),
+                    (histogram, value) -> calendarInterval(value, histogram))
+            .optional("fixed_interval", MemberType.json("time"), (histogram, value) -> fixedInterval(value, histogram))
+            .optional(
+                    "interval",
+                    MemberType.json("unit or time"),
+                    (histogram, value) -> calendarOrFixedInterval(value, histogram))
+            .optional(
+                    "offset",
+                    MemberType.of("time", HistogramAggregations::offset, "'-6h'"),
+                    DateHistogramAggregation.Builder::setOffsetMillis)
+            .optional("time_zone", TIME_ZONE, DateHistogramAggregation.Builder::setTimeZone)
+            .then((histogram, body, _) -> requireInterval(body, histogram));
+
+    private static final Members<DateHistogramAggregation.Builder> OF_DATES = Input.DATES
+            .members(DateHistogramAggregation.Builder::getSourceBuilder)
+            .with(INTERVALS)
+            .optional("min_doc_count", COUNT, DateHistogramAggregation.Builder::setMinDocCount)
+            .optional("keyed", BOOLEAN, DateHistogramAggregation.Builder::setKeyed)
+            .optional(
+                    "order",
+                    BucketOrders.ORDER,
+                    (histogram, orders) -> histogram.clearOrder().addAllOrder(orders))
+            .deferred("extended_bounds", MemberType.json("object", "{'min': '2023-12-30', 'max': '2024-01-20'}"))
+            .deferred("hard_bounds", MemberType.json("object", "{'min': '2024-01-02', 'max': '2024-01-05'}"))
+            .then(HistogramAggregations::dateBounds);
+
+    static final AggregationType DATE_HISTOGRAM = AggregationType.of(
+            "date_histogram",
+            "{'field': 'sold', 'calendar_interval': 'day'}",
+            OF_DATES,
+            each -> each.getDateHistogramBuilder().addOrder(BucketOrders.order("_key", true)));
+
     private HistogramAggregations() {}
 
-    static void histogram(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        HistogramAggregation.Builder histogram =
-                HistogramAggregation.newBuilder().addOrder(BucketOrderParser.order("_key", true));
-        ValueSource.Builder source = histogram.getSourceBuilder();
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "interval" -> histogram.setInterval(value.asDouble());
-                case "offset" -> histogram.setOffset(value.asDouble());
-                case "min_doc_count" -> histogram.setMinDocCount(AggregationParameters.nonNegative(value, key, name));
-                case "keyed" -> histogram.setKeyed(value.asBoolean());
-                case "order" -> histogram.clearOrder().addAllOrder(BucketOrderParser.parse(value));
-                case "extended_bounds" -> extendedBounds(value, histogram);
-                case "hard_bounds" -> hardBounds(value, histogram);
-                default -> {
-                    if (!AggregationParameters.readValueSource(key, value, source)) {
-                        throw AggregationParameters.unknownField("histogram", key, value);
-                    }
-                }
-            }
-        });
-        AggregationParameters.requireField(body, source);
-        validate(name, body, histogram);
-        aggregation.setHistogram(histogram);
+    private static <B, T> Members<B> bounds(MemberType<T> type, BiConsumer<B, T> setMin, BiConsumer<B, T> setMax) {
+        return new Members<B>().optional("min", type, setMin).optional("max", type, setMax);
     }
 
-    private static void validate(String name, Json body, HistogramAggregation.Builder histogram) {
+    private static void validate(HistogramAggregation.Builder histogram, Json body, Place place) {
+        String name = place.name();
         double interval = histogram.getInterval();
         if (!(interval > 0) || Double.isInfinite(interval)) {
             throw body.error(
@@ -66,69 +122,10 @@ final class HistogramAggregations {
         histogram.setOffset(offset - Math.floor(offset / interval) * interval);
     }
 
-    private static void extendedBounds(Json bounds, HistogramAggregation.Builder histogram) {
-        bounds.members().forEach((key, value) -> {
-            switch (key) {
-                case "min" -> histogram.setExtendedMin(value.asDouble());
-                case "max" -> histogram.setExtendedMax(value.asDouble());
-                default -> throw AggregationParameters.unknownField("extended_bounds", key, value);
-            }
-        });
-    }
-
-    private static void hardBounds(Json bounds, HistogramAggregation.Builder histogram) {
-        bounds.members().forEach((key, value) -> {
-            switch (key) {
-                case "min" -> histogram.setHardMin(value.asDouble());
-                case "max" -> histogram.setHardMax(value.asDouble());
-                default -> throw AggregationParameters.unknownField("hard_bounds", key, value);
-            }
-        });
-    }
-
-    static void dateHistogram(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        DateHistogramAggregation.Builder histogram =
-                DateHistogramAggregation.newBuilder().addOrder(BucketOrderParser.order("_key", true));
-        ValueSource.Builder source = histogram.getSourceBuilder();
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "min_doc_count" -> histogram.setMinDocCount(AggregationParameters.nonNegative(value, key, name));
-                case "keyed" -> histogram.setKeyed(value.asBoolean());
-                case "order" -> histogram.clearOrder().addAllOrder(BucketOrderParser.parse(value));
-                case "extended_bounds", "hard_bounds" -> {}
-                default -> {
-                    if (!readInterval(key, value, histogram)
-                            && !AggregationParameters.readValueSource(key, value, source)) {
-                        throw AggregationParameters.unknownField("date_histogram", key, value);
-                    }
-                }
-            }
-        });
-        AggregationParameters.requireField(body, source);
-        requireInterval(body, histogram);
-        dateBounds(name, body, histogram, context);
-        aggregation.setDateHistogram(histogram);
-    }
-
-    static void requireInterval(Json body, DateHistogramAggregation.Builder histogram) {
+    private static void requireInterval(Json body, DateHistogramAggregation.Builder histogram) {
         if (histogram.getIntervalCase() == DateHistogramAggregation.IntervalCase.INTERVAL_NOT_SET) {
             throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "Invalid interval specified, must be non-null and non-empty");
         }
-    }
-
-    /** Reads a parameter that says where intervals start and end. Returns false for others. */
-    static boolean readInterval(String key, Json value, DateHistogramAggregation.Builder histogram) {
-        switch (key) {
-            case "calendar_interval" -> calendarInterval(value, histogram);
-            case "fixed_interval" -> fixedInterval(value, histogram);
-            case "interval" -> calendarOrFixedInterval(value, histogram);
-            case "offset" -> histogram.setOffsetMillis(offset(value));
-            case "time_zone" -> histogram.setTimeZone(TimeZones.parse(value));
-            default -> {
-                return false;
-            }
-        }
-        return true;
     }
 
     private static void calendarInterval(Json value, DateHistogramAggregation.Builder histogram) {
@@ -194,34 +191,28 @@ final class HistogramAggregations {
         return negative ? -millis : millis;
     }
 
-    private static void dateBounds(
-            String name, Json body, DateHistogramAggregation.Builder histogram, QueryContext context) {
+    private static void dateBounds(DateHistogramAggregation.Builder histogram, Json body, Place place) {
+        String name = place.name();
+        QueryContext context = place.context();
         ZoneId zone =
                 histogram.hasTimeZone() ? ZoneId.of(histogram.getTimeZone().getId()) : ZoneOffset.UTC;
         ToLongFunction<String> dates = text -> context.fields()
                 .dateFormat(
                         histogram.getSource().getField(), histogram.getSource().getFormat())
                 .parseMath(text, zone, context.nowMillis(), false);
-        Json extended = body.members().get("extended_bounds");
-        if (extended != null) {
-            extended.members().forEach((key, value) -> {
-                switch (key) {
-                    case "min" -> histogram.setExtendedMinMillis(requireInRange(value, millis(value, dates)));
-                    case "max" -> histogram.setExtendedMaxMillis(requireInRange(value, millis(value, dates)));
-                    default -> throw AggregationParameters.unknownField("extended_bounds", key, value);
-                }
-            });
-        }
-        Json hard = body.members().get("hard_bounds");
-        if (hard != null) {
-            hard.members().forEach((key, value) -> {
-                switch (key) {
-                    case "min" -> histogram.setHardMinMillis(millis(value, dates));
-                    case "max" -> histogram.setHardMaxMillis(millis(value, dates));
-                    default -> throw AggregationParameters.unknownField("hard_bounds", key, value);
-                }
-            });
-        }
+        MemberType<Long> time = MemberType.of("date", value -> millis(value, dates));
+        body.find("extended_bounds")
+                .ifPresent(range -> bounds(
+                                time.map(millis -> requireInRange(range, millis)),
+                                DateHistogramAggregation.Builder::setExtendedMinMillis,
+                                DateHistogramAggregation.Builder::setExtendedMaxMillis)
+                        .read(histogram, range, place.enter("extended_bounds")));
+        body.find("hard_bounds")
+                .ifPresent(range -> bounds(
+                                time,
+                                DateHistogramAggregation.Builder::setHardMinMillis,
+                                DateHistogramAggregation.Builder::setHardMaxMillis)
+                        .read(histogram, range, place.enter("hard_bounds")));
         if (histogram.hasExtendedMinMillis()
                 && histogram.hasExtendedMaxMillis()
                 && histogram.getExtendedMinMillis() > histogram.getExtendedMaxMillis()) {

@@ -1,10 +1,10 @@
 package io.diagon.dsl.aggregation;
 
-import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.aggregation.type.AggregationType;
+import io.diagon.dsl.aggregation.type.Input;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
-import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.RangeAggregation;
 import io.diagon.protocol.common.ValueFormat;
 import java.math.BigInteger;
@@ -14,12 +14,18 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Parses {@code ip_range}. Addresses are numbers of 128 bits; those of IPv4 are mapped into IPv6. */
+/** {@code ip_range}. Addresses are numbers of 128 bits; those of IPv4 are mapped into IPv6. */
 final class IpRangeAggregations {
     private static final int BITS = 128;
     private static final int IPV4_BITS = 32;
     private static final BigInteger IPV4_PREFIX = BigInteger.valueOf(0xffff).shiftLeft(IPV4_BITS);
     private static final BigInteger LAST = BigInteger.ONE.shiftLeft(BITS).subtract(BigInteger.ONE);
+
+    static final AggregationType IP_RANGE = AggregationType.of(
+            "ip_range",
+            "{'field': 'address', 'ranges': [{'mask': '10.0.0.8/29'}, {'to': '10.0.0.5'}]}",
+            RangeAggregations.members(Input.ADDRESSES).then((request, body, _) -> readRanges(request, body)),
+            each -> each.getRangeBuilder().setIp(true));
 
     private IpRangeAggregations() {}
 
@@ -27,24 +33,9 @@ final class IpRangeAggregations {
     private record Range(
             String key, @Nullable BigInteger from, @Nullable BigInteger to) {}
 
-    static void ipRange(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        RangeAggregation.Builder request = aggregation.getRangeBuilder().setIp(true);
+    private static void readRanges(RangeAggregation.Builder request, Json body) {
         List<Range> ranges = new ArrayList<>();
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "ranges" -> value.asList().forEach(range -> ranges.add(parse(range)));
-                case "keyed" -> request.setKeyed(value.asBoolean());
-                default -> {
-                    if (!AggregationParameters.readValueSource(key, value, request.getSourceBuilder())) {
-                        throw AggregationParameters.unknownField("ip_range", key, value);
-                    }
-                }
-            }
-        });
-        AggregationParameters.requireField(body, request.getSourceBuilder());
-        if (ranges.isEmpty()) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "No [ranges] specified for the [" + name + "] aggregation");
-        }
+        body.required("ranges").asList().forEach(range -> ranges.add(parse(range)));
         ranges.sort(Comparator.comparing(Range::from, Comparator.nullsFirst(Comparator.naturalOrder()))
                 .thenComparing(Range::to, Comparator.nullsLast(Comparator.naturalOrder())));
         for (Range range : ranges) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -153,7 +154,7 @@ final class PipelineOrder {
     private void validate(Aggregation aggregation, @Nullable Aggregation parent, Map<String, Aggregation> siblings) {
         PipelineAggregation pipeline = aggregation.getPipeline();
         String name = aggregation.getName();
-        String type = PipelineAggregations.typeName(pipeline.getType());
+        String type = pipeline.getType().name().toLowerCase(Locale.ROOT);
         switch (pipeline.getType()) {
             case BUCKET_SORT, BUCKET_SCRIPT, BUCKET_SELECTOR -> {
                 if (parent == null || !Buckets.isMultiBucket(parent)) {

@@ -1,145 +1,204 @@
 package io.diagon.dsl.aggregation;
 
-import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.json.ClosestName;
+import static io.diagon.dsl.aggregation.type.MemberType.BOOLEAN;
+import static io.diagon.dsl.aggregation.type.MemberType.COUNT;
+import static io.diagon.dsl.aggregation.type.MemberType.NUMBER;
+import static io.diagon.dsl.aggregation.type.MemberType.POSITIVE;
+import static io.diagon.dsl.aggregation.type.MemberType.TIME_ZONE;
+
+import io.diagon.dsl.aggregation.type.AggregationType;
+import io.diagon.dsl.aggregation.type.BucketOrders;
+import io.diagon.dsl.aggregation.type.Input;
+import io.diagon.dsl.aggregation.type.MemberType;
+import io.diagon.dsl.aggregation.type.Members;
+import io.diagon.dsl.aggregation.type.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.AdjacencyMatrix;
 import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.aggregation.KeySource;
 import io.diagon.protocol.aggregation.Significance;
 import io.diagon.protocol.aggregation.TermsAggregation;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.script.Script;
-import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/** Parses {@code terms} and {@code significant_terms}. */
+/** The aggregations with a bucket for each term, or for each combination of terms or filters. */
 final class TermsAggregations {
     private static final int DEFAULT_SIZE = 10;
     private static final int MAX_RARE_DOC_COUNT = 100;
     private static final double MIN_PRECISION = 0.00001;
-    private static final List<String> SIGNIFICANT_TERMS =
-            List.of("field", "size", "shard_size", "min_doc_count", "shard_min_doc_count", "background_filter", "jlh");
+    private static final String EXAMPLE = "{'field': 'tag'}";
+
+    static final Members<TermsAggregation.Builder> SIZES = new Members<TermsAggregation.Builder>()
+            .optional("size", POSITIVE, TermsAggregation.Builder::setSize)
+            .optional("shard_size", POSITIVE.like("20"), TermsAggregation.Builder::setShardSize);
+    private static final Members<TermsAggregation.Builder> COUNTS = SIZES.optional(
+                    "min_doc_count", COUNT.like("2"), TermsAggregation.Builder::setMinDocCount)
+            .optional("shard_min_doc_count", COUNT, TermsAggregation.Builder::setShardMinDocCount);
+    private static final Members<TermsAggregation.Builder> ORDERED = COUNTS.optional(
+                    "order",
+                    BucketOrders.ORDER.where(orders -> !orders.isEmpty(), "an order"),
+                    (terms, orders) -> terms.clearOrder().addAllOrder(orders))
+            .optional("show_term_doc_count_error", BOOLEAN, TermsAggregation.Builder::setShowTermDocCountError)
+            .withoutEffect("collect_mode", MemberType.oneOf("depth_first", "breadth_first"), Input.OWN_ALGORITHM)
+            .then((terms, _, _) -> terms.setShardSize(shardSize(terms)));
+    private static final Members<TermsAggregation.Builder> FILTERED = new Members<TermsAggregation.Builder>()
+            .optional(
+                    "include",
+                    MemberType.json(
+                            "regex, terms or partition", "'t[01]'", "['t1']", "{'partition': 0, 'num_partitions': 2}"),
+                    (terms, value) -> IncludeExclude.include(value, terms))
+            .optional(
+                    "exclude",
+                    MemberType.json("regex or terms", "'t[01]'", "['t1']"),
+                    (terms, value) -> IncludeExclude.exclude(value, terms));
+    private static final Members<TermsAggregation.Builder> HINT = new Members<TermsAggregation.Builder>()
+            .withoutEffect("execution_hint", MemberType.text("text", "map", "global_ordinals"), Input.OWN_ALGORITHM);
+
+    static final AggregationType TERMS = AggregationType.of(
+            "terms",
+            EXAMPLE,
+            Input.KEYS
+                    .members(TermsAggregation.Builder::getSourceBuilder)
+                    .with(ORDERED)
+                    .with(FILTERED)
+                    .with(HINT)
+                    .then((terms, _, place) -> Input.inferValueType(terms.getSourceBuilder(), place.context())),
+            each -> mostFrequent(each, 1));
+
+    private static final Members<KeySource.Builder> KEY_SOURCE = Input.KEYS
+            .members(KeySource.Builder::getTermsBuilder)
+            .optional("time_zone", TIME_ZONE, KeySource.Builder::setTimeZone)
+            .then((source, _, place) -> Input.inferValueType(source.getTermsBuilder(), place.context()));
+
+    static final AggregationType MULTI_TERMS = AggregationType.of(
+            "multi_terms",
+            "{'terms': [{'field': 'tag'}, {'field': 'stock'}]}",
+            ORDERED.optional(
+                            "terms",
+                            MemberType.json("fields with their options"),
+                            (terms, sources, place) -> sources.asList()
+                                    .forEach(source -> KEY_SOURCE.read(
+                                            terms.addKeySourcesBuilder(), source, place.enter("field_config"))))
+                    .then(TermsAggregations::requireTwoSources),
+            each -> mostFrequent(each, 1));
+
+    static final AggregationType RARE_TERMS = AggregationType.of(
+            "rare_terms",
+            EXAMPLE,
+            Input.KEYS
+                    .members(TermsAggregation.Builder::getSourceBuilder)
+                    .with(FILTERED)
+                    .optional(
+                            "max_doc_count",
+                            POSITIVE.like("9")
+                                    .where(count -> count <= MAX_RARE_DOC_COUNT, "smaller than " + MAX_RARE_DOC_COUNT),
+                            TermsAggregation.Builder::setMaxDocCount)
+                    .withoutEffect(
+                            "precision",
+                            NUMBER.like("0.01").where(rate -> rate >= MIN_PRECISION, "greater than 0.00001"),
+                            "The counts are exact.")
+                    .then(TermsAggregations::refuseDecimals),
+            each -> allBuckets(each, "_count").setMaxDocCount(1));
+
+    private static final Members<TermsAggregation.Builder> SIGNIFICANT = Input.INDEXED_KEYS
+            .members(TermsAggregation.Builder::getSourceBuilder)
+            .with(COUNTS)
+            .with(FILTERED)
+            .with(significance().within(TermsAggregation.Builder::getSignificanceBuilder))
+            .then((terms, _, _) -> {
+                terms.getSignificanceBuilder();
+                // A term that is significant on a shard may be rare there, so shards return twice as many as for terms.
+                terms.setShardSize(terms.getShardSize() == 0 ? 2 * shardSize(terms) : shardSize(terms));
+                terms.setShardMinDocCount(Math.max(1, terms.getShardMinDocCount()));
+            });
+
+    static final AggregationType SIGNIFICANT_TERMS =
+            AggregationType.of("significant_terms", EXAMPLE, SIGNIFICANT.with(HINT), each -> mostFrequent(each, 3));
+
+    static final AggregationType SIGNIFICANT_TEXT = AggregationType.of(
+            "significant_text",
+            "{'field': 'title'}",
+            SIGNIFICANT
+                    .without("missing")
+                    .optional("filter_duplicate_text", BOOLEAN, TermsAggregation.Builder::setFilterDuplicateText),
+            each -> mostFrequent(each, 3).setSignificantText(true));
+
+    static final AggregationType ADJACENCY_MATRIX = AggregationType.of(
+            "adjacency_matrix",
+            "{'filters': {'a': {'match_all': {}}, 'b': {'term': {'tag': 't1'}}}}",
+            new Members<AdjacencyMatrix.Builder>()
+                    .deferred("filters", MemberType.json("queries by name"))
+                    .optional("separator", MemberType.text("text", "+"), AdjacencyMatrix.Builder::setSeparator)
+                    .optional("show_only_intersecting", BOOLEAN, AdjacencyMatrix.Builder::setOnlyIntersections)
+                    .then(TermsAggregations::readFilters),
+            each -> allBuckets(each, "_key").getAdjacencyMatrixBuilder().setSeparator("&"));
 
     private TermsAggregations() {}
 
-    static TermsAggregation.Builder builder(int minDocCount) {
-        return TermsAggregation.newBuilder()
+    static TermsAggregation.Builder mostFrequent(Aggregation.Builder aggregation, int minDocCount) {
+        return aggregation
+                .getTermsBuilder()
                 .setSize(DEFAULT_SIZE)
                 .setMinDocCount(minDocCount)
-                .addOrder(BucketOrderParser.order("_count", false));
+                .addOrder(BucketOrders.order("_count", false));
     }
 
-    static void terms(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        TermsAggregation.Builder terms = builder(1);
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "order" -> terms.clearOrder().addAllOrder(BucketOrderParser.parse(value));
-                case "show_term_doc_count_error" -> terms.setShowTermDocCountError(value.asBoolean());
-                default -> {
-                    if (!readCommon(key, value, name, terms)) {
-                        throw AggregationParameters.unknownField("terms", key, value);
-                    }
-                }
-            }
-        });
-        AggregationParameters.requireField(body, terms.getSourceBuilder());
-        AggregationParameters.inferValueType(terms.getSourceBuilder(), context);
-        if (terms.getOrderCount() == 0) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[order] must not be empty in [" + name + "]");
+    /** The response has every bucket with documents. */
+    private static TermsAggregation.Builder allBuckets(Aggregation.Builder aggregation, String ascending) {
+        return aggregation
+                .getTermsBuilder()
+                .setSize(Integer.MAX_VALUE)
+                .setShardSize(Integer.MAX_VALUE)
+                .setMinDocCount(1)
+                .addOrder(BucketOrders.order(ascending, true));
+    }
+
+    private static Members<Significance.Builder> significance() {
+        Members<Significance.Builder> plain = new Members<Significance.Builder>()
+                .then((significance, _, place) -> significance.setHeuristic(
+                        Significance.Heuristic.valueOf(place.key().toUpperCase(Locale.ROOT))));
+        Members<Significance.Builder> gnd = plain.optional(
+                "background_is_superset",
+                BOOLEAN.map(isSuperset -> !isSuperset),
+                Significance.Builder::setSeparateBackground);
+        Members<Significance.Builder> twoSided =
+                gnd.optional("include_negatives", BOOLEAN, Significance.Builder::setIncludeNegatives);
+        return new Members<Significance.Builder>()
+                .optional(
+                        "background_filter",
+                        MemberType.json("query", "{'match_all': {}}"),
+                        (significance, query, place) ->
+                                significance.setBackground(QueryParser.parse(query, place.context())))
+                .object("jlh", plain)
+                .object("percentage", plain)
+                .object("gnd", gnd)
+                .object("chi_square", twoSided)
+                .object("mutual_information", twoSided)
+                .object(
+                        "script_heuristic",
+                        plain.required(
+                                "script",
+                                MemberType.script(Script.Context.SCRIPT_HEURISTIC)
+                                        .like("'params._subset_freq'"),
+                                Significance.Builder::setScript));
+    }
+
+    private static void requireTwoSources(TermsAggregation.Builder terms, Json body, Place place) {
+        int sources = terms.getKeySourcesCount();
+        if (sources < 2) {
+            throw body.error(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "multi term aggregation must has at least 2 terms. Found [" + sources + "] in [" + place.name()
+                            + "]" + (sources == 1 ? " Use terms aggregation for single term aggregation" : ""));
         }
-        terms.setShardSize(shardSize(terms));
-        aggregation.setTerms(terms);
     }
 
-    static void significantTerms(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        significant("significant_terms", name, body, builder(3), aggregation, context);
-    }
-
-    static void significantText(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        significant("significant_text", name, body, builder(3).setSignificantText(true), aggregation, context);
-    }
-
-    private static void significant(
-            String type,
-            String name,
-            Json body,
-            TermsAggregation.Builder terms,
-            Aggregation.Builder aggregation,
-            QueryContext context) {
-        terms.getSignificanceBuilder();
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "filter_duplicate_text" -> {
-                    if (!terms.getSignificantText()) {
-                        throw AggregationParameters.unknownField(type, key, value);
-                    }
-                    terms.setFilterDuplicateText(value.asBoolean());
-                }
-                case "background_filter" ->
-                    terms.getSignificanceBuilder().setBackground(QueryParser.parse(value, context));
-                case "jlh", "mutual_information", "chi_square", "gnd", "percentage" ->
-                    heuristic(key, value, terms.getSignificanceBuilder());
-                case "script_heuristic" -> {
-                    value.allowOnly(key, "script");
-                    terms.getSignificanceBuilder()
-                            .setHeuristic(Significance.Heuristic.SCRIPT_HEURISTIC)
-                            .setScript(context.script(value.required("script"), Script.Context.SCRIPT_HEURISTIC));
-                }
-                default -> {
-                    if (!readCommon(key, value, name, terms)) {
-                        throw value.error(
-                                ErrorCode.PARSING,
-                                "[" + type + "] unknown field [" + key + "]"
-                                        + ClosestName.hint(key, SIGNIFICANT_TERMS));
-                    }
-                }
-            }
-        });
-        AggregationParameters.requireField(body, terms.getSourceBuilder());
-        // A term that is significant on a shard may be rare there, so shards return twice as many as for terms.
-        terms.setShardSize(terms.getShardSize() == 0 ? 2 * shardSize(terms) : shardSize(terms));
-        terms.setShardMinDocCount(Math.max(1, terms.getShardMinDocCount()));
-        aggregation.setTerms(terms);
-    }
-
-    private static void heuristic(String name, Json body, Significance.Builder significance) {
-        significance.setHeuristic(Significance.Heuristic.valueOf(name.toUpperCase(Locale.ROOT)));
-        boolean isTwoSided = name.equals("mutual_information") || name.equals("chi_square");
-        body.members().forEach((key, value) -> {
-            if (key.equals("include_negatives") && isTwoSided) {
-                significance.setIncludeNegatives(value.asBoolean());
-            } else if (key.equals("background_is_superset") && (isTwoSided || name.equals("gnd"))) {
-                significance.setSeparateBackground(!value.asBoolean());
-            } else {
-                throw value.error(ErrorCode.PARSING, "[" + name + "] unknown field [" + key + "]");
-            }
-        });
-    }
-
-    static void rareTerms(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        TermsAggregation.Builder terms = allBuckets("_count").setMaxDocCount(1);
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "max_doc_count" -> terms.setMaxDocCount(maxDocCount(value, name));
-                case "precision" -> {
-                    if (value.asDouble() < MIN_PRECISION) {
-                        throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[precision] must be greater than 0.00001");
-                    }
-                }
-                case "include" -> IncludeExclude.include(value, terms);
-                case "exclude" -> IncludeExclude.exclude(value, terms);
-                default -> {
-                    if (!AggregationParameters.readValueSource(key, value, terms.getSourceBuilder())) {
-                        throw AggregationParameters.unknownField("rare_terms", key, value);
-                    }
-                }
-            }
-        });
-        AggregationParameters.requireField(body, terms.getSourceBuilder());
-        FieldType type = context.fields().type(terms.getSource().getField());
+    private static void refuseDecimals(TermsAggregation.Builder terms, Json body, Place place) {
+        FieldType type = place.context().fields().type(terms.getSource().getField());
         if (type == FieldType.DOUBLE
                 || type == FieldType.FLOAT
                 || type == FieldType.HALF_FLOAT
@@ -147,83 +206,21 @@ final class TermsAggregations {
             throw body.error(
                     ErrorCode.ILLEGAL_ARGUMENT, "RareTerms aggregation does not support floating point fields.");
         }
-        aggregation.setTerms(terms);
     }
 
-    private static int maxDocCount(Json value, String name) {
-        int count = AggregationParameters.positive(value, "max_doc_count", name);
-        if (count > MAX_RARE_DOC_COUNT) {
+    private static void readFilters(AdjacencyMatrix.Builder matrix, Json body, Place place) {
+        Json value = body.members().getOrDefault("filters", Json.EMPTY_OBJECT);
+        if (!value.isObject()) {
             throw value.error(
                     ErrorCode.ILLEGAL_ARGUMENT,
-                    "[max_doc_count] must be smaller than " + MAX_RARE_DOC_COUNT + " in [" + name + "]");
+                    "[filters] doesn't support arrays. Use a single object with multiple fields.");
         }
-        return count;
-    }
-
-    static void adjacencyMatrix(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        AdjacencyMatrix.Builder matrix = AdjacencyMatrix.newBuilder().setSeparator("&");
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "filters" -> {
-                    if (!value.isObject()) {
-                        throw value.error(
-                                ErrorCode.ILLEGAL_ARGUMENT,
-                                "[filters] doesn't support arrays. Use a single object with multiple fields.");
-                    }
-                    new TreeMap<>(value.members())
-                            .forEach((filter, query) -> matrix.addKeys(filter)
-                                    .addFilters(QueryParser.parseMember("adjacency_matrix", key, query, context)));
-                }
-                case "separator" -> matrix.setSeparator(value.asText());
-                case "show_only_intersecting" -> matrix.setOnlyIntersections(value.asBoolean());
-                default -> throw AggregationParameters.unknownField("adjacency_matrix", key, value);
-            }
-        });
+        new TreeMap<>(value.members())
+                .forEach((filter, query) -> matrix.addKeys(filter)
+                        .addFilters(QueryParser.parseMember("adjacency_matrix", "filters", query, place.context())));
         if (matrix.getFiltersCount() == 0) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + name + "] is missing : filters parameter");
+            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + place.name() + "] is missing : filters parameter");
         }
-        aggregation.setTerms(allBuckets("_key").setAdjacencyMatrix(matrix));
-    }
-
-    /** The response has every bucket with documents. */
-    private static TermsAggregation.Builder allBuckets(String ascending) {
-        return TermsAggregation.newBuilder()
-                .setSize(Integer.MAX_VALUE)
-                .setShardSize(Integer.MAX_VALUE)
-                .setMinDocCount(1)
-                .addOrder(BucketOrderParser.order(ascending, true));
-    }
-
-    /** Reads a parameter that both aggregations have. Returns false for others. */
-    private static boolean readCommon(String key, Json value, String name, TermsAggregation.Builder terms) {
-        switch (key) {
-            case "include" -> IncludeExclude.include(value, terms);
-            case "exclude" -> IncludeExclude.exclude(value, terms);
-            default -> {
-                return readSize(key, value, name, terms)
-                        || AggregationParameters.readValueSource(key, value, terms.getSourceBuilder());
-            }
-        }
-        return true;
-    }
-
-    /**
-     * Reads a parameter that says which buckets are returned by their number or their documents. Returns false for
-     * others.
-     */
-    static boolean readSize(String key, Json value, String name, TermsAggregation.Builder terms) {
-        switch (key) {
-            case "size" -> terms.setSize(AggregationParameters.positive(value, "size", name));
-            case "shard_size" -> terms.setShardSize(AggregationParameters.positive(value, "shard_size", name));
-            case "min_doc_count" ->
-                terms.setMinDocCount(AggregationParameters.nonNegative(value, "min_doc_count", name));
-            case "shard_min_doc_count" ->
-                terms.setShardMinDocCount(AggregationParameters.nonNegative(value, "shard_min_doc_count", name));
-            default -> {
-                return false;
-            }
-        }
-        return true;
     }
 
     /**

@@ -1,12 +1,13 @@
 package io.diagon.dsl.reduce;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.dsl.aggregation.metric.Metric;
+import io.diagon.dsl.aggregation.metric.Metrics;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
-import io.diagon.protocol.aggregation.PercentilesAggregation;
 import io.diagon.protocol.aggregation.RangePartial;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.script.Scripts;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +76,8 @@ public final class AggregationReducer {
     }
 
     PartialAggregation merge(Aggregation aggregation, List<PartialAggregation> partials) {
-        if (partials.size() == 1 && isMetric(aggregation)) {
+        Metric metric = Metrics.find(aggregation);
+        if (partials.size() == 1 && metric != null) {
             return partials.getFirst();
         }
         if (partials.isEmpty()) {
@@ -97,40 +100,17 @@ public final class AggregationReducer {
                 merged.setHistogram(new HistogramMerger(aggregation, this).merge(partials));
             case RANGE -> merged.setRange(RangeMerger.ranges(aggregation, partials, this));
             case FILTERS, NESTED, SAMPLER, JOIN -> merged.setFilters(RangeMerger.filters(aggregation, partials, this));
-            case AVG, MIN, MAX, SUM, VALUE_COUNT, STATS, EXTENDED_STATS, WEIGHTED_AVG ->
-                merged.setStats(StatsMerger.merge(partials));
-            case PERCENTILES, PERCENTILE_RANKS -> {
-                PercentilesAggregation request = Percentiles.request(aggregation);
-                if (request.hasHdrDigits()) {
-                    merged.setHdr(HdrPercentiles.merge(partials));
-                } else {
-                    merged.setPercentiles(TDigest.merge(partials, request.getCompression()));
-                }
-            }
-            case MEDIAN_ABSOLUTE_DEVIATION ->
-                merged.setPercentiles(TDigest.merge(
-                        partials, aggregation.getMedianAbsoluteDeviation().getCompression()));
-            case STRING_STATS -> merged.setStringStats(StringStats.merge(partials));
-            case MATRIX_STATS -> merged.setMatrixStats(MatrixStats.merge(partials));
-            case GEO_BOUNDS -> merged.setGeoBounds(GeoMetrics.mergeBounds(partials));
-            case GEO_CENTROID -> merged.setGeoCentroid(GeoMetrics.mergeCentroids(partials));
-            case TOP_HITS -> merged.setTopHits(TopHitsMerger.merge(aggregation, partials));
-            case SCRIPTED_METRIC ->
-                merged.getScriptedMetricBuilder()
-                        .addAllStates(partials.stream()
-                                .flatMap(partial -> partial.getScriptedMetric().getStatesList().stream())
-                                .toList());
             case TABLE ->
                 partials.forEach(partial ->
                         merged.getTableBuilder().addAllShards(partial.getTable().getShardsList()));
-            case CARDINALITY -> merged.setCardinality(HyperLogLog.merge(partials));
+
             case COMPOSITE -> merged.setTerms(CompositeMerger.merge(aggregation, partials, this));
             case AUTO_HISTOGRAM ->
                 merged.setHistogram(
                         aggregation.getAutoHistogram().getDate()
                                 ? new AutoDateHistogramMerger(aggregation, this).merge(partials)
                                 : VariableWidthHistogramMerger.merge(aggregation, partials, this));
-            default -> throw new IllegalArgumentException("cannot merge " + aggregation.getKindCase());
+            default -> Objects.requireNonNull(metric).merger().merge(aggregation, partials, merged);
         }
         return merged.build();
     }
@@ -168,14 +148,6 @@ public final class AggregationReducer {
             partials.add(shard.get(aggregation));
         }
         return partials;
-    }
-
-    private static boolean isMetric(Aggregation aggregation) {
-        return switch (aggregation.getKindCase()) {
-            case TERMS, COMPOSITE, HISTOGRAM, DATE_HISTOGRAM, AUTO_HISTOGRAM, RANGE, FILTERS, NESTED, SAMPLER, JOIN ->
-                false;
-            default -> true;
-        };
     }
 
     /**

@@ -1,6 +1,9 @@
 package io.diagon.dsl.reduce;
 
 import com.google.protobuf.ByteString;
+import io.diagon.dsl.aggregation.metric.Metric;
+import io.diagon.dsl.aggregation.metric.Metrics;
+import io.diagon.dsl.aggregation.metric.TopHitsMetric;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
@@ -11,6 +14,7 @@ import io.diagon.protocol.search.InnerHits;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes the merged aggregation results into a response. */
@@ -65,9 +69,9 @@ public final class AggregationWriter {
             case FILTERS, NESTED, SAMPLER, JOIN -> buckets.filters(aggregation, partial);
             case TOP_HITS ->
                 topHits.write(
-                        topHitsRequests.computeIfAbsent(aggregation, TopHitsMerger::request),
-                        TopHitsMerger.hits(partial));
-            default -> new MetricWriter(json).write(aggregation, partial);
+                        topHitsRequests.computeIfAbsent(aggregation, TopHitsMetric::request),
+                        TopHitsMetric.hits(partial));
+            default -> Objects.requireNonNull(Metrics.find(aggregation)).write(aggregation, partial, json);
         }
         json.writeEndObject();
     }
@@ -84,17 +88,8 @@ public final class AggregationWriter {
         if (aggregation.hasSampler()) {
             return "sampler";
         }
-        return switch (aggregation.getKindCase()) {
-            case PERCENTILES, PERCENTILE_RANKS -> (partial.hasHdr() ? "hdr_" : "tdigest_") + typeName(aggregation);
-            case PIPELINE ->
-                switch (aggregation.getPipeline().getType()) {
-                    case CUMULATIVE_SUM, SERIAL_DIFF, MOVING_FN, MOVING_AVG, BUCKET_SCRIPT, AVG_BUCKET, SUM_BUCKET ->
-                        "simple_value";
-                    case MIN_BUCKET, MAX_BUCKET -> "bucket_metric_value";
-                    default -> typeName(aggregation);
-                };
-            default -> typeName(aggregation);
-        };
+        Metric metric = Metrics.find(aggregation);
+        return metric == null ? typeName(aggregation) : metric.typedKey(aggregation);
     }
 
     /** Returns the name that error messages have for a result, such as {@code LongTerms}. */

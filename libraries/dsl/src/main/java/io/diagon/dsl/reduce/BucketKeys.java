@@ -3,6 +3,7 @@ package io.diagon.dsl.reduce;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.FiltersAggregation;
+import io.diagon.protocol.aggregation.GeoGrid;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.RangePartial;
 import io.diagon.protocol.aggregation.TermsPartial;
@@ -14,6 +15,10 @@ import java.time.ZoneOffset;
 
 /** Formats the keys of the buckets of one aggregation. Not thread-safe. */
 public final class BucketKeys {
+    private static final String GEOHASH_DIGITS = "0123456789bcdefghjkmnpqrstuvwxyz";
+    /** The bits of x and of y in the key of a tile. */
+    private static final int TILE_BITS = 29;
+
     private final Aggregation aggregation;
     private final ValueFormatter formatter;
     private final CompositeKeys composite;
@@ -81,7 +86,7 @@ public final class BucketKeys {
 
     public String term(TermsPartial.Bucket bucket) {
         if (aggregation.getTerms().hasGrid()) {
-            return GeoMetrics.cell(aggregation.getTerms().getGrid(), bucket.getLongKey());
+            return cell(aggregation.getTerms().getGrid(), bucket.getLongKey());
         }
         if (bucket.getCompositeKeyCount() > 0) {
             return composite.text(bucket.getCompositeKeyList());
@@ -122,5 +127,20 @@ public final class BucketKeys {
             return filters.getOtherBucketKey();
         }
         return filters.getKeysCount() == 0 ? Integer.toString(position) : filters.getKeys(position);
+    }
+
+    /** Returns the name of a cell: a geohash, or {@code zoom/x/y}. */
+    static String cell(GeoGrid grid, long key) {
+        if (grid.getTiles()) {
+            long mask = (1L << TILE_BITS) - 1;
+            return grid.getPrecision() + "/" + (key >>> TILE_BITS & mask) + "/" + (key & mask);
+        }
+        char[] geohash = new char[grid.getPrecision()];
+        long bits = key >>> 4;
+        for (int i = geohash.length - 1; i >= 0; i--) {
+            geohash[i] = GEOHASH_DIGITS.charAt((int) (bits & 31));
+            bits >>>= 5;
+        }
+        return new String(geohash);
     }
 }

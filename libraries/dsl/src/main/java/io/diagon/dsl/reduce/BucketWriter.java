@@ -184,10 +184,7 @@ final class BucketWriter {
     void filters(Aggregation aggregation, PartialAggregation partial) {
         FiltersAggregation request = aggregation.getFilters();
         FiltersPartial filters = partial.getFilters();
-        if (aggregation.hasNested()
-                || aggregation.hasSampler()
-                || aggregation.hasJoin()
-                || !request.getSingleBucketType().isEmpty()) {
+        if (OrderPaths.hasOneBucket(aggregation)) {
             writeBucket(aggregation, filters.getDocCounts(0), filters.getSubAggregationsList(), 0);
             return;
         }

@@ -97,7 +97,7 @@ final class CompositeKeys {
             case STRING_VALUE -> formatter.text(value.getStringValue().toByteArray());
             case LONG_VALUE ->
                 sources.get(source).hasGrid()
-                        ? GeoMetrics.cell(sources.get(source).getGrid(), value.getLongValue())
+                        ? BucketKeys.cell(sources.get(source).getGrid(), value.getLongValue())
                         : formatter.text(value.getLongValue());
             case DOUBLE_VALUE -> formatter.text(value.getDoubleValue());
             case UNSIGNED_LONG_VALUE -> Long.toUnsignedString(value.getUnsignedLongValue());

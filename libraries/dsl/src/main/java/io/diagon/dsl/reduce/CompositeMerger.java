@@ -1,5 +1,6 @@
 package io.diagon.dsl.reduce;
 
+import io.diagon.dsl.SortKeyComparator;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.CompositeAggregation;
 import io.diagon.protocol.aggregation.CompositeValue;

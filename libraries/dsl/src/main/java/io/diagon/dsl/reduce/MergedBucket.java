@@ -49,8 +49,8 @@ abstract class MergedBucket {
                             default ->
                                 metric(
                                         order,
-                                        MetricValues.value(aggregation, order.getPath(), a.subAggregations),
-                                        MetricValues.value(aggregation, order.getPath(), b.subAggregations));
+                                        OrderPaths.value(aggregation, order.getPath(), a.subAggregations),
+                                        OrderPaths.value(aggregation, order.getPath(), b.subAggregations));
                         };
                 if (result != 0) {
                     return result;

@@ -1,5 +1,7 @@
 package io.diagon.dsl.reduce;
 
+import io.diagon.dsl.aggregation.metric.Metric;
+import io.diagon.dsl.aggregation.metric.Metrics;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
@@ -25,8 +27,7 @@ public final class PartialReduce {
                 switch (aggregation.getKindCase()) {
                     case TERMS -> isPossible(aggregation.getTerms());
                     case HISTOGRAM, DATE_HISTOGRAM, RANGE, FILTERS, NESTED -> true;
-                    case AVG, MIN, MAX, SUM, VALUE_COUNT, STATS, EXTENDED_STATS, WEIGHTED_AVG, CARDINALITY -> true;
-                    default -> false;
+                    default -> Metrics.find(aggregation) instanceof Metric metric && metric.mergesAgain();
                 };
         return own && aggregation.getSubAggregationsList().stream().allMatch(PartialReduce::isPossible);
     }

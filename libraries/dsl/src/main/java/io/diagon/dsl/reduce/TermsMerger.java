@@ -1,5 +1,6 @@
 package io.diagon.dsl.reduce;
 
+import io.diagon.dsl.SortKeyComparator;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
 import io.diagon.protocol.aggregation.PartialAggregation;

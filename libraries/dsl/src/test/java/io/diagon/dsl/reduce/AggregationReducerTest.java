@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import com.google.protobuf.ByteString;
+import io.diagon.dsl.aggregation.metric.Metrics;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
@@ -81,13 +82,11 @@ class AggregationReducerTest {
                     .build());
         }
 
-        TDigest merged = new TDigest(new AggregationReducer(10, MemoryAccount.ofDefinition())
-                .merge(percentiles, shards)
-                .getPercentiles());
+        PartialAggregation merged = new AggregationReducer(10, MemoryAccount.ofDefinition()).merge(percentiles, shards);
 
         double last = -1.7e308;
         for (int percent = 0; percent <= 100; percent++) {
-            double value = merged.quantile(percent / 100.0);
+            double value = percentile(merged.getPercentiles(), percent);
             assertThat(value).as("percentile %d", percent).isBetween(last, 1.7e308);
             last = value;
         }
@@ -274,20 +273,31 @@ class AggregationReducerTest {
             all.setMax(sorted.length == 0 ? 0 : sorted[sorted.length - 1]);
             PartialAggregation shard =
                     PartialAggregation.newBuilder().setPercentiles(all).build();
-            digests.add(PartialAggregation.newBuilder()
-                    .setPercentiles(TDigest.merge(List.of(shard), 100))
-                    .build());
+            PartialAggregation.Builder compressed = PartialAggregation.newBuilder();
+            Metrics.find(aggregation).merger().merge(aggregation, List.of(shard), compressed);
+            digests.add(compressed.build());
         }
         return new AggregationReducer(10, MemoryAccount.ofDefinition())
                 .merge(aggregation, digests)
                 .getPercentiles();
     }
 
+    private static double percentile(PercentilesPartial digest, double percent) {
+        Aggregation request = Aggregation.newBuilder()
+                .setPercentiles(PercentilesAggregation.getDefaultInstance())
+                .build();
+        return Metrics.find(request)
+                .read(
+                        request,
+                        Double.toString(percent),
+                        PartialAggregation.newBuilder().setPercentiles(digest).build());
+    }
+
     /** Returns the fraction of the values below the quantile. */
     private static double rank(PercentilesPartial digest, double quantile, double[] values) {
         double[] sorted = values.clone();
         Arrays.sort(sorted);
-        int rank = Arrays.binarySearch(sorted, new TDigest(digest).quantile(quantile));
+        int rank = Arrays.binarySearch(sorted, percentile(digest, 100 * quantile));
         return (rank < 0 ? -rank - 1 : rank) / (double) values.length;
     }
 
@@ -311,10 +321,10 @@ class AggregationReducerTest {
                 shards.add(
                         PartialAggregation.newBuilder().setCardinality(partial).build());
             }
-            long estimate = HyperLogLog.estimate(new AggregationReducer(10, MemoryAccount.ofDefinition())
-                    .merge(aggregation, shards)
-                    .getCardinality());
-            assertThat((double) estimate).isCloseTo(distinct, within(distinct <= 2048 ? 0 : distinct * 0.02));
+            PartialAggregation merged =
+                    new AggregationReducer(10, MemoryAccount.ofDefinition()).merge(aggregation, shards);
+            assertThat(Metrics.find(aggregation).read(aggregation, "value", merged))
+                    .isCloseTo(distinct, within(distinct <= 2048 ? 0 : distinct * 0.02));
         }
     }
 

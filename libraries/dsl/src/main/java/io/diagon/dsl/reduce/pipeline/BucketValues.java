@@ -1,14 +1,16 @@
 package io.diagon.dsl.reduce.pipeline;
 
+import io.diagon.dsl.aggregation.metric.Metric;
+import io.diagon.dsl.aggregation.metric.Metrics;
 import io.diagon.dsl.reduce.AggregationWriter;
 import io.diagon.dsl.reduce.BucketKeys;
-import io.diagon.dsl.reduce.MetricValues;
 import io.diagon.dsl.reduce.pipeline.Buckets.Bucket;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,14 +94,12 @@ record BucketValues(Buckets buckets, List<String> names, boolean insertZeros) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT, "path not supported for [" + aggregation.getName() + "]: " + path);
         }
-        if (!path.isEmpty()) {
-            return MetricValues.value(aggregation, path.getFirst(), result);
-        }
-        if (!MetricValues.hasSingleValue(aggregation)) {
+        Metric metric = Objects.requireNonNull(Metrics.find(aggregation));
+        if (path.isEmpty() && !metric.valueNames().contains(Metric.VALUE)) {
             throw noNumber(
                     "but [" + aggregation.getName() + "] contains multiple values. Please specify which to use.");
         }
-        return MetricValues.value(aggregation, "value", result);
+        return metric.read(aggregation, path.isEmpty() ? Metric.VALUE : path.getFirst(), result);
     }
 
     private static SearchException noNumber(String reason) {

@@ -1,19 +1,37 @@
-package io.diagon.dsl.reduce;
+package io.diagon.dsl.aggregation.metric;
 
+import static io.diagon.dsl.aggregation.type.MemberType.BOOLEAN;
+
+import io.diagon.dsl.aggregation.type.Input;
+import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.aggregation.GeoBoundsAggregation;
 import io.diagon.protocol.aggregation.GeoBoundsPartial;
 import io.diagon.protocol.aggregation.GeoCentroidPartial;
-import io.diagon.protocol.aggregation.GeoGrid;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.ToDoubleFunction;
 import tools.jackson.core.JsonGenerator;
 
-/** Merges and writes {@code geo_bounds} and {@code geo_centroid}, and writes the cells of grids. */
+/** {@code geo_bounds} and {@code geo_centroid}. */
 final class GeoMetrics {
-    private static final String GEOHASH_DIGITS = "0123456789bcdefghjkmnpqrstuvwxyz";
-    /** The bits of x and of y in the key of a tile. */
-    private static final int TILE_BITS = 29;
+    private static final String EXAMPLE = "{'field': 'place'}";
+
+    static final Metric BOUNDS = Metric.of(
+                    "geo_bounds",
+                    EXAMPLE,
+                    Input.POINTS
+                            .members(GeoBoundsAggregation.Builder::getSourceBuilder)
+                            .optional("wrap_longitude", BOOLEAN, GeoBoundsAggregation.Builder::setWrapLongitude),
+                    each -> each.getGeoBoundsBuilder().setWrapLongitude(true))
+            .mergedBy((_, shards, merged) -> merged.setGeoBounds(mergeBounds(shards)))
+            .writtenBy(out -> write(
+                    out.result().getGeoBounds(), out.request().getGeoBounds().getWrapLongitude(), out.json()));
+
+    static final Metric CENTROID = Metric.of(
+                    "geo_centroid", EXAMPLE, Input.POINTS.members(), Aggregation.Builder::getGeoCentroidBuilder)
+            .mergedBy((_, shards, merged) -> merged.setGeoCentroid(mergeCentroids(shards)))
+            .writtenBy(out -> write(out.result().getGeoCentroid(), out.json()));
 
     private GeoMetrics() {}
 
@@ -94,20 +112,5 @@ final class GeoMetrics {
         json.writeNumberProperty("lat", latitude);
         json.writeNumberProperty("lon", longitude);
         json.writeEndObject();
-    }
-
-    /** Returns the name of a cell: a geohash, or {@code zoom/x/y}. */
-    static String cell(GeoGrid grid, long key) {
-        if (grid.getTiles()) {
-            long mask = (1L << TILE_BITS) - 1;
-            return grid.getPrecision() + "/" + (key >>> TILE_BITS & mask) + "/" + (key & mask);
-        }
-        char[] geohash = new char[grid.getPrecision()];
-        long bits = key >>> 4;
-        for (int i = geohash.length - 1; i >= 0; i--) {
-            geohash[i] = GEOHASH_DIGITS.charAt((int) (bits & 31));
-            bits >>>= 5;
-        }
-        return new String(geohash);
     }
 }

@@ -1,4 +1,4 @@
-package io.diagon.dsl.reduce;
+package io.diagon.dsl;
 
 import com.google.protobuf.ByteString;
 import io.diagon.protocol.search.SortField;
@@ -46,7 +46,7 @@ public final class SortKeyComparator implements Comparator<SortKey> {
     }
 
     /** Compares two values in ascending order. */
-    static int compareAscending(SortValue a, SortValue b) {
+    public static int compareAscending(SortValue a, SortValue b) {
         if (a.getKindCase() != b.getKindCase()) {
             return compareMixedTypes(a, b);
         }
@@ -68,7 +68,8 @@ public final class SortKeyComparator implements Comparator<SortKey> {
         return Double.compare(number(a), number(b));
     }
 
-    static double number(SortValue value) {
+    /** Returns a number of any type as a double. */
+    public static double number(SortValue value) {
         return switch (value.getKindCase()) {
             case LONG_VALUE -> value.getLongValue();
             case DOUBLE_VALUE -> value.getDoubleValue();

@@ -1,7 +1,13 @@
-package io.diagon.dsl.reduce;
+package io.diagon.dsl.aggregation.metric;
+
+import static io.diagon.dsl.aggregation.type.MemberType.COUNT;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.diagon.dsl.SortKeyComparator;
+import io.diagon.dsl.aggregation.type.AggregationType;
+import io.diagon.dsl.aggregation.type.Place;
+import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
@@ -14,15 +20,41 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Merges the partial results of {@code top_hits} aggregations: the best hits of each shard. */
-public final class TopHitsMerger {
+/** {@code top_hits}. Its members are those of a search, and the writer of a search's hits writes its response. */
+public final class TopHitsMetric {
+    static final Metric METRIC = new Metric(
+                    new AggregationType("top_hits", "{'size': 1, 'sort': 'stock'}", List.of(), TopHitsMetric::parse))
+            .mergedBy((request, shards, merged) -> merged.setTopHits(merge(request, shards)));
+
     private record Hit(FetchedHits shard, int position) {
         float score() {
             return shard.getTopHits().getScores(position);
         }
     }
 
-    private TopHitsMerger() {}
+    private TopHitsMetric() {}
+
+    private static void parse(Json body, Place place) {
+        String name = place.name();
+        body.members().forEach((key, value) -> {
+            switch (key) {
+                case "from", "size" -> {
+                    var _ = COUNT.reader().apply(value, place.enter(key));
+                }
+                case "name", "ignore_unmapped", "collapse" ->
+                    throw value.error(
+                            ErrorCode.PARSING,
+                            "Unknown key for a " + value.kind().token() + " in [" + key + "].");
+                default -> {}
+            }
+        });
+        InnerHits hits =
+                place.context().innerHits().parseTopHits(body).setName(name).build();
+        if (hits.getFrom() + hits.getSize() == 0) {
+            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[size] must be greater than 0 in [" + name + "]");
+        }
+        place.aggregation().setTopHits(hits.toByteString());
+    }
 
     /** Returns the hits that a {@code top_hits} aggregation asks for. */
     public static InnerHits request(Aggregation aggregation) {
@@ -33,7 +65,8 @@ public final class TopHitsMerger {
         }
     }
 
-    static FetchedHits hits(PartialAggregation partial) {
+    /** Returns the hits of a result. */
+    public static FetchedHits hits(PartialAggregation partial) {
         try {
             return FetchedHits.parseFrom(partial.getTopHits());
         } catch (InvalidProtocolBufferException malformed) {

@@ -1,6 +1,13 @@
-package io.diagon.dsl.reduce;
+package io.diagon.dsl.aggregation.metric;
+
+import static io.diagon.dsl.aggregation.type.MemberType.BOOLEAN;
+import static io.diagon.dsl.aggregation.type.MemberType.COUNT;
 
 import com.google.protobuf.ByteString;
+import io.diagon.dsl.aggregation.type.Input;
+import io.diagon.dsl.aggregation.type.MemberType;
+import io.diagon.dsl.aggregation.type.Members;
+import io.diagon.protocol.aggregation.CardinalityAggregation;
 import io.diagon.protocol.aggregation.CardinalityPartial;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import java.util.List;
@@ -14,6 +21,27 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 final class HyperLogLog {
+    private static final int DEFAULT_THRESHOLD = 3_000;
+    private static final int MAX_THRESHOLD = 40_000;
+    private static final Members<CardinalityAggregation.Builder> MEMBERS = Input.KEYS
+            .members(CardinalityAggregation.Builder::getSourceBuilder)
+            .optional(
+                    "precision_threshold",
+                    MemberType.json("integer from 0", "100"),
+                    (request, value, place) -> request.setPrecisionThreshold(Math.clamp(
+                            COUNT.reader().apply(value, place.enter("precisionThreshold")), 0, MAX_THRESHOLD)))
+            .withoutEffect("rehash", BOOLEAN, "Values are always hashed.")
+            .withoutEffect("execution_hint", MemberType.text("text", "direct", "ordinals"), Input.OWN_ALGORITHM);
+
+    static final Metric CARDINALITY = Metric.of(
+                    "cardinality",
+                    "{'field': 'tag'}",
+                    MEMBERS,
+                    each -> each.getCardinalityBuilder().setPrecisionThreshold(DEFAULT_THRESHOLD))
+            .mergedInStepsBy((_, shards, merged) -> merged.setCardinality(merge(shards)))
+            .value(Metric.VALUE, (_, result) -> estimate(result.getCardinality()))
+            .writtenBy(out -> out.writeCount(Metric.VALUE));
+
     private HyperLogLog() {}
 
     static CardinalityPartial merge(List<PartialAggregation> partials) {

@@ -1,10 +1,15 @@
-package io.diagon.dsl.reduce;
+package io.diagon.dsl.aggregation.metric;
 
+import io.diagon.dsl.aggregation.type.MemberType;
+import io.diagon.dsl.aggregation.type.Members;
+import io.diagon.dsl.json.Json;
 import io.diagon.protocol.aggregation.MatrixStatsAggregation;
 import io.diagon.protocol.aggregation.MatrixStatsPartial;
 import io.diagon.protocol.aggregation.PartialAggregation;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -12,7 +17,37 @@ import tools.jackson.core.JsonGenerator;
  * Computation of Covariances and Arbitrary-Order Statistical Moments" (2008).
  */
 final class MatrixStats {
+    private static final Members<MatrixStatsAggregation.Builder> MEMBERS = new Members<MatrixStatsAggregation.Builder>()
+            .required(
+                    "fields",
+                    MemberType.of("fields", Json::asTexts).where(fields -> !fields.isEmpty(), "an array with elements"),
+                    MatrixStats::addFields)
+            .optional(
+                    "mode",
+                    MemberType.oneOf("avg", "min", "max", "sum", "median"),
+                    MatrixStatsAggregation.Builder::setMode)
+            .deferred("missing", MemberType.json("a value for each field", "{'price': 3}"))
+            .then((request, body, _) -> request.getSourcesBuilderList()
+                    .forEach(source -> body.find("missing")
+                            .flatMap(values -> values.find(source.getField()))
+                            .ifPresent(value -> source.setMissing(value.asValue()))));
+
+    static final Metric METRIC = Metric.of(
+                    "matrix_stats",
+                    "{'fields': ['price', 'stock']}",
+                    MEMBERS,
+                    each -> each.getMatrixStatsBuilder().setMode("avg"))
+            .mergedBy((_, shards, merged) -> merged.setMatrixStats(merge(shards)))
+            .writtenBy(out -> write(out.request().getMatrixStats(), out.result().getMatrixStats(), out.json()));
+
     private MatrixStats() {}
+
+    /** OpenSearch returns the fields in the order of a hash table that has grown from its default size. */
+    private static void addFields(MatrixStatsAggregation.Builder request, List<String> fields) {
+        fields.stream()
+                .collect(Collectors.toCollection(HashSet::new))
+                .forEach(field -> request.addSourcesBuilder().setField(field));
+    }
 
     static MatrixStatsPartial merge(List<PartialAggregation> partials) {
         return partials.stream()

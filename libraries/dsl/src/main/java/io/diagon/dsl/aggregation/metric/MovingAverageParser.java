@@ -1,4 +1,4 @@
-package io.diagon.dsl.aggregation;
+package io.diagon.dsl.aggregation.metric;
 
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;

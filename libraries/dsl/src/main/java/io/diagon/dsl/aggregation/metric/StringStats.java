@@ -1,16 +1,40 @@
-package io.diagon.dsl.reduce;
+package io.diagon.dsl.aggregation.metric;
 
+import static io.diagon.dsl.aggregation.type.MemberType.BOOLEAN;
+
+import io.diagon.dsl.aggregation.type.Input;
+import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.aggregation.StringStatsAggregation;
 import io.diagon.protocol.aggregation.StringStatsPartial;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
 import tools.jackson.core.JsonGenerator;
 
-/** Merges and writes {@code string_stats}. Lengths are in code points. */
-record StringStats(StringStatsPartial partial) {
-    static StringStatsPartial merge(List<PartialAggregation> partials) {
+/** {@code string_stats}. Lengths are in code points. */
+final class StringStats {
+    static final Metric METRIC = Metric.of(
+                    "string_stats",
+                    "{'field': 'tag'}",
+                    Input.KEYS
+                            .members(StringStatsAggregation.Builder::getSourceBuilder)
+                            .optional(
+                                    "show_distribution", BOOLEAN, StringStatsAggregation.Builder::setShowDistribution),
+                    Aggregation.Builder::getStringStatsBuilder)
+            .mergedBy((_, shards, merged) -> merged.setStringStats(merge(shards)))
+            .value("count", (_, result) -> result.getStringStats().getCount())
+            .value("min_length", unlessEmpty(StringStatsPartial::getMinLength))
+            .value("max_length", unlessEmpty(StringStatsPartial::getMaxLength))
+            .value("avg_length", unlessEmpty(stats -> (double) stats.getTotalLength() / stats.getCount()))
+            .value("entropy", unlessEmpty(StringStats::entropy))
+            .writtenBy(StringStats::write);
+
+    private StringStats() {}
+
+    private static StringStatsPartial merge(List<PartialAggregation> partials) {
         StringStatsPartial.Builder merged = StringStatsPartial.newBuilder().setMinLength(-1);
         Map<Integer, Long> characters = new TreeMap<>();
         for (PartialAggregation partial : partials) {
@@ -29,21 +53,13 @@ record StringStats(StringStatsPartial partial) {
         return merged.putAllCharacters(characters).build();
     }
 
-    /** Returns NaN if there are no values or no such property. */
-    double value(String property) {
-        boolean empty = partial.getCount() == 0;
-        return switch (property) {
-            case "count" -> partial.getCount();
-            case "min_length" -> empty ? Double.NaN : partial.getMinLength();
-            case "max_length" -> empty ? Double.NaN : partial.getMaxLength();
-            case "avg_length" -> (double) partial.getTotalLength() / partial.getCount();
-            case "entropy" -> empty ? Double.NaN : entropy();
-            default -> throw MetricValues.unknown(property);
-        };
+    private static Metric.Reader unlessEmpty(ToDoubleFunction<StringStatsPartial> value) {
+        return (_, result) ->
+                result.getStringStats().getCount() == 0 ? Double.NaN : value.applyAsDouble(result.getStringStats());
     }
 
     /** Returns the Shannon entropy of the characters in bits. */
-    private double entropy() {
+    private static double entropy(StringStatsPartial partial) {
         double entropy = 0;
         for (long count : new TreeMap<>(partial.getCharactersMap()).values()) {
             double share = (double) count / partial.getTotalLength();
@@ -52,17 +68,19 @@ record StringStats(StringStatsPartial partial) {
         return entropy;
     }
 
-    void write(boolean showDistribution, JsonGenerator json) {
+    private static void write(MetricWriter out) {
+        StringStatsPartial partial = out.result().getStringStats();
+        JsonGenerator json = out.json();
         json.writeNumberProperty("count", partial.getCount());
         if (partial.getCount() == 0) {
             List.of("min_length", "max_length", "avg_length", "entropy").forEach(json::writeNullProperty);
         } else {
             json.writeNumberProperty("min_length", partial.getMinLength());
             json.writeNumberProperty("max_length", partial.getMaxLength());
-            json.writeNumberProperty("avg_length", value("avg_length"));
-            json.writeNumberProperty("entropy", entropy());
+            json.writeNumberProperty("avg_length", out.value("avg_length"));
+            json.writeNumberProperty("entropy", entropy(partial));
         }
-        if (showDistribution) {
+        if (out.request().getStringStats().getShowDistribution()) {
             json.writeObjectPropertyStart("distribution");
             partial.getCharactersMap().entrySet().stream()
                     .sorted(Map.Entry.<Integer, Long>comparingByValue(Comparator.reverseOrder())

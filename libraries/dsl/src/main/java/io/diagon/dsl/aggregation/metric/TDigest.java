@@ -1,4 +1,4 @@
-package io.diagon.dsl.reduce;
+package io.diagon.dsl.aggregation.metric;
 
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.PercentilesPartial;

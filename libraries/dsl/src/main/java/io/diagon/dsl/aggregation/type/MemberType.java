@@ -1,0 +1,93 @@
+package io.diagon.dsl.aggregation.type;
+
+import io.diagon.dsl.TimeZones;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.protocol.common.TimeZone;
+import io.diagon.protocol.script.Script;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The values of a member of a JSON object. Immutable.
+ *
+ * @param description for the reference, such as {@code boolean}
+ * @param examples JSON; single quotes become double ones. A test sends each of them to Diagon and to OpenSearch
+ * @param reader fails with a status of 400 for an invalid value
+ */
+public record MemberType<T>(String description, List<String> examples, BiFunction<Json, Place, T> reader) {
+    public static final MemberType<Boolean> BOOLEAN = of("boolean", Json::asBoolean, "true", "false");
+    public static final MemberType<Double> NUMBER = of("number", Json::asDouble, "2.5");
+    public static final MemberType<Integer> INTEGER = of("integer", Json::asInt, "1");
+    public static final MemberType<Integer> POSITIVE =
+            of("integer from 1", Json::asInt, "2").where(number -> number > 0, "greater than 0");
+    public static final MemberType<Long> COUNT =
+            of("integer from 0", Json::asLong, "0", "2").where(number -> number >= 0, "greater than or equal to 0");
+    public static final MemberType<TimeZone> TIME_ZONE = of("time zone", TimeZones::parse, "'Asia/Tokyo'");
+
+    public MemberType {
+        examples = examples.stream().map(example -> example.replace('\'', '"')).toList();
+    }
+
+    /** A type whose reader needs only the value. */
+    public static <T> MemberType<T> of(String description, Function<Json, T> reader, String... examples) {
+        return new MemberType<>(description, List.of(examples), (value, _) -> reader.apply(value));
+    }
+
+    /** A value that the member reads by itself. */
+    public static MemberType<Json> json(String description, String... examples) {
+        return of(description, value -> value, examples);
+    }
+
+    /** A script that runs in this context. */
+    public static MemberType<Script> script(Script.Context context) {
+        return new MemberType<>(
+                "script", List.of(), (value, place) -> place.context().script(value, context));
+    }
+
+    /** Any text. The examples have no quotes. */
+    public static MemberType<String> text(String description, String... examples) {
+        return choice(description, Json::asText, examples);
+    }
+
+    /** A text that the reader interprets. The examples have no quotes. */
+    public static <T> MemberType<T> choice(String description, Function<Json, T> reader, String... examples) {
+        return of(
+                description,
+                reader,
+                Stream.of(examples).map(each -> "'" + each + "'").toArray(String[]::new));
+    }
+
+    /** One of these words, in any case. The result is in lower case. */
+    public static MemberType<String> oneOf(String... words) {
+        return choice("choice", value -> value.asText().toLowerCase(Locale.ROOT), words)
+                .where(List.of(words)::contains, "one of " + List.of(words));
+    }
+
+    /** The same type with other examples. */
+    public MemberType<T> like(String... others) {
+        return new MemberType<>(description, List.of(others), reader);
+    }
+
+    /** @param demand ends the sentence "[member] must be …" of the error */
+    public MemberType<T> where(Predicate<T> isValid, String demand) {
+        return new MemberType<>(description, examples, (json, place) -> {
+            T value = reader.apply(json, place);
+            if (!isValid.test(value)) {
+                throw json.error(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "[%s] must be %s. Found [%s] in [%s]".formatted(place.key(), demand, value, place.name()));
+            }
+            return value;
+        });
+    }
+
+    /** Converts each valid value. */
+    public <R> MemberType<R> map(Function<T, R> convert) {
+        return new MemberType<>(description, examples, reader.andThen(convert));
+    }
+}

@@ -1,0 +1,107 @@
+package io.diagon.comparison;
+
+import io.diagon.dsl.aggregation.AggregationParser;
+import io.diagon.dsl.aggregation.metric.Metric;
+import io.diagon.dsl.aggregation.metric.Metrics;
+import io.diagon.dsl.aggregation.type.AggregationType;
+import io.diagon.dsl.aggregation.type.Members;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.UsesCluster;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Sends each declared member and value of the aggregations to Diagon and to OpenSearch. */
+@UsesCluster(dataNodes = 1)
+class DeclaredAggregationsTest {
+    private static final SearchAnswers ANSWERS = new SearchAnswers(1e-6);
+    /** OpenSearch lacks it. */
+    private static final String ONLY_OURS = "string_stats";
+
+    private static BothServers servers;
+
+    private final DifferenceReport report = new DifferenceReport();
+
+    @BeforeAll
+    static void fill(LocalCluster cluster) {
+        servers = BothServers.of(cluster);
+        servers.ok("PUT", "/shop", """
+                {"settings": {"number_of_shards": 1, "number_of_replicas": 0}, "mappings": {"properties": {
+                  "price": {"type": "double"}, "stock": {"type": "long"}, "tag": {"type": "keyword"},
+                  "title": {"type": "text"}, "sold": {"type": "date"}, "place": {"type": "geo_point"},
+                  "address": {"type": "ip"}, "offers": {"type": "nested"},
+                  "kind": {"type": "join", "relations": {"product": "review"}}}}}""");
+        StringBuilder bulk = new StringBuilder();
+        for (int id = 0; id < 33; id++) {
+            bulk.append("""
+                    {"index": {"_id": "%1$d"}}
+                    {"price": %2$d.5, "stock": %3$d, "tag": "t%4$d", "title": "t%4$d new", "sold": "2024-01-%5$02d", \
+                    "place": "%4$d.5,%1$d.5", "address": "10.0.0.%1$d", "offers": [{"n": 1}], "kind": "product"}
+                    """.formatted(id, id * id % 61, id % 3, id % 4, 1 + id * id % 11));
+        }
+        servers.bulk("/shop", bulk + """
+                {"index": {"_id": "review", "routing": "1"}}
+                {"stock": 1, "kind": {"name": "review", "parent": "1"}}
+                """);
+    }
+
+    @Test
+    void eachMemberHasTheEffectThatItHasInOpenSearch() {
+        for (AggregationType type : AggregationParser.types()) {
+            compare(type, placed(type, type.example()));
+            for (Members.Member member : type.members()) {
+                for (String value : member.type().examples()) {
+                    ObjectNode body = (ObjectNode) JsonMapper.shared().readTree(type.example());
+                    compare(
+                            type,
+                            placed(
+                                    type,
+                                    body.set(member.name(), JsonMapper.shared().readTree(value))
+                                            .toString()));
+                }
+            }
+        }
+        report.verify("declared-members");
+    }
+
+    /** With a size below the number of terms, the engine orders the buckets too. */
+    @Test
+    void eachValueOrdersBucketsAndHasAPath() {
+        for (Metric metric : Metrics.ofShards()) {
+            for (String value : metric.valueNames()) {
+                compare(metric.type(), """
+                        "tags": {"terms": {"field": "tag", "size": 2, "shard_size": 2, "order": {"a.%1$s": "desc"}},
+                                 "aggs": {%2$s}},
+                        "sum": {"sum_bucket": {"buckets_path": "tags>a.%1$s"}}""".formatted(
+                                value, placed(metric.type(), metric.type().example())));
+            }
+        }
+        report.verify("declared-values");
+    }
+
+    /** Returns the aggregation {@code a}, with the parent or the sibling that it needs. */
+    private static String placed(AggregationType type, String body) {
+        String own = "\"a\": {\"%s\": %s}".formatted(type.name(), body);
+        String days = """
+                "days": {"date_histogram": {"field": "sold", "calendar_interval": "day"},
+                         "aggs": {"total": {"sum": {"field": "price"}}%s}}%s""";
+        if (Metrics.pipelines().stream().anyMatch(pipeline -> pipeline.type().equals(type))) {
+            return body.contains("days>") ? days.formatted("", ", " + own) : days.formatted(", " + own, "");
+        }
+        return type.name().equals("reverse_nested")
+                ? "\"offers\": {\"nested\": {\"path\": \"offers\"}, \"aggs\": {" + own + "}}"
+                : own;
+    }
+
+    private void compare(AggregationType type, String aggregations) {
+        BothServers.Answers answers =
+                servers.send("POST", "/shop/_search?typed_keys=true", """
+                {"size": 0, "query": {"bool": {"must_not": {"term": {"tag": "t3"}}}}, "aggs": {%s}}""".formatted(aggregations));
+        if (answers.ours().status() != 200) {
+            report.add("the example is refused", answers);
+        } else if (!type.name().equals(ONLY_OURS)) {
+            report.add(ANSWERS.difference(answers.theirs(), answers.ours()), answers);
+        }
+    }
+}
