@@ -20,230 +20,234 @@ import java.util.stream.Stream;
 public final class ClusterSettings {
     private static final String ALLOCATION = "cluster.routing.allocation.";
     private static final String FORCED_AWARENESS = ALLOCATION + "awareness.force.";
+    private static final SettingCatalogue ALL = new SettingCatalogue("cluster-settings.tsv", groups());
 
-    public static final Setting<String> ALLOCATION_ENABLE = Setting.dynamic(
+    public static final Setting<String> ALLOCATION_ENABLE = ALL.dynamic(
             ALLOCATION + "enable",
             "all",
             ValueType.oneOf(
-                    "Illegal allocation.enable value [%S]", Set.of("all", "primaries", "new_primaries", "none")));
-    public static final Setting<String> REBALANCE_ENABLE = Setting.dynamic(
+                    "Illegal allocation.enable value [%S]", Set.of("all", "primaries", "new_primaries", "none")),
+            "the copies that get a node: `all`, `primaries`, `new_primaries` or `none`");
+    public static final Setting<String> REBALANCE_ENABLE = ALL.dynamic(
             "cluster.routing.rebalance.enable",
             "all",
-            ValueType.oneOf("Illegal rebalance.enable value [%S]", Set.of("all", "primaries", "replicas", "none")));
-    public static final Setting<String> ALLOW_REBALANCE = Setting.dynamic(
+            ValueType.oneOf("Illegal rebalance.enable value [%S]", Set.of("all", "primaries", "replicas", "none")),
+            "the copies that move for balance: `all`, `primaries`, `replicas` or `none`");
+    public static final Setting<String> ALLOW_REBALANCE = ALL.dynamic(
             ALLOCATION + "allow_rebalance",
             "indices_all_active",
-            ValueType.choice("always", "indices_primaries_active", "indices_all_active"));
-
-    /** -1: no limit. */
-    public static final Setting<Integer> CONCURRENT_REBALANCE =
-            Setting.dynamic(ALLOCATION + "cluster_concurrent_rebalance", "2", ValueType.integer(-1));
-
-    public static final Setting<Integer> CONCURRENT_RECOVERIES =
-            Setting.dynamic(ALLOCATION + "node_concurrent_recoveries", "2", ValueType.integer(0));
-    /** 0 and -1: no limit. */
-    public static final Setting<Integer> SHARDS_PER_NODE =
-            Setting.dynamic(ALLOCATION + "total_shards_per_node", "-1", ValueType.integer(-1));
-
-    public static final Setting<List<String>> AWARENESS =
-            Setting.dynamic(ALLOCATION + "awareness.attributes", "", ValueType.list());
-    public static final Setting<Boolean> DISK_ENABLED =
-            Setting.dynamic(ALLOCATION + "disk.threshold_enabled", "true", ValueType.bool());
-    public static final Setting<DiskWatermark> DISK_LOW =
-            Setting.dynamic(ALLOCATION + "disk.watermark.low", "85%", DiskWatermark::parse);
-    public static final Setting<DiskWatermark> DISK_HIGH =
-            Setting.dynamic(ALLOCATION + "disk.watermark.high", "90%", DiskWatermark::parse);
-    public static final Setting<DiskWatermark> DISK_FLOOD =
-            Setting.dynamic(ALLOCATION + "disk.watermark.flood_stage", "95%", DiskWatermark::parse);
-    public static final Setting<Float> BALANCE_SHARD = weight("balance.shard", "0.45");
-    public static final Setting<Float> BALANCE_INDEX = weight("balance.index", "0.55");
-    public static final Setting<Float> BALANCE_LOAD = weight("balance.load", "1.0");
-    public static final Setting<Float> BALANCE_THRESHOLD = weight("balance.threshold", "1.0");
-
-    public static final Setting<AutoCreateIndex> AUTO_CREATE_INDEX =
-            Setting.dynamic("action.auto_create_index", "true", AutoCreateIndex::parse);
-    /** If it is not set, the coordinator's configuration applies. */
+            ValueType.choice("always", "indices_primaries_active", "indices_all_active"),
+            "when balancing begins: `always`, `indices_primaries_active` or `indices_all_active`");
+    public static final Setting<Integer> CONCURRENT_REBALANCE = ALL.dynamic(
+            ALLOCATION + "cluster_concurrent_rebalance",
+            "2",
+            ValueType.integer(-1),
+            "moves for balance at a time; `-1`: no limit");
+    public static final Setting<Integer> CONCURRENT_RECOVERIES = ALL.dynamic(
+            ALLOCATION + "node_concurrent_recoveries", "2", ValueType.integer(0), "recoveries of one node at a time");
+    public static final Setting<Integer> SHARDS_PER_NODE = ALL.dynamic(
+            ALLOCATION + "total_shards_per_node",
+            "-1",
+            ValueType.integer(-1),
+            "the copies that one node may hold; `-1`: no limit");
+    public static final Setting<List<String>> AWARENESS = ALL.dynamic(
+            ALLOCATION + "awareness.attributes",
+            "",
+            ValueType.list(),
+            "attributes of nodes, such as `zone`, over whose values the copies of a shard spread");
+    public static final Setting<Boolean> DISK_ENABLED = ALL.dynamic(
+            ALLOCATION + "disk.threshold_enabled", "true", ValueType.bool(), "whether the watermarks apply");
+    public static final Setting<DiskWatermark> DISK_LOW = ALL.dynamic(
+            ALLOCATION + "disk.watermark.low", "85%", DiskWatermark::parse, "above it, a node gets no new copies");
+    public static final Setting<DiskWatermark> DISK_HIGH = ALL.dynamic(
+            ALLOCATION + "disk.watermark.high", "90%", DiskWatermark::parse, "above it, copies move to other nodes");
+    public static final Setting<DiskWatermark> DISK_FLOOD = ALL.dynamic(
+            ALLOCATION + "disk.watermark.flood_stage",
+            "95%",
+            DiskWatermark::parse,
+            "above it, the indices on the node refuse writes");
+    public static final Setting<Float> BALANCE_SHARD =
+            weight("balance.shard", "0.45", "the weight of all copies on a node");
+    public static final Setting<Float> BALANCE_INDEX =
+            weight("balance.index", "0.55", "the weight of the copies of one index on a node");
+    public static final Setting<Float> BALANCE_LOAD = weight("balance.load", "1.0", "the weight of the load of a node");
+    public static final Setting<Float> BALANCE_THRESHOLD =
+            weight("balance.threshold", "1.0", "the imbalance above which a copy moves");
+    public static final Setting<AutoCreateIndex> AUTO_CREATE_INDEX = ALL.dynamic(
+            "action.auto_create_index",
+            "true",
+            AutoCreateIndex::parse,
+            "whether a write creates its index: `true`, `false`, or patterns with `+` and `-`");
     public static final Setting<Integer> SQL_SIZE_LIMIT =
-            Setting.dynamic("plugins.query.size_limit", "10000", ValueType.integer(0));
-
-    public static final Setting<Boolean> SQL_PUSHDOWN =
-            Setting.dynamic("plugins.calcite.pushdown.enabled", "true", ValueType.bool());
-
-    public static final Setting<Integer> MAX_BUCKETS =
-            Setting.dynamic("search.max_buckets", "65535", ValueType.integer(0));
-
-    public static final Setting<Duration> DEFAULT_KEEP_ALIVE =
-            Setting.dynamic("search.default_keep_alive", "5m", ValueType.duration("0"));
-    /** If it is not set, the coordinator's configuration applies. */
-    public static final Setting<Duration> MAX_KEEP_ALIVE =
-            Setting.dynamic("search.max_keep_alive", "1d", ValueType.duration("0"));
-    /** If it is not set, the coordinator's configuration applies. */
-    public static final Setting<Duration> POINT_IN_TIME_MAX_KEEP_ALIVE =
-            Setting.dynamic("point_in_time.max_keep_alive", "1d", ValueType.duration("0"));
-    /** Whether searches may use queries that are slow by their kind. */
-    public static final Setting<Boolean> ALLOW_EXPENSIVE_QUERIES =
-            Setting.dynamic("search.allow_expensive_queries", "true", ValueType.bool());
-
-    public static final Setting<Boolean> DERIVED_FIELDS =
-            Setting.dynamic("search.derived_field.enabled", "true", ValueType.bool());
-
-    /** How many processors a new ingest pipeline may have. */
-    public static final Setting<Integer> MAX_INGEST_PROCESSORS = Setting.dynamic(
-            "cluster.ingest.max_number_processors", Integer.toString(Integer.MAX_VALUE), ValueType.integer(1));
-
-    /** 0 and -1: no limit. */
-    public static final Setting<Long> RECOVERY_BYTES_PER_SECOND =
-            Setting.dynamic("indices.recovery.max_bytes_per_sec", "40mb", ValueType.size("-1"));
-
-    /** Limit of the request breaker: the heap of all requests on a coordinator, and of all responses on a data node. */
-    public static final Setting<HeapLimit> REQUEST_MEMORY =
-            Setting.dynamic("indices.breaker.request.limit", "60%", HeapLimit::parse);
-
-    /** The copies of open indices, assigned or not, may be this many times the data nodes. */
-    public static final Setting<Integer> MAX_SHARDS_PER_NODE =
-            Setting.dynamic("cluster.max_shards_per_node", "1000", ValueType.integer(1));
-
-    /** The heap that the cluster state may take on each node. A percentage refers to the heap of the master. */
-    public static final Setting<HeapLimit> MAX_STATE_SIZE =
-            Setting.dynamic("cluster.max_state_size", "25%", HeapLimit::parse);
+            ALL.dynamic("plugins.query.size_limit", "10000", ValueType.integer(0), "rows per response of SQL and PPL");
+    public static final Setting<Boolean> SQL_PUSHDOWN = ALL.dynamic(
+            "plugins.calcite.pushdown.enabled",
+            "true",
+            ValueType.bool(),
+            "whether the engine runs parts of SQL and PPL");
+    public static final Setting<Integer> MAX_BUCKETS = ALL.dynamic(
+            "search.max_buckets",
+            "65535",
+            ValueType.integer(0),
+            "buckets per response. If it is not set, the coordinator's configuration applies");
+    public static final Setting<Duration> DEFAULT_KEEP_ALIVE = ALL.dynamic(
+            "search.default_keep_alive", "5m", ValueType.duration("0"), "must not exceed `search.max_keep_alive`");
+    public static final Setting<Duration> MAX_KEEP_ALIVE = ALL.dynamic(
+            "search.max_keep_alive",
+            "1d",
+            ValueType.duration("0"),
+            "of a scroll. If it is not set, the coordinator's configuration applies");
+    public static final Setting<Duration> POINT_IN_TIME_MAX_KEEP_ALIVE = ALL.dynamic(
+            "point_in_time.max_keep_alive",
+            "1d",
+            ValueType.duration("0"),
+            "of a point in time. If it is not set, the coordinator's configuration applies");
+    public static final Setting<Boolean> ALLOW_EXPENSIVE_QUERIES = ALL.dynamic(
+            "search.allow_expensive_queries",
+            "true",
+            ValueType.bool(),
+            "whether searches may use queries that are slow by their kind");
+    public static final Setting<Boolean> DERIVED_FIELDS = ALL.dynamic(
+            "search.derived_field.enabled",
+            "true",
+            ValueType.bool(),
+            "whether searches have [derived fields](../guides/scripts.md#derived-fields)");
+    public static final Setting<Integer> MAX_INGEST_PROCESSORS = ALL.dynamic(
+            "cluster.ingest.max_number_processors",
+            Integer.toString(Integer.MAX_VALUE),
+            ValueType.integer(1),
+            "how many processors a new ingest pipeline may have");
+    public static final Setting<Long> RECOVERY_BYTES_PER_SECOND = ALL.dynamic(
+            "indices.recovery.max_bytes_per_sec",
+            "40mb",
+            ValueType.size("-1"),
+            "what one node sends to recovering copies; `0` and `-1`: no limit");
+    public static final Setting<HeapLimit> REQUEST_MEMORY = ALL.dynamic(
+            "indices.breaker.request.limit",
+            "60%",
+            HeapLimit::parse,
+            "limit of the request breaker: the heap of all requests on a coordinator, and of all "
+                    + "responses on a data node");
+    public static final Setting<Integer> MAX_SHARDS_PER_NODE = ALL.dynamic(
+            "cluster.max_shards_per_node",
+            "1000",
+            ValueType.integer(1),
+            "the copies of open indices, assigned or not, may be this many times the data nodes");
+    public static final Setting<HeapLimit> MAX_STATE_SIZE = ALL.dynamic(
+            "cluster.max_state_size",
+            "25%",
+            HeapLimit::parse,
+            "the heap that the cluster state may take on each node. A percentage refers to the heap of the master");
 
     /** A master as {@code id@host:raftPort:grpcPort}. */
     public static final Pattern MASTER = Pattern.compile("([^@\\s]+)@([^:\\s]+):(\\d{1,5}):(\\d{1,5})");
 
-    /** The leader adds and removes masters until the Raft group has these; empty: the group stays as it is. */
-    public static final Setting<List<String>> MASTERS =
-            Setting.dynamic("cluster.masters", "", ClusterSettings::masters);
-
-    public static final Setting<Boolean> ISM_ENABLED =
-            Setting.dynamic("plugins.index_state_management.enabled", "true", ValueType.bool());
-
-    /** How often the conditions of index policies are checked. A number without a unit is in minutes. */
-    public static final Setting<Duration> ISM_INTERVAL = Setting.dynamic(
+    public static final Setting<List<String>> MASTERS = ALL.dynamic(
+            "cluster.masters",
+            "",
+            ClusterSettings::masters,
+            "the leader adds and removes masters until the Raft group has these; empty: the group stays as it is");
+    public static final Setting<Boolean> ISM_ENABLED = ALL.dynamic(
+            "plugins.index_state_management.enabled",
+            "true",
+            ValueType.bool(),
+            "whether [index policies](../guides/lifecycle.md#policies) run");
+    public static final Setting<Duration> ISM_INTERVAL = ALL.dynamic(
             "plugins.index_state_management.job_interval",
             "5",
-            (text, setting) -> ValueType.duration("1s").parse(text.matches("\\d+") ? text + "m" : text, setting));
-
-    /** Whether indices can be deleted and closed only by their names, and not by patterns. */
-    public static final Setting<Boolean> DESTRUCTIVE_REQUIRES_NAME =
-            Setting.dynamic("action.destructive_requires_name", "false", ValueType.bool());
-
-    public static final Setting<Long> MAX_SEARCHED_SHARDS =
-            Setting.dynamic("action.search.shard_count.limit", Long.toString(Long.MAX_VALUE), ValueType.whole(1));
+            (text, setting) -> ValueType.duration("1s").parse(text.matches("\\d+") ? text + "m" : text, setting),
+            "how often the conditions of index policies are checked. A number without a unit is in minutes");
+    public static final Setting<Boolean> DESTRUCTIVE_REQUIRES_NAME = ALL.dynamic(
+            "action.destructive_requires_name",
+            "false",
+            ValueType.bool(),
+            "whether indices can be deleted and closed only by their names, and not by patterns");
+    public static final Setting<Long> MAX_SEARCHED_SHARDS = ALL.dynamic(
+            "action.search.shard_count.limit", Long.toString(Long.MAX_VALUE), ValueType.whole(1), "shards per search");
     public static final Setting<Boolean> CREATE_INDEX_BLOCK =
-            Setting.dynamic("cluster.blocks.create_index", "false", ValueType.bool());
-    public static final Setting<Boolean> READ_ONLY_BLOCK =
-            Setting.dynamic("cluster.blocks.read_only", "false", ValueType.bool());
-    public static final Setting<Boolean> READ_ONLY_ALLOW_DELETE_BLOCK =
-            Setting.dynamic("cluster.blocks.read_only_allow_delete", "false", ValueType.bool());
-    public static final Setting<Integer> DEFAULT_REPLICAS = Setting.dynamic(
-            "cluster.default_number_of_replicas", "1", ValueType.integer(0, IndexSettings.MAX_REPLICAS));
-    /** New indices get it as {@code index.remote_store.repository}. */
-    public static final Setting<String> DEFAULT_REPOSITORY =
-            Setting.dynamic("cluster.remote_store.repository", "", ValueType.text());
-
-    public static final Setting<Duration> SWEEP_INTERVAL =
-            Setting.dynamic("cluster.remote_store.sweep_interval", "1h", ValueType.duration("1s"));
-    /**
-     * How long garbage stays in a repository. A longer time costs space, and leaves more time to notice an accident.
-     */
-    public static final Setting<Duration> SWEEP_GRACE_PERIOD =
-            Setting.dynamic("cluster.remote_store.sweep_grace_period", "6h", ValueType.duration("0s"));
-    /** The time between two scrubs of a copy; -1: none. */
-    public static final Setting<Duration> SCRUB_INTERVAL =
-            Setting.dynamic("cluster.scrub.interval", "7d", ValueType.duration("-1"));
-    /** The requests of one node's scrubs to repositories. */
-    public static final Setting<Integer> SCRUB_REQUESTS =
-            Setting.dynamic("cluster.scrub.max_requests_per_sec", "10", ValueType.integer(1));
-    /** The reads of one node's scrubs, from all sources. The default covers 12 TB a week. */
-    public static final Setting<Long> SCRUB_BYTES =
-            Setting.dynamic("cluster.scrub.max_bytes_per_sec", "20mb", ValueType.size("1mb"));
-    /** Whether the searches of an index with search replicas fail rather than go to its other copies. */
-    public static final Setting<Boolean> STRICT_SEARCH_REPLICAS =
-            Setting.dynamic("cluster.routing.search_replica.strict", "true", ValueType.bool());
-
+            ALL.dynamic("cluster.blocks.create_index", "false", ValueType.bool(), "refuses new indices");
+    public static final Setting<Boolean> READ_ONLY_BLOCK = ALL.dynamic(
+            "cluster.blocks.read_only", "false", ValueType.bool(), "refuses writes and changes of metadata");
+    public static final Setting<Boolean> READ_ONLY_ALLOW_DELETE_BLOCK = ALL.dynamic(
+            "cluster.blocks.read_only_allow_delete",
+            "false",
+            ValueType.bool(),
+            "like `read_only`, but an index can be deleted");
+    public static final Setting<Integer> DEFAULT_REPLICAS = ALL.dynamic(
+            "cluster.default_number_of_replicas",
+            "1",
+            ValueType.integer(0, IndexSettings.MAX_REPLICAS),
+            "of new indices");
+    public static final Setting<String> DEFAULT_REPOSITORY = ALL.dynamic(
+            "cluster.remote_store.repository",
+            "",
+            ValueType.text(),
+            "new indices get it as `index.remote_store.repository`");
+    public static final Setting<Duration> SWEEP_INTERVAL = ALL.dynamic(
+            "cluster.remote_store.sweep_interval",
+            "1h",
+            ValueType.duration("1s"),
+            "the time between two [sweeps](../guides/object-storage.md#snapshots-and-the-sweep)");
+    public static final Setting<Duration> SWEEP_GRACE_PERIOD = ALL.dynamic(
+            "cluster.remote_store.sweep_grace_period",
+            "6h",
+            ValueType.duration("0s"),
+            "how long garbage stays in a repository. A longer time costs space, and leaves more time to "
+                    + "notice an accident");
+    public static final Setting<Duration> SCRUB_INTERVAL = ALL.dynamic(
+            "cluster.scrub.interval",
+            "7d",
+            ValueType.duration("-1"),
+            "the time between two scrubs of a copy; -1: none");
+    public static final Setting<Integer> SCRUB_REQUESTS = ALL.dynamic(
+            "cluster.scrub.max_requests_per_sec",
+            "10",
+            ValueType.integer(1),
+            "the requests of one node's scrubs to repositories");
+    public static final Setting<Long> SCRUB_BYTES = ALL.dynamic(
+            "cluster.scrub.max_bytes_per_sec",
+            "20mb",
+            ValueType.size("1mb"),
+            "the reads of one node's scrubs, from all sources. The default covers 12 TB a week");
+    public static final Setting<Boolean> STRICT_SEARCH_REPLICAS = ALL.dynamic(
+            "cluster.routing.search_replica.strict",
+            "true",
+            ValueType.bool(),
+            "whether the searches of an index with search replicas fail rather than go to its other copies");
     public static final Setting<Boolean> CLOSE_ENABLED =
-            Setting.dynamic("cluster.indices.close.enable", "true", ValueType.bool());
-
-    /** Negative: none. */
-    public static final Setting<Duration> SEARCH_TIMEOUT =
-            Setting.dynamic("search.default_search_timeout", "-1", ValueType.duration("-1"));
-
-    /** The version of OpenSearch that clients are told. OpenSearch Dashboards needs its own major version. */
-    public static final Setting<String> REPORTED_VERSION =
-            Setting.dynamic("compatibility.reported_version", "3.8.0", (text, setting) -> {
+            ALL.dynamic("cluster.indices.close.enable", "true", ValueType.bool(), "whether indices can be closed");
+    public static final Setting<Duration> SEARCH_TIMEOUT = ALL.dynamic(
+            "search.default_search_timeout",
+            "-1",
+            ValueType.duration("-1"),
+            "of searches without `timeout`; `-1`: none");
+    public static final Setting<String> REPORTED_VERSION = ALL.dynamic(
+            "compatibility.reported_version",
+            "3.8.0",
+            (text, setting) -> {
                 if (!text.matches("\\d{1,2}\\.\\d{1,2}\\.\\d{1,2}")) {
                     throw new SearchException(
                             ErrorCode.ILLEGAL_ARGUMENT,
                             "[" + setting + "] must be a version such as 2.19.0, not [" + text + "]");
                 }
                 return text;
-            });
+            },
+            "the version of OpenSearch that clients are told. OpenSearch Dashboards needs its own major version");
+    public static final Setting<Boolean> OVERRIDE_MAIN_VERSION = ALL.dynamic(
+            "compatibility.override_main_response_version",
+            "false",
+            ValueType.bool(),
+            "whether `GET /` reports Elasticsearch 7.10.2, which old Beats and Logstash need");
 
-    /** Whether {@code GET /} reports Elasticsearch 7.10.2, which old Beats and Logstash need. */
-    public static final Setting<Boolean> OVERRIDE_MAIN_VERSION =
-            Setting.dynamic("compatibility.override_main_response_version", "false", ValueType.bool());
-
-    private static final SettingCatalogue CATALOGUE = new SettingCatalogue(
-            Stream.concat(
-                            Stream.concat(BackpressureSettings.all().stream(), TopQuerySettings.all()),
-                            Stream.of(
-                                    ALLOCATION_ENABLE,
-                                    REBALANCE_ENABLE,
-                                    ALLOW_REBALANCE,
-                                    CONCURRENT_REBALANCE,
-                                    CONCURRENT_RECOVERIES,
-                                    SHARDS_PER_NODE,
-                                    AWARENESS,
-                                    DISK_ENABLED,
-                                    DISK_LOW,
-                                    DISK_HIGH,
-                                    DISK_FLOOD,
-                                    BALANCE_SHARD,
-                                    BALANCE_INDEX,
-                                    BALANCE_LOAD,
-                                    BALANCE_THRESHOLD,
-                                    AUTO_CREATE_INDEX,
-                                    MAX_BUCKETS,
-                                    SQL_SIZE_LIMIT,
-                                    SQL_PUSHDOWN,
-                                    DEFAULT_KEEP_ALIVE,
-                                    MAX_KEEP_ALIVE,
-                                    POINT_IN_TIME_MAX_KEEP_ALIVE,
-                                    ALLOW_EXPENSIVE_QUERIES,
-                                    DERIVED_FIELDS,
-                                    MAX_INGEST_PROCESSORS,
-                                    RECOVERY_BYTES_PER_SECOND,
-                                    ISM_ENABLED,
-                                    ISM_INTERVAL,
-                                    MAX_SHARDS_PER_NODE,
-                                    MAX_STATE_SIZE,
-                                    MASTERS,
-                                    DESTRUCTIVE_REQUIRES_NAME,
-                                    MAX_SEARCHED_SHARDS,
-                                    CREATE_INDEX_BLOCK,
-                                    READ_ONLY_BLOCK,
-                                    READ_ONLY_ALLOW_DELETE_BLOCK,
-                                    DEFAULT_REPLICAS,
-                                    DEFAULT_REPOSITORY,
-                                    SWEEP_INTERVAL,
-                                    SWEEP_GRACE_PERIOD,
-                                    STRICT_SEARCH_REPLICAS,
-                                    SCRUB_INTERVAL,
-                                    SCRUB_REQUESTS,
-                                    SCRUB_BYTES,
-                                    CLOSE_ENABLED,
-                                    SEARCH_TIMEOUT,
-                                    REPORTED_VERSION,
-                                    OVERRIDE_MAIN_VERSION,
-                                    REQUEST_MEMORY))
-                    .toList(),
-            "cluster-settings.tsv",
-            groups());
+    static {
+        BackpressureSettings.all().forEach(setting -> ALL.add(setting, "of search backpressure, as in OpenSearch"));
+        TopQuerySettings.all().forEach(setting -> ALL.add(setting, "see [top queries](../guides/insights.md)"));
+    }
 
     private ClusterSettings() {}
 
-    private static Setting<Float> weight(String name, String defaultText) {
-        return Setting.dynamic(ALLOCATION + name, defaultText, ValueType.decimal(0, Float.MAX_VALUE));
+    private static Setting<Float> weight(String name, String defaultText, String description) {
+        return ALL.dynamic(ALLOCATION + name, defaultText, ValueType.decimal(0, Float.MAX_VALUE), description);
     }
 
     private static Map<Pattern, Function<String, Setting<?>>> groups() {
@@ -295,13 +299,12 @@ public final class ClusterSettings {
     }
 
     public static SettingCatalogue catalogue() {
-        return CATALOGUE;
+        return ALL;
     }
 
     /** @throws SearchException SETTINGS if the setting does not exist, ILLEGAL_ARGUMENT if the value is invalid */
     public static void check(String name, String value) {
-        CATALOGUE
-                .find(name)
+        ALL.find(name)
                 .orElseThrow(() -> new SearchException(ErrorCode.SETTINGS, "setting [" + name + "], not recognized"))
                 .parse(value);
     }

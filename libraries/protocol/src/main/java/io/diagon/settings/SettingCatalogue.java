@@ -2,6 +2,7 @@ package io.diagon.settings;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,21 +12,46 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Finds settings by name. Includes groups such as allocation filters, whose names end with a user-defined part. */
+/**
+ * Finds settings by name. Includes groups such as allocation filters, whose names end with a user-defined part. Only
+ * the initializer of one class adds settings, so it is thread-safe.
+ */
 public final class SettingCatalogue {
     private static final Pattern IP_FILTER = Pattern.compile("[0-9a-fA-F.:*,/ ]*");
 
     private final SortedMap<String, Setting<?>> settings = new TreeMap<>();
+    private final SortedMap<String, String> descriptions = new TreeMap<>();
     private final Map<Pattern, Function<String, Setting<?>>> groups;
 
     /**
      * @param others the resource with the {@link OtherSettings}
      * @param groups creates a setting for every name that the pattern matches
      */
-    SettingCatalogue(List<Setting<?>> settings, String others, Map<Pattern, Function<String, Setting<?>>> groups) {
+    SettingCatalogue(String others, Map<Pattern, Function<String, Setting<?>>> groups) {
         OtherSettings.read(others).forEach(setting -> this.settings.put(setting.name(), setting));
-        settings.forEach(setting -> this.settings.put(setting.name(), setting));
+
         this.groups = new LinkedHashMap<>(groups);
+    }
+
+    <T> Setting<T> dynamic(String name, String defaultText, ValueType<T> type, String description) {
+        return add(Setting.dynamic(name, defaultText, type), description);
+    }
+
+    <T> Setting<T> fixed(String name, String defaultText, ValueType<T> type, String description) {
+        return add(Setting.fixed(name, defaultText, type), description);
+    }
+
+    /** @param description its cell in the reference, in Markdown */
+    <T> Setting<T> add(Setting<T> setting, String description) {
+        assert !descriptions.containsKey(setting.name()) : setting.name();
+        descriptions.put(setting.name(), description);
+        settings.put(setting.name(), setting);
+        return setting;
+    }
+
+    /** By name, without the groups and the {@link OtherSettings}. */
+    public SortedMap<String, String> descriptions() {
+        return Collections.unmodifiableSortedMap(descriptions);
     }
 
     /** Allocation filters by node name, id, address or attribute. */

@@ -12,7 +12,19 @@ public final class GeneratedFile {
     /** The first comment of a generated page. */
     public static final String NOTICE = "<!-- Generated from the code by `make generate`. -->";
 
+    private static final String END = "<!-- End of the generated part -->";
+
     private GeneratedFile() {}
+
+    /** Like {@link #check}, for the lines of a page between the {@link #NOTICE} and the comment that ends them. */
+    public static void checkPart(Path path, String lines) {
+        String page = Repository.read(Repository.ROOT.resolve(path));
+        assertThat(page).containsSubsequence(NOTICE, END);
+        check(
+                path,
+                page.substring(0, page.indexOf(NOTICE)) + NOTICE + "\n\n" + lines + "\n"
+                        + page.substring(page.indexOf(END)));
+    }
 
     /**
      * Fails unless the file has this content. With {@code -Dgenerated.write=true}, it writes the file first.
