@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -65,6 +66,28 @@ class InputComparisonTest {
     void ofQueryStringsAsTyped() {
         fill("/strings");
         compare("/strings", REQUESTS, new RandomTypedQueries(random("typed"))::next);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'query': %s",
+                "'post_filter': %s",
+                "'aggs': {'a': {'filter': %s}}",
+                "'aggs': {'a': {'adjacency_matrix': {'filters': {'b': %s}}}}",
+                "'query': {'function_score': {'functions': [{'filter': %s, 'weight': 2}]}}",
+                "'rescore': {'query': {'rescore_query': %s}}"
+            })
+    void ofNestedQueriesAboveTheLimit(String place) {
+        servers.ok("PUT", "/deep", """
+                {"settings": {"query.max_nested_depth": 1},
+                 "mappings": {"properties": {"a": {"type": "nested", "properties": {"b": {"type": "nested"}}}}}}""");
+        String query = "{'nested': {'path': 'a', 'query': {'nested': {'path': 'a.b', 'query': {'match_all': {}}}}}}";
+        BothServers.Answers answers =
+                servers.send("POST", "/deep/_search", ("{" + place.formatted(query) + "}").replace('\'', '"'));
+        servers.ok("DELETE", "/deep", "");
+        assertThat(List.of(answers.theirs().text(), answers.ours().text()))
+                .allMatch(text -> text.contains("max_nested_depth"));
     }
 
     @Test

@@ -52,7 +52,9 @@ record LocalSource(
         }
         return !search.body().getShard().hasMinScore()
                 && !RelativeQueries.occurIn(search.body())
-                && search.targets().stream().noneMatch(target -> RelativeQueries.occurIn(target.filters()));
+                && search.targets().stream()
+                        .flatMap(target -> target.filters().stream())
+                        .noneMatch(RelativeQueries::occurIn);
     }
 
     /** The documents of a shrunk shard share them. Every resize sets the number of routing shards. */

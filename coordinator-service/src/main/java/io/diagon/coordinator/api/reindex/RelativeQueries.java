@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.reindex;
 
 import com.google.protobuf.Message;
+import io.diagon.dsl.RequestParts;
 import io.diagon.protocol.query.FunctionScoreQuery;
 import io.diagon.protocol.query.Fuzziness;
 import io.diagon.protocol.query.FuzzyQuery;
@@ -13,21 +14,13 @@ import io.diagon.protocol.query.MoreLikeThisQuery;
 import io.diagon.protocol.query.MultiMatchQuery;
 import io.diagon.protocol.query.Rewrite;
 import io.diagon.protocol.query.SpanQuery;
-import java.util.List;
 
 /** Finds the queries whose matches depend on other documents: on their joins, ranks, statistics or terms. */
 final class RelativeQueries {
     private RelativeQueries() {}
 
-    /** @param part of a request: a message, a list or a scalar */
-    static boolean occurIn(Object part) {
-        return switch (part) {
-            case List<?> values -> values.stream().anyMatch(RelativeQueries::occurIn);
-            case Message message ->
-                isRelative(message)
-                        || occurIn(List.copyOf(message.getAllFields().values()));
-            default -> false;
-        };
+    static boolean occurIn(Message request) {
+        return RequestParts.anyMatch(request, RelativeQueries::isRelative);
     }
 
     private static boolean isRelative(Message message) {

@@ -1,8 +1,8 @@
 package io.diagon.coordinator.core.search;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.diagon.dsl.FieldCatalog;
+import io.diagon.dsl.RequestParts;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
@@ -85,7 +85,7 @@ public final class ExpensiveQueries {
             case Query query when query.hasScript() -> throw forbidden("[script] queries");
             case FunctionScoreQuery score when score.getScriptScore() -> throw forbidden("[script score] queries");
             case ExprQuery expression -> throw forbidden("[expr] queries");
-            default -> rejectMembers(message);
+            default -> RequestParts.children(message).forEach(this::reject);
         }
     }
 
@@ -93,15 +93,6 @@ public final class ExpensiveQueries {
         return fields.isEmpty()
                 ? List.of("*")
                 : fields.stream().map(FieldAndBoost::getField).toList();
-    }
-
-    private void rejectMembers(Message message) {
-        message.getAllFields().forEach((field, value) -> {
-            if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-                List<?> values = field.isRepeated() ? (List<?>) value : List.of(value);
-                values.forEach(each -> reject((Message) each));
-            }
-        });
     }
 
     private void reject(MatchQuery match, String field) {

@@ -1,16 +1,16 @@
 package io.diagon.coordinator.core.search;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.diagon.dsl.aggregation.metric.TopHitsMetric;
+import io.diagon.dsl.RequestParts;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.TermsAggregation;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.DerivedFields;
-import io.diagon.protocol.query.BoolQuery;
-import io.diagon.protocol.query.Query;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.query.NestedQuery;
 import io.diagon.protocol.query.RegexpQuery;
 import io.diagon.protocol.query.TermsQuery;
 import io.diagon.protocol.search.InnerHits;
@@ -27,44 +27,17 @@ import java.util.Map;
  * its mapping.
  */
 public final class SearchLimits {
+    /** The path of a nested query and two tags with their lengths. */
+    private static final int MIN_NESTED_BYTES = 7;
+
     private final SearchBody body;
-    private final int nestedDepth;
+    private int nestedDepth;
     private boolean measured;
     private int maxTermCount;
     private int maxRegexLength;
 
     public SearchLimits(SearchBody body) {
         this.body = body;
-        this.nestedDepth = nestedDepth(body.getShard().getQuery());
-    }
-
-    private static int nestedDepth(Query query) {
-        return switch (query.getKindCase()) {
-            case NESTED -> 1 + nestedDepth(query.getNested().getQuery());
-            case CONSTANT_SCORE -> nestedDepth(query.getConstantScore().getFilter());
-            case FUNCTION_SCORE -> nestedDepth(query.getFunctionScore().getQuery());
-            case BOOSTING ->
-                Math.max(
-                        nestedDepth(query.getBoosting().getPositive()),
-                        nestedDepth(query.getBoosting().getNegative()));
-            case DIS_MAX ->
-                query.getDisMax().getQueriesList().stream()
-                        .mapToInt(SearchLimits::nestedDepth)
-                        .max()
-                        .orElse(0);
-            case BOOL -> {
-                BoolQuery bool = query.getBool();
-                int depth = 0;
-                for (List<Query> clauses : List.of(
-                        bool.getMustList(), bool.getShouldList(), bool.getFilterList(), bool.getMustNotList())) {
-                    for (Query clause : clauses) {
-                        depth = Math.max(depth, nestedDepth(clause));
-                    }
-                }
-                yield depth;
-            }
-            default -> 0;
-        };
     }
 
     /** @throws SearchException ILLEGAL_ARGUMENT if it does not */
@@ -101,11 +74,7 @@ public final class SearchLimits {
                 .getInnerHitsList()
                 .forEach(hits -> checkInner(hits, "Inner", "the inner hit definition's", settings));
         body.getShard().getAggregationsList().forEach(aggregation -> checkAggregation(aggregation, settings));
-        check(
-                nestedDepth,
-                IndexSettings.MAX_NESTED_DEPTH,
-                settings,
-                "The depth of Nested Query is [%1$d] has exceeded the allowed maximum of [%2$d]. This maximum");
+
         check(
                 SearchSlice.of(body.getShard().getQuery()).map(SearchSlice::max).orElse(0),
                 IndexSettings.MAX_SLICES,
@@ -136,10 +105,15 @@ public final class SearchLimits {
         int maxRegex = IndexSettings.MAX_REGEX_LENGTH.in(settings);
         // Every term and every character takes at least one byte. Most requests are too short to exceed a limit, so
         // they are not walked.
-        if (!measured && body.getSerializedSize() > Math.min(maxTerms, maxRegex)) {
-            measure(body);
+        if (!measured && (body.getSerializedSize() > Math.min(maxTerms, maxRegex) || mayNestTooDeeply(index))) {
+            measure(body, 0);
             measured = true;
         }
+        check(
+                nestedDepth,
+                IndexSettings.MAX_NESTED_DEPTH,
+                settings,
+                "The depth of Nested Query is [%1$d] has exceeded the allowed maximum of [%2$d]. This maximum");
         check(
                 maxTermCount,
                 IndexSettings.MAX_TERMS,
@@ -174,7 +148,7 @@ public final class SearchLimits {
                 settings,
                 "Number of filters is too large, must be less than or equal to: [%2$d] but was [%1$d]. This limit");
         if (aggregation.hasTopHits()) {
-            checkInner(TopHitsMetric.request(aggregation), "Top hits", "the top hits aggregator", settings);
+            checkInner(RequestParts.topHits(aggregation), "Top hits", "the top hits aggregator", settings);
         }
         aggregation.getSubAggregationsList().forEach(inner -> checkAggregation(inner, settings));
     }
@@ -203,26 +177,37 @@ public final class SearchLimits {
         }
     }
 
-    /** Walks the whole message, because queries also occur within other queries, aggregations and highlights. */
-    private void measure(Message message) {
+    private boolean mayNestTooDeeply(IndexMetadata index) {
+        return body.getSerializedSize() / MIN_NESTED_BYTES > IndexSettings.MAX_NESTED_DEPTH.in(index.getSettingsMap())
+                && hasNested(index.getMapping().getPropertiesList());
+    }
+
+    private static boolean hasNested(List<FieldMapping> fields) {
+        for (FieldMapping field : fields) {
+            if (field.getType() == FieldType.NESTED || hasNested(field.getPropertiesList())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** @param around the number of nested queries around the message */
+    private void measure(Message message, int around) {
+        int depth = message instanceof NestedQuery ? around + 1 : around;
+        nestedDepth = Math.max(nestedDepth, depth);
         switch (message) {
-            case TermsQuery terms -> maxTermCount = Math.max(maxTermCount, terms.getValuesCount());
+            case TermsQuery terms -> {
+                maxTermCount = Math.max(maxTermCount, terms.getValuesCount());
+                return; // it has many values, and no query
+            }
             case RegexpQuery regexp -> measureRegex(regexp.getValue());
             case TermsAggregation terms -> {
                 measureRegex(terms.getIncludeRegexp());
                 measureRegex(terms.getExcludeRegexp());
             }
-            default -> {
-                for (Map.Entry<FieldDescriptor, Object> field :
-                        message.getAllFields().entrySet()) {
-                    if (field.getKey().getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-                        List<?> values =
-                                field.getKey().isRepeated() ? (List<?>) field.getValue() : List.of(field.getValue());
-                        values.forEach(value -> measure((Message) value));
-                    }
-                }
-            }
+            default -> {}
         }
+        RequestParts.children(message).forEach(child -> measure(child, depth));
     }
 
     private void measureRegex(String regex) {

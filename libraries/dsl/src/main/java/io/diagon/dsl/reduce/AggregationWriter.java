@@ -1,6 +1,7 @@
 package io.diagon.dsl.reduce;
 
 import com.google.protobuf.ByteString;
+import io.diagon.dsl.RequestParts;
 import io.diagon.dsl.aggregation.metric.Metric;
 import io.diagon.dsl.aggregation.metric.Metrics;
 import io.diagon.dsl.aggregation.metric.TopHitsMetric;
@@ -69,7 +70,7 @@ public final class AggregationWriter {
             case FILTERS, NESTED, SAMPLER, JOIN -> buckets.filters(aggregation, partial);
             case TOP_HITS ->
                 topHits.write(
-                        topHitsRequests.computeIfAbsent(aggregation, TopHitsMetric::request),
+                        topHitsRequests.computeIfAbsent(aggregation, RequestParts::topHits),
                         TopHitsMetric.hits(partial));
             default -> Objects.requireNonNull(Metrics.find(aggregation)).write(aggregation, partial, json);
         }

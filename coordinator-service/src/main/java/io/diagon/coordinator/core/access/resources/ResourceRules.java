@@ -1,9 +1,9 @@
 package io.diagon.coordinator.core.access.resources;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.RequestParts;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;
@@ -12,7 +12,6 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.script.Script;
-import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -105,13 +104,8 @@ public final class ResourceRules {
                         MemoryAccount.ofDefinition()));
     }
 
-    private static boolean hasScript(Object value) {
-        return switch (value) {
-            case Script _ -> true;
-            case Message message -> hasScript(message.getAllFields().values());
-            case Collection<?> values -> values.stream().anyMatch(ResourceRules::hasScript);
-            default -> false;
-        };
+    private static boolean hasScript(Query query) {
+        return RequestParts.anyMatch(query, Script.class::isInstance);
     }
 
     private static void checkPatterns(List<String> patterns) {

@@ -4,6 +4,7 @@ import static io.diagon.dsl.aggregation.type.MemberType.COUNT;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.diagon.dsl.RequestParts;
 import io.diagon.dsl.SortKeyComparator;
 import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.aggregation.type.Place;
@@ -56,15 +57,6 @@ public final class TopHitsMetric {
         place.aggregation().setTopHits(hits.toByteString());
     }
 
-    /** Returns the hits that a {@code top_hits} aggregation asks for. */
-    public static InnerHits request(Aggregation aggregation) {
-        try {
-            return InnerHits.parseFrom(aggregation.getTopHits());
-        } catch (InvalidProtocolBufferException malformed) {
-            throw new SearchException(ErrorCode.INTERNAL, "top_hits request is malformed", malformed);
-        }
-    }
-
     /** Returns the hits of a result. */
     public static FetchedHits hits(PartialAggregation partial) {
         try {
@@ -75,7 +67,7 @@ public final class TopHitsMetric {
     }
 
     static ByteString merge(Aggregation aggregation, List<PartialAggregation> partials) {
-        InnerHits request = request(aggregation);
+        InnerHits request = RequestParts.topHits(aggregation);
         TopHits.Builder top = TopHits.newBuilder();
         List<Hit> all = new ArrayList<>();
         for (PartialAggregation partial : partials) {
