@@ -57,7 +57,7 @@ class ValueProcessorsTest {
         assertThat(runner.run(
                         "{'gsub': {'field': 'a', 'pattern': '(a+)+\\\\1?$', 'replacement': ''}}",
                         "{'a': '" + "a".repeat(60) + "!'}"))
-                .isEqualTo("the regular expression took longer than [1000ms]");
+                .endsWith("steps for one value");
         assertThat(runner.run("{'grok': {'field': 'a', 'patterns': ['^(a+)+$']}}", "{'a': '" + "a".repeat(60) + "!'}"))
                 .contains("grok pattern matching was interrupted");
     }

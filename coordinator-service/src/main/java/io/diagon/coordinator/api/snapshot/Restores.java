@@ -28,6 +28,7 @@ import io.diagon.protocol.lifecycle.RecoverySource;
 import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.security.SecurityResource;
 import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.script.sandbox.LimitedText;
 import io.diagon.script.sandbox.UserPatterns;
 import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
@@ -51,7 +52,6 @@ public final class Restores {
     private static final Duration STALL = Duration.ofSeconds(30);
 
     private static final int MAX_RENAME_LENGTH = 1000;
-    private static final Duration RENAME_TIME = Duration.ofSeconds(1);
 
     private final IndexCommands commands;
     private final RepositoryClient repositories;
@@ -266,7 +266,7 @@ public final class Restores {
                 || body.find(prefix + "replacement").isEmpty()) {
             return name;
         }
-        long end = System.nanoTime() + RENAME_TIME.toNanos();
+
         String pattern = body.required(prefix + "pattern").asText();
         String replacement = body.required(prefix + "replacement").asText();
         try {
@@ -274,38 +274,12 @@ public final class Restores {
                 throw new IllegalArgumentException("it takes too long");
             }
             return UserPatterns.compile(pattern, 0)
-                    .matcher(new TimedText(name, end))
+                    .matcher(LimitedText.of(name))
                     .replaceAll(replacement);
         } catch (IllegalArgumentException | IndexOutOfBoundsException | StackOverflowError invalid) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
                     "invalid [" + prefix + "pattern] or its replacement: " + invalid.getMessage());
-        }
-    }
-
-    /** Ends a regular expression that backtracks for too long. */
-    private record TimedText(String text, long endNanos) implements CharSequence {
-        @Override
-        public char charAt(int index) {
-            if (System.nanoTime() - endNanos > 0) {
-                throw new IllegalArgumentException("it takes too long");
-            }
-            return text.charAt(index);
-        }
-
-        @Override
-        public int length() {
-            return text.length();
-        }
-
-        @Override
-        public CharSequence subSequence(int start, int end) {
-            return text.substring(start, end);
-        }
-
-        @Override
-        public String toString() {
-            return text;
         }
     }
 

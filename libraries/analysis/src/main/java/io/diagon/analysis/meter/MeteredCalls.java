@@ -1,5 +1,6 @@
 package io.diagon.analysis.meter;
 
+import io.diagon.script.sandbox.LimitedText;
 import io.diagon.script.sandbox.UserPatterns;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,11 +21,11 @@ public final class MeteredCalls {
     }
 
     public static Matcher matcher(Pattern pattern, CharSequence text) {
-        return pattern.matcher(new MeteredText(text));
+        return pattern.matcher(metered(text));
     }
 
     public static Matcher reset(Matcher matcher, CharSequence text) {
-        return matcher.reset(new MeteredText(text));
+        return matcher.reset(metered(text));
     }
 
     @SuppressWarnings("JdkObsolete") // Lucene uses it
@@ -69,26 +70,7 @@ public final class MeteredCalls {
         Meter.allocate(4 * length);
     }
 
-    private record MeteredText(CharSequence text) implements CharSequence {
-        @Override
-        public int length() {
-            return text.length();
-        }
-
-        @Override
-        public char charAt(int index) {
-            Meter.step();
-            return text.charAt(index);
-        }
-
-        @Override
-        public CharSequence subSequence(int start, int end) {
-            return text.subSequence(start, end);
-        }
-
-        @Override
-        public String toString() {
-            return text.toString();
-        }
+    private static CharSequence metered(CharSequence text) {
+        return new LimitedText(text, _ -> Meter.steps(LimitedText.READS_PER_CHECK));
     }
 }

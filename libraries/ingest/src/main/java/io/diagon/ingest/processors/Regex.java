@@ -2,14 +2,14 @@ package io.diagon.ingest.processors;
 
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.pipeline.ProcessorOptions;
+import io.diagon.script.sandbox.LimitedText;
 import io.diagon.script.sandbox.UserPatterns;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * A regular expression of a user. Some expressions take exponential time, so a match is stopped after a second.
+ * A regular expression of a user. Some expressions take exponential time, so it reads a {@link LimitedText}.
  *
  * <p>RE2/J would need no limit, but has neither lookarounds nor backreferences, which pipelines for OpenSearch may use.
  * The limit costs a virtual call per character. Short expressions without operators can not take long, and do not pay
@@ -19,7 +19,6 @@ public final class Regex {
     /** A part takes 50 bytes of heap, however short it is. */
     private static final int MAX_PARTS = 500_000;
 
-    private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_SHORT_LENGTH = 100;
     private static final String OPERATORS = "\\[](){}.*+?^$|";
 
@@ -44,7 +43,7 @@ public final class Regex {
     }
 
     private CharSequence limited(String text) {
-        return isShortLiteral ? text : new LimitedText(text, new Deadline(System.nanoTime() + MAX_NANOS));
+        return isShortLiteral ? text : LimitedText.of(text);
     }
 
     /** Like {@link String#split(String, int)}. */
@@ -75,50 +74,5 @@ public final class Regex {
             }
         } while (matcher.find());
         return matcher.appendTail(out).toString();
-    }
-
-    /** Reads the clock once for many characters. Used by one thread. */
-    private static final class Deadline {
-        private static final int CHARACTERS_PER_CHECK = 4096;
-
-        private final long end;
-        private int left = CHARACTERS_PER_CHECK;
-
-        Deadline(long end) {
-            this.end = end;
-        }
-
-        void count() {
-            if (--left == 0) {
-                left = CHARACTERS_PER_CHECK;
-                if (System.nanoTime() - end > 0) {
-                    throw Errors.invalid("the regular expression took longer than ["
-                            + TimeUnit.NANOSECONDS.toMillis(MAX_NANOS) + "ms]");
-                }
-            }
-        }
-    }
-
-    private record LimitedText(String text, Deadline deadline) implements CharSequence {
-        @Override
-        public int length() {
-            return text.length();
-        }
-
-        @Override
-        public char charAt(int index) {
-            deadline.count();
-            return text.charAt(index);
-        }
-
-        @Override
-        public CharSequence subSequence(int start, int end) {
-            return text.substring(start, end);
-        }
-
-        @Override
-        public String toString() {
-            return text;
-        }
     }
 }

@@ -3,8 +3,8 @@ package io.diagon.script.sandbox;
 import java.util.regex.Pattern;
 
 /**
- * Compiles the regular expressions of users, in linear time. The caller limits their matches by the characters that
- * they read.
+ * Compiles the regular expressions of users, in linear time. The caller limits their matches with a
+ * {@link LimitedText}.
  */
 public final class UserPatterns {
     /**

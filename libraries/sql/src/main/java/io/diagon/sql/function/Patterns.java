@@ -1,5 +1,6 @@
 package io.diagon.sql.function;
 
+import io.diagon.script.sandbox.LimitedText;
 import io.diagon.script.sandbox.UserPatterns;
 import io.diagon.sql.value.Values;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
 public final class Patterns {
     private static final int MAX_LENGTH = 2000;
 
-    /** A match may read this many characters: a few tenths of a second. */
+    /** A search for a plain text may compare this many characters: a few tenths of a second. */
     private static final long MAX_READS = 20_000_000;
 
     private static final int CACHED = 200;
@@ -54,17 +55,17 @@ public final class Patterns {
 
     static boolean likeWithCase(String text, String pattern) {
         return compiled(LIKE, pattern, like -> Pattern.compile(likeToRegex(like)))
-                .matcher(new CountedText(text))
+                .matcher(LimitedText.of(text))
                 .matches();
     }
 
     public static Matcher matcher(String regex, String text) {
-        return compiled(REGULAR, regex, each -> UserPatterns.compile(each, 0)).matcher(new CountedText(text));
+        return compiled(REGULAR, regex, each -> UserPatterns.compile(each, 0)).matcher(LimitedText.of(text));
     }
 
     /** Keeps empty parts. */
     static String[] split(String text, String separator) {
-        return compiled(REGULAR, Pattern.quote(separator), Pattern::compile).split(new CountedText(text), -1);
+        return compiled(REGULAR, Pattern.quote(separator), Pattern::compile).split(LimitedText.of(text), -1);
     }
 
     /** Returns a pattern of any kind, or fails if it is too long. */
@@ -125,37 +126,5 @@ public final class Patterns {
         }
         parts.add(part.toString());
         return parts;
-    }
-
-    private static final class CountedText implements CharSequence {
-        private final String text;
-        private long reads;
-
-        CountedText(String text) {
-            this.text = text;
-        }
-
-        @Override
-        public char charAt(int index) {
-            if (++reads > MAX_READS) {
-                throw Values.invalid("a pattern needs more than [" + MAX_READS + "] steps for one value");
-            }
-            return text.charAt(index);
-        }
-
-        @Override
-        public int length() {
-            return text.length();
-        }
-
-        @Override
-        public CharSequence subSequence(int start, int end) {
-            return text.substring(start, end);
-        }
-
-        @Override
-        public String toString() {
-            return text;
-        }
     }
 }

@@ -1,0 +1,62 @@
+package io.diagon.script.sandbox;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.util.function.LongConsumer;
+
+/**
+ * A text for {@link java.util.regex.Pattern}, which has no limit of its own. It counts the characters that the matcher
+ * reads, and so ends a match that backtracks for too long. That costs a virtual call for each character. For one
+ * thread.
+ */
+public final class LimitedText implements CharSequence {
+    public static final int READS_PER_CHECK = 256;
+    /** Under a second. A limit of time would also end a harmless match during a pause of the process. */
+    private static final long MAX_READS = 50_000_000;
+    /** A long text may be read this often besides. */
+    private static final long MAX_PASSES = 10;
+
+    private final CharSequence text;
+    private final LongConsumer check;
+    private long reads;
+
+    /** @param check gets the number of reads after every {@link #READS_PER_CHECK}, and throws to end the match */
+    public LimitedText(CharSequence text, LongConsumer check) {
+        this.text = text;
+        this.check = check;
+    }
+
+    /** Its matches fail with ILLEGAL_ARGUMENT above the usual limit. */
+    public static LimitedText of(String text) {
+        long limit = MAX_READS + MAX_PASSES * text.length();
+        return new LimitedText(text, reads -> {
+            if (reads > limit) {
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT, "a pattern needs more than [" + limit + "] steps for one value");
+            }
+        });
+    }
+
+    @Override
+    public char charAt(int index) {
+        if (++reads % READS_PER_CHECK == 0) {
+            check.accept(reads);
+        }
+        return text.charAt(index);
+    }
+
+    @Override
+    public int length() {
+        return text.length();
+    }
+
+    @Override
+    public CharSequence subSequence(int start, int end) {
+        return text.subSequence(start, end);
+    }
+
+    @Override
+    public String toString() {
+        return text.toString();
+    }
+}
