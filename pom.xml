@@ -77,6 +77,7 @@
     <joda-time.version>2.12.7</joda-time.version>
     <pcollections.version>5.0.0</pcollections.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
+    <mustache.version>0.9.14</mustache.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <uap-java.version>1.6.1</uap-java.version>
     <calcite.version>1.42.0</calcite.version>
@@ -244,6 +245,11 @@
         <groupId>org.pcollections</groupId>
         <artifactId>pcollections</artifactId>
         <version>${pcollections.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.spullara.mustache.java</groupId>
+        <artifactId>compiler</artifactId>
+        <version>${mustache.version}</version>
       </dependency>
       <dependency>
         <groupId>com.cronutils</groupId>

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A mustache template. {@code {{name}}} is the value of a name, escaped as in a JSON string; {@code {{{name}}}} is not
  * escaped. Sections such as {@code {{#name}}…{{/name}}} repeat for the elements of a list. {@code
- * {{#toJson}}name{{/toJson}}} and {@code {{#join}}name{{/join}}} write a whole object or list. Partial templates and
- * other delimiters are rejected.
+ * {{#toJson}}name{{/toJson}}} and {@code {{#join}}name{{/join}}} write a whole object or list. Partial templates
+ * are rejected.
  *
  * <p>Values are looked up in maps and lists only: a template never calls a method of a value. Immutable.
  */
@@ -30,7 +30,7 @@ public final class Template {
 
     /** Fails with SCRIPT if the template is malformed. A text without tags is a template too. */
     public static Template parse(String source) {
-        return new Template(source, source.contains("{{") ? new TemplateParser(source).parse() : null);
+        return new Template(source, source.contains("{{") ? new TemplateParser().parse(source) : null);
     }
 
     /** The template of a request, which may be stored. */

@@ -1,80 +1,105 @@
 package io.diagon.dsl.template;
 
+import com.github.mustachejava.DefaultMustacheFactory;
+import com.github.mustachejava.DefaultMustacheVisitor;
+import com.github.mustachejava.Mustache;
+import com.github.mustachejava.MustacheException;
+import com.github.mustachejava.MustacheVisitor;
+import com.github.mustachejava.TemplateContext;
+import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses a mustache template into its parts. */
-final class TemplateParser {
+/**
+ * Parses one template with mustache.java, and builds its {@link TemplatePart}s. The library would also render it, but
+ * without limits, and it would call methods of values and read partial templates from files.
+ */
+final class TemplateParser extends DefaultMustacheFactory {
     private static final int MAX_DEPTH = 100;
     private static final Pattern DELIMITER = Pattern.compile("join\\s+delimiter='(.*)'");
 
-    private final String source;
-    private int position;
+    private int depth;
+    /** The section that has ended last, and at the end the whole template. */
+    private TemplatePart last = new TemplatePart.Text("");
 
-    TemplateParser(String source) {
-        this.source = source;
+    TemplatePart parse(String source) {
+        try {
+            var _ = compile(new StringReader(source), "query-template");
+            return last;
+        } catch (MustacheException | IndexOutOfBoundsException malformed) {
+            throw Template.invalid(String.valueOf(malformed.getMessage()));
+        }
     }
 
-    TemplatePart parse() {
-        return parts("", 0);
-    }
-
-    /** Reads up to the end of the section, or of the template. */
-    private TemplatePart parts(String section, int depth) {
-        if (depth > MAX_DEPTH) {
+    /** The library takes a visitor for the template, and one for each section. */
+    @Override
+    public MustacheVisitor createMustacheVisitor() {
+        if (depth++ > MAX_DEPTH) {
             throw Template.invalid("a template may have at most [" + MAX_DEPTH + "] sections within each other");
         }
-        List<TemplatePart> parts = new ArrayList<>();
-        while (true) {
-            int open = source.indexOf("{{", position);
-            if (open != position) {
-                parts.add(new TemplatePart.Text(source.substring(position, open < 0 ? source.length() : open)));
+        return new SectionVisitor();
+    }
+
+    /** The library passes each tag through this method first. */
+    @Override
+    public String translate(String tag) {
+        if (!tag.isEmpty() && "><$?%".indexOf(tag.charAt(0)) >= 0) {
+            throw Template.invalid("partial templates, inheritance and pragmas are not supported [{{" + tag + "}}]");
+        }
+        return tag;
+    }
+
+    private final class SectionVisitor extends DefaultMustacheVisitor {
+        private final List<TemplatePart> parts = new ArrayList<>();
+        /** The library reports each line by itself. */
+        private final StringBuilder lines = new StringBuilder();
+
+        SectionVisitor() {
+            super(TemplateParser.this);
+        }
+
+        @Override
+        public void write(TemplateContext context, String text) {
+            lines.append(text);
+        }
+
+        @Override
+        public void comment(TemplateContext context, String comment) {}
+
+        @Override
+        public void value(TemplateContext context, String name, boolean escapes) {
+            endText().add(new TemplatePart.Variable(path(name), escapes));
+        }
+
+        @Override
+        public void iterable(TemplateContext context, String name, Mustache body) {
+            endText().add(section(name, last));
+        }
+
+        @Override
+        public void notIterable(TemplateContext context, String name, Mustache body) {
+            endText().add(new TemplatePart.Section(path(name), true, last));
+        }
+
+        @Override
+        public Mustache mustache(TemplateContext context) {
+            last = new TemplatePart.Sequence(endText());
+            depth--;
+            return super.mustache(context);
+        }
+
+        private List<TemplatePart> endText() {
+            if (!lines.isEmpty()) {
+                parts.add(new TemplatePart.Text(lines.toString()));
+                lines.setLength(0);
             }
-            if (open < 0) {
-                if (!section.isEmpty()) {
-                    throw Template.invalid("Failed to close '" + section + "' tag");
-                }
-                position = source.length();
-                return new TemplatePart.Sequence(parts);
-            }
-            String tag = tag(open);
-            String name = tag.isEmpty() ? "" : tag.substring(1).strip();
-            switch (tag.isEmpty() ? ' ' : tag.charAt(0)) {
-                case '{', '&' -> parts.add(new TemplatePart.Variable(path(name), false));
-                case '!' -> {}
-                case '#' -> parts.add(section(name, depth));
-                case '^' -> parts.add(new TemplatePart.Section(path(name), true, parts(name, depth + 1)));
-                case '/' -> {
-                    if (!name.equals(section)) {
-                        throw Template.invalid("Mismatched start/end tags: " + section + " != " + name);
-                    }
-                    return new TemplatePart.Sequence(parts);
-                }
-                case '>', '<', '=' ->
-                    throw Template.invalid(
-                            "partial templates and other delimiters are not supported in templates [{{" + tag + "}}]");
-                default -> parts.add(new TemplatePart.Variable(path(tag.strip()), true));
-            }
+            return parts;
         }
     }
 
-    /**
-     * Returns the text of the tag without its braces, except for the third brace at the start. Moves behind the tag.
-     */
-    private String tag(int open) {
-        boolean isTriple = source.startsWith("{{{", open);
-        int close = source.indexOf(isTriple ? "}}}" : "}}", open + 2);
-        if (close < 0) {
-            throw Template.invalid("Improperly closed variable @[query-template:1]");
-        }
-        position = close + (isTriple ? 3 : 2);
-        return source.substring(open + 2, close);
-    }
-
-    private TemplatePart section(String name, int depth) {
-        TemplatePart body = parts(name, depth + 1);
+    private static TemplatePart section(String name, TemplatePart body) {
         Matcher delimited = DELIMITER.matcher(name);
         if (name.equals("toJson")) {
             return new TemplatePart.ToJson(path(text(body, name)));

@@ -26,6 +26,7 @@ class TemplateTest {
         {{#toJson}}m{{/toJson}}{{!ignored}} | {"k":1}
         {{#join}}l{{/join}}                 | p,q
         {{#join delimiter='; '}}l{{/join delimiter='; '}} | p; q
+        {{=<% %>=}}{{n}}<%n%>               | {{n}}5
         {{#url}}{{{a}}}{{/url}}             | x%22y
         """)
     void rendersValues(String template, String expected) {
@@ -43,8 +44,15 @@ class TemplateTest {
 
     @Test
     void malformedTemplatesAreRejected() {
-        for (String template :
-                List.of("{{a", "{{#a}}", "{{#a}}{{/b}}", "{{/a}}", "{{>a}}", "{{#join}}{{a}}{{/join}}")) {
+        for (String template : List.of(
+                "{{a",
+                "{{#a}}",
+                "{{#a}}{{/b}}",
+                "{{/a}}",
+                "{{>a}}",
+                "{{}}",
+                "{{#a}}".repeat(100_000),
+                "{{#join}}{{a}}{{/join}}")) {
             assertThatThrownBy(() -> Template.parse(template)).as(template).hasMessageMatching("(?s).+");
         }
     }
