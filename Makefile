@@ -1,12 +1,24 @@
 CLANG_FORMAT ?= clang-format-16
 CPP := $(shell find diagon-jna/src -name '*.cpp' -o -name '*.h' 2>/dev/null)
 
-.PHONY: run build test test-full test-arm64 dist bench bench-vectors bench-knn bench-hybrid bench-cluster bench-quality bench-rest bench-logs bench-scripts bench-snapshots bench-indices images instructions coverage sanitize fuzz format check clean
+.PHONY: help docs generate run build test test-full test-arm64 dist bench bench-vectors bench-knn bench-hybrid bench-cluster bench-quality bench-rest bench-logs bench-scripts bench-snapshots bench-indices images instructions coverage sanitize fuzz format check clean
 
+# Builds, starts a cluster and shows searches
 # RUN: --secure turns on TLS and logins
 run:
 	@scripts/run $(RUN)
 
+# Lists the targets
+help:
+	@awk '/^# / { text = text gap substr($$0, 3); gap = sprintf("\n%17s", "") } /^$$/ { text = gap = "" } \
+	  /^[a-z0-9-]+:/ { sub(/:.*/, ""); printf "%-16s %s\n", $$0, text }' Makefile
+
+# Builds the documentation as a site, in target/docs/site
+docs:
+	scripts/prerequisites mkdocs mkdocs-material python3-pymdownx
+	scripts/docs
+
+# Builds the engine and all jars
 build:
 	scripts/prerequisites
 	scripts/build
@@ -53,6 +65,7 @@ sanitize:
 	  diagon-jna/test-native diagon-jna/target/native-$$type || exit 1; \
 	done
 
+# Fuzzes the engine
 # FUZZ: seconds per fuzz target
 FUZZ ?= 600
 fuzz:
@@ -61,11 +74,13 @@ fuzz:
 
 BENCHMARK = "$$(scripts/jdk)/bin/java" -Xmx4g -cp 'testing/benchmarks/target/classes:testing/benchmarks/target/lib/*'
 
+# The engine beside Lucene
 # BENCH: options such as "docs=200000 classes=term,or variants=one"; see testing/benchmarks/README.md
 bench: build bench-vectors
 	$(BENCHMARK) --add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED \
 	  io.diagon.benchmarks.engine.EngineBenchmark $(BENCH)
 
+# Vectors beside Lucene
 # VECTORS: options such as "docs=100000,1000000 vectors=FILE queries=FILE"; see testing/benchmarks/README.md
 bench-vectors: build
 	$(BENCHMARK) --add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED \
@@ -76,14 +91,17 @@ bench-knn: build
 	$(OPENSEARCH) -Pknn
 	$(BENCHMARK) --add-modules jdk.incubator.vector io.diagon.benchmarks.rest.KnnBenchmark $(VECTORS)
 
+# The relevance of hybrid search
 # BENCH: options such as "collections=DIRECTORY,DIRECTORY models=all-minilm-l6-v2"
 bench-hybrid: build
 	$(BENCHMARK) io.diagon.benchmarks.quality.HybridBenchmark $(BENCH)
 
+# Clusters of several sizes
 # BENCH: options such as "docs=100000 nodes=1,2,4 shards=4 rates=10,50,100 warm-up=60 seconds=30 seed=42"
 bench-cluster: build
 	$(BENCHMARK) io.diagon.benchmarks.cluster.ClusterBenchmark $(BENCH)
 
+# Searches over HTTP, beside OpenSearch
 # BENCH: options such as "docs=100000 shards=4 classes=match,all queries=20"; see testing/benchmarks/README.md
 bench-rest: build
 	$(OPENSEARCH)
@@ -110,10 +128,12 @@ bench-indices: build
 	$(OPENSEARCH)
 	DIAGON_DATA_NODE_OPTS=-Xmx512m DIAGON_MASTER_OPTS=-Xmx384m $(BENCHMARK) io.diagon.benchmarks.rest.ManyIndicesBenchmark
 
+# The relevance of text search
 # BENCH: a directory with test collections
 bench-quality: build
 	$(BENCHMARK) --enable-native-access=ALL-UNNAMED io.diagon.benchmarks.quality.QualityBenchmark $(BENCH)
 
+# Builds the three images
 # IMAGES: options of scripts/images such as "--prefix registry.example/diagon- --tag 1.0"
 images: build
 	scripts/prerequisites unzip
@@ -124,11 +144,13 @@ generate:
 	scripts/maven --quiet test -Dnative.skip=true -Dchecks.skip -Dtests.unused=false -Dgenerated.write=true \
 	  -Dtest=$$(git grep --untracked -l 'GeneratedFile\.check' -- '*Test.java' | xargs basename -s .java | paste -sd,)
 
+# Formats Java and C++
 format:
 	scripts/prerequisites $(CLANG_FORMAT)
 	scripts/maven spotless:apply
 	$(CLANG_FORMAT) -i $(CPP)
 
+# Checks the format, and compiles with all checks of Error Prone
 check:
 	scripts/prerequisites $(CLANG_FORMAT)
 	scripts/maven spotless:check
@@ -136,5 +158,6 @@ check:
 	scripts/columns
 	scripts/lint
 
+# Deletes the results of builds
 clean:
 	scripts/maven clean

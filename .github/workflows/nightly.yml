@@ -19,6 +19,7 @@ jobs:
           - test-full PART=comparison
           - sanitize
           - fuzz
+          - docs
     uses: ./.github/workflows/run.yml
     with:
       command: make ${{ matrix.target }}
