@@ -141,7 +141,7 @@ images: build
 
 # Writes the pages and manifests that come from declarations in the code. Needs `scripts/build --tests`
 generate:
-	scripts/maven --quiet test -Dnative.skip=true -Dchecks.skip -Dtests.unused=false -Dgenerated.write=true \
+	scripts/maven --quiet test -Dnative.skip=true -Dchecks.skip -DskipTests=false -Dtests.unused=false -Dgenerated.write=true \
 	  -Dtest=$$(git grep --untracked -l 'GeneratedFile\.check' -- '*Test.java' | xargs basename -s .java | paste -sd,)
 
 # Formats Java and C++

@@ -70,11 +70,16 @@ class DeclaredAggregationsTest {
     void eachValueOrdersBucketsAndHasAPath() {
         for (Metric metric : Metrics.ofShards()) {
             for (String value : metric.valueNames()) {
+                String own = placed(metric.type(), metric.type().example());
                 compare(metric.type(), """
-                        "tags": {"terms": {"field": "tag", "size": 2, "shard_size": 2, "order": {"a.%1$s": "desc"}},
-                                 "aggs": {%2$s}},
-                        "sum": {"sum_bucket": {"buckets_path": "tags>a.%1$s"}}""".formatted(
-                                value, placed(metric.type(), metric.type().example())));
+                        "tags": {"terms": {"field": "tag"}, "aggs": {%s}},
+                        "sum": {"sum_bucket": {"buckets_path": "tags>a.%s"}}""".formatted(own, value));
+                BothServers.Answers ordered = search("""
+                        "tags": {"terms": {"field": "tag", "size": 2, "shard_size": 2, "order": {"a.%s": "desc"}},
+                                 "aggs": {%s}}""".formatted(value, own));
+                if (ordered.theirs().status() != 400 || ordered.ours().status() != 400) {
+                    compare(metric.type(), ordered);
+                }
             }
         }
         report.verify("declared-values");
@@ -95,9 +100,15 @@ class DeclaredAggregationsTest {
     }
 
     private void compare(AggregationType type, String aggregations) {
-        BothServers.Answers answers =
-                servers.send("POST", "/shop/_search?typed_keys=true", """
+        compare(type, search(aggregations));
+    }
+
+    private static BothServers.Answers search(String aggregations) {
+        return servers.send("POST", "/shop/_search?typed_keys=true", """
                 {"size": 0, "query": {"bool": {"must_not": {"term": {"tag": "t3"}}}}, "aggs": {%s}}""".formatted(aggregations));
+    }
+
+    private void compare(AggregationType type, BothServers.Answers answers) {
         if (answers.ours().status() != 200) {
             report.add("the example is refused", answers);
         } else if (!type.name().equals(ONLY_OURS)) {

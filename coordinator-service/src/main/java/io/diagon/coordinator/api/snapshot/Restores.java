@@ -276,7 +276,7 @@ public final class Restores {
             return UserPatterns.compile(pattern, 0)
                     .matcher(LimitedText.of(name))
                     .replaceAll(replacement);
-        } catch (IllegalArgumentException | IndexOutOfBoundsException | StackOverflowError invalid) {
+        } catch (IllegalArgumentException | IndexOutOfBoundsException | SearchException | StackOverflowError invalid) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
                     "invalid [" + prefix + "pattern] or its replacement: " + invalid.getMessage());

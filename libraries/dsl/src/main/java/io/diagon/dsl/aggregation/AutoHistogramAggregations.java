@@ -12,6 +12,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.AutoHistogramAggregation;
 import io.diagon.protocol.aggregation.CalendarUnit;
+import java.util.List;
 import java.util.Locale;
 
 /** {@code auto_date_histogram} and {@code variable_width_histogram}, whose buckets depend on the data. */
@@ -21,6 +22,7 @@ final class AutoHistogramAggregations {
     private static final int MAX_DATE_BUCKETS = 2184;
 
     private static final int MAX_BUFFER = 50_000;
+    private static final List<String> UNITS = List.of("second", "minute", "hour", "day", "month", "year");
 
     static final AggregationType OF_DATES = AggregationType.of(
             "auto_date_histogram",
@@ -33,7 +35,8 @@ final class AutoHistogramAggregations {
                             AutoHistogramAggregation.Builder::setBuckets)
                     .optional(
                             "minimum_interval",
-                            MemberType.oneOf("second", "minute", "hour", "day", "month", "year")
+                            MemberType.text("choice", UNITS.toArray(String[]::new))
+                                    .where(UNITS::contains, "one of " + UNITS)
                                     .map(unit -> CalendarUnit.valueOf(unit.toUpperCase(Locale.ROOT))),
                             AutoHistogramAggregation.Builder::setMinimumUnit)
                     .optional("time_zone", TIME_ZONE, AutoHistogramAggregation.Builder::setTimeZone),

@@ -69,7 +69,7 @@ final class CompositeAggregations {
                             "sources",
                             MemberType.json(
                                     "sources",
-                                    "[{'a': {'histogram': {'field': 'price', 'interval': 10, 'missing_bucket': true}}}]",
+                                    "[{'a': {'histogram': {'field': 'price', 'interval': 9, 'missing_bucket': true}}}]",
                                     "[{'a': {'date_histogram': {'field': 'sold', 'fixed_interval': '2d'}}}]",
                                     "[{'a': {'geotile_grid': {'field': 'place', 'order': 'desc'}}}]"))
                     .optional("size", POSITIVE, CompositeAggregation.Builder::setSize)

@@ -70,7 +70,10 @@ final class FilterAggregations {
             "reverse_nested", "{}", PATH, each -> each.getNestedBuilder().setReverse(true));
 
     private static final Members<JoinAggregation.Builder> JOIN = new Members<JoinAggregation.Builder>()
-            .optional("type", MemberType.text("relation"), JoinAggregation.Builder::setType)
+            .optional(
+                    "type",
+                    MemberType.of("relation", value -> value.isString() ? value.text() : ""),
+                    JoinAggregation.Builder::setType)
             .then((join, body, place) -> require("child_type", join.getType(), body, place));
 
     static final AggregationType CHILDREN =

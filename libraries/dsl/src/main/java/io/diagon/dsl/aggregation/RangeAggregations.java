@@ -37,7 +37,7 @@ final class RangeAggregations {
 
     static final AggregationType RANGE = AggregationType.of(
             "range",
-            "{'field': 'price', 'ranges': [{'to': 10}, {'from': 10, 'key': 'dear'}]}",
+            "{'field': 'price', 'ranges': [{'from': 1, 'to': 10}, {'from': 10, 'key': 'dear'}]}",
             members(Input.NUMBERS)
                     .then((ranges, _, place) -> {
                         FieldType type =
@@ -49,7 +49,7 @@ final class RangeAggregations {
 
     static final AggregationType DATE_RANGE = AggregationType.of(
             "date_range",
-            "{'field': 'sold', 'ranges': [{'from': '2024-01-03'}]}",
+            "{'field': 'sold', 'ranges': [{'from': '2024-01-03', 'to': 'now/y'}]}",
             members(Input.DATES)
                     .optional("time_zone", TIME_ZONE, RangeAggregation.Builder::setTimeZone)
                     .then(RangeAggregations::readRanges),

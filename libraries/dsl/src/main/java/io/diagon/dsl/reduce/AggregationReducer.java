@@ -77,7 +77,7 @@ public final class AggregationReducer {
 
     PartialAggregation merge(Aggregation aggregation, List<PartialAggregation> partials) {
         Metric metric = Metrics.find(aggregation);
-        if (partials.size() == 1 && metric != null) {
+        if (partials.size() == 1 && (metric != null || aggregation.hasTable())) {
             return partials.getFirst();
         }
         if (partials.isEmpty()) {

@@ -23,11 +23,12 @@ public final class PartialReduce {
 
     /** Whether a merged result can be merged again. */
     public static boolean isPossible(Aggregation aggregation) {
+        Metric metric = Metrics.find(aggregation);
         boolean own =
                 switch (aggregation.getKindCase()) {
                     case TERMS -> isPossible(aggregation.getTerms());
                     case HISTOGRAM, DATE_HISTOGRAM, RANGE, FILTERS, NESTED -> true;
-                    default -> Metrics.find(aggregation) instanceof Metric metric && metric.mergesAgain();
+                    default -> metric != null && metric.mergesAgain();
                 };
         return own && aggregation.getSubAggregationsList().stream().allMatch(PartialReduce::isPossible);
     }

@@ -1,7 +1,7 @@
 package io.diagon.dsl.aggregation.metric;
 
-import static io.diagon.dsl.aggregation.type.MemberType.BOOLEAN;
 import static io.diagon.dsl.aggregation.type.MemberType.COUNT;
+import static io.diagon.dsl.aggregation.type.MemberType.INTEGER;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.aggregation.type.Input;
@@ -30,7 +30,7 @@ final class HyperLogLog {
                     MemberType.json("integer from 0", "100"),
                     (request, value, place) -> request.setPrecisionThreshold(Math.clamp(
                             COUNT.reader().apply(value, place.enter("precisionThreshold")), 0, MAX_THRESHOLD)))
-            .withoutEffect("rehash", BOOLEAN, "Values are always hashed.")
+            .withoutEffect("rehash", INTEGER, "Values are always hashed.")
             .withoutEffect("execution_hint", MemberType.text("text", "direct", "ordinals"), Input.OWN_ALGORITHM);
 
     static final Metric CARDINALITY = Metric.of(

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
@@ -85,6 +86,10 @@ public final class Metric {
     Metric ordersBy(BiPredicate<Aggregation, String> isAllowed) {
         canOrderBy = isAllowed;
         return this;
+    }
+
+    Metric ordersNotBy(Predicate<String> isRefused) {
+        return ordersBy(canOrderBy.and((_, name) -> !isRefused.test(name)));
     }
 
     /** By default, the texts of the values have the format of the field. */

@@ -11,7 +11,7 @@ import java.util.Map;
 /** Parses the parameter {@code order} of bucket aggregations. */
 public final class BucketOrders {
     public static final MemberType<List<BucketOrder>> ORDER =
-            MemberType.of("order", BucketOrders::parse, "{'_key': 'desc'}", "[{'_count': 'asc'}]");
+            MemberType.of("order", BucketOrders::parse, "{'_count': 'asc'}", "[{'_key': 'desc'}]");
 
     private BucketOrders() {}
 
