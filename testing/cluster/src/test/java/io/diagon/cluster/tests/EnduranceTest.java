@@ -287,6 +287,8 @@ class EnduranceTest {
                 () -> rest.text("GET", "/_cat/shards?h=node", "")
                         .lines()
                         .allMatch(node -> node.strip().equals("data-node-0")));
+        // A shard that needs no merge would have two blobs: its old segment, and a manifest with the new settings.
+        indices.forEach(ModelIndex::addSegments);
         rest.post("/_forcemerge?max_num_segments=1", "");
         setScrubInterval("1d"); // its reads keep threads alive
         Thread.sleep(SETTLING);

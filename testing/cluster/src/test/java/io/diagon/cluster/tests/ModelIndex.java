@@ -71,6 +71,12 @@ final class ModelIndex {
         }
     }
 
+    /** Gives each shard a new segment. */
+    void addSegments() {
+        write(DOCUMENTS);
+        post("_refresh", "");
+    }
+
     private void write(int count) {
         Map<Integer, Long> values = new LinkedHashMap<>();
         random.ints(count, 0, DOCUMENTS).forEach(n -> values.put(n, random.nextInt(10) == 0 ? ABSENT : ++lastValue));
