@@ -33,7 +33,7 @@ kubectl() {
     'scale deployment/diagon-coordinator --replicas=0') cluster stop-node $(nodes coordinator) ;;
     'scale statefulset/diagon-master --replicas=0') cluster stop-node $(nodes master) ;;
     'scale statefulset/diagon-master --replicas=3') cluster start-node $(nodes master) ;;
-    'delete statefulset -l app.kubernetes.io/component=data-node')
+    'delete statefulset -l app.kubernetes.io/instance=diagon,app.kubernetes.io/component=data-node')
       for node in $(nodes data-node); do cluster stop-node "$node" & done
       ;;
     'wait '* | 'rollout status statefulset/diagon-master' | 'run restore-'* | 'delete pod restore-'?) wait ;;
