@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.util.function.ThrowingSupplier;
 
+/** The file has over 400 lines because all cases share the code that starts and awaits a group of masters. */
 class RaftNodeTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     /** Long enough that a slow machine does not cause an election. */
