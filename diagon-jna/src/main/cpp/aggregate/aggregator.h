@@ -225,7 +225,7 @@ std::unique_ptr<Aggregator> make_auto_date_histogram(const v1::Aggregation& aggr
 std::unique_ptr<Aggregator> make_variable_width_histogram(const v1::Aggregation& aggregation,
                                                           const AggregationContext& context);
 std::unique_ptr<Aggregator> make_range(const v1::Aggregation& aggregation, const AggregationContext& context);
-// The buckets of geohash_grid and geotile_grid.
+// The buckets of geohash_grid, geotile_grid and geohex_grid.
 std::unique_ptr<Aggregator> make_geo_grid(const v1::Aggregation& aggregation, const AggregationContext& context);
 std::unique_ptr<Aggregator> make_geo_bounds(const v1::ValueSource& source, const AggregationContext& context);
 std::unique_ptr<Aggregator> make_geo_centroid(const v1::ValueSource& source, const AggregationContext& context);

@@ -5,6 +5,7 @@
 #include "aggregate/aggregator.h"
 #include "aggregate/term_hashes.h"
 #include "aggregate/values_source.h"
+#include "base/hash.h"
 #include "columns/column.h"
 
 namespace diagon {

@@ -7,6 +7,7 @@
 #include "aggregate/geo_cell.h"
 #include "aggregate/values_source.h"
 #include "base/error.h"
+#include "base/text_library.h"
 #include "query/geo_relation.h"
 #include "values/geo_point.h"
 #include "values/geohash.h"
@@ -19,12 +20,13 @@ class GeoGridAggregator final : public Aggregator {
   GeoGridAggregator(const v1::Aggregation& aggregation, const AggregationContext& context)
       : context_(context),
         spec_(aggregation.terms()),
-        source_(spec_.source(), context, spec_.grid().tiles() ? "geotile_grid" : "geohash_grid", Accepts::kShapes),
+        source_(spec_.source(), context, type_name(spec_.grid()),
+                spec_.grid().hexagons() ? Accepts::kPoints : Accepts::kShapes),
         grid_(spec_.grid()),
         buckets_(context),
         sub_aggregators_(aggregation.sub_aggregations(), context) {
     const v1::GeoGrid& grid = spec_.grid();
-    if (grid.precision() > (grid.tiles() ? kMaxZoom : kMaxGeohash))
+    if (grid.precision() > (grid.tiles() ? kMaxZoom : grid.hexagons() ? kMaxResolution : kMaxGeohash))
       throw Error(ErrorCode::kIllegalArgument, "the cells are too small [" + std::to_string(grid.precision()) + "]");
     if (grid.has_bounds())
       box_.emplace(grid.bounds().bottom(), grid.bounds().left(), grid.bounds().top(), grid.bounds().right());
@@ -38,19 +40,18 @@ class GeoGridAggregator final : public Aggregator {
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
     matched_.clear();
     matched_buckets_.clear();
-    size_t last = 0;
+    const bool has_hexagons = spec_.grid().hexagons();
+    if (has_hexagons) find_hexagons(docs);
+    size_t last = 0, hexagon = 0;
     auto add = [&](size_t i, int64_t point) {
       if (i != last) add_document(docs[last], owner_at(owners, last));
       last = i;
       if (source_.is_string())
         add_shape(column_->term(point));
-      else if (!box_ || (!box_->empty() && box_->contains(point)))
-        cells_.push_back(grid_.cell_of(point));
+      else if (is_in_box(point))
+        cells_.push_back(has_hexagons ? hexagons_.at(hexagon++) : grid_.cell_of(point));
     };
-    auto missing = source_.missing();
-    each_value(column_, docs, add, [&](size_t i) {
-      if (missing) add(i, *missing);
-    });
+    for_each_value(docs, add);
     if (!docs.empty()) add_document(docs[last], owner_at(owners, last));
     sub_aggregators_.collect(matched_, matched_buckets_.data());
   }
@@ -84,6 +85,45 @@ class GeoGridAggregator final : public Aggregator {
   }
 
  private:
+  static constexpr uint32_t kMaxResolution = 15;
+
+  static const char* type_name(const v1::GeoGrid& grid) {
+    return grid.tiles() ? "geotile_grid" : grid.hexagons() ? "geohex_grid" : "geohash_grid";
+  }
+
+  bool is_in_box(int64_t point) const { return !box_ || (!box_->empty() && box_->contains(point)); }
+
+  template <typename F>
+  void for_each_value(std::span<const uint32_t> docs, F&& f) const {
+    const auto missing = source_.missing();
+    each_value(column_, docs, f, [&](size_t i) {
+      if (missing) f(i, *missing);
+    });
+  }
+
+  // H3 is a library of the host. One call takes many points, because it costs more than the cell of one.
+  void find_hexagons(std::span<const uint32_t> docs) {
+    constexpr int kMaxDegrees = 8192;
+    hexagons_.clear();
+    v1::TextRequest request;
+    auto& points = *request.mutable_hexagons();
+    points.set_resolution(spec_.grid().precision());
+    auto call = [&] {
+      const v1::TextResponse response = text_library::call(request);
+      hexagons_.insert(hexagons_.end(), response.hexagons().begin(), response.hexagons().end());
+      points.clear_degrees();
+      context_.deadline->expired();
+    };
+    for_each_value(docs, [&](size_t, int64_t value) {
+      if (!is_in_box(value)) return;
+      const GeoPoint point = decode_point(value);
+      points.add_degrees(point.latitude);
+      points.add_degrees(point.longitude);
+      if (points.degrees_size() == kMaxDegrees) call();
+    });
+    if (points.degrees_size() > 0) call();
+  }
+
   void add_shape(std::string_view value) {
     shape_.decode(value);
     const v1::GeoGrid& grid = spec_.grid();
@@ -133,7 +173,8 @@ class GeoGridAggregator final : public Aggregator {
   SubAggregators sub_aggregators_;
   const Column* column_ = nullptr;
   StoredShape shape_;
-  std::vector<int64_t> cells_;  // of the current document
+  std::vector<int64_t> cells_;     // of the current document
+  std::vector<int64_t> hexagons_;  // of the points of the current batch that are in the box
   std::vector<uint32_t> matched_, matched_buckets_;
 };
 

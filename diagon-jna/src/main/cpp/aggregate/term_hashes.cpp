@@ -1,4 +1,5 @@
 #include "aggregate/term_hashes.h"
+#include "base/hash.h"
 
 namespace diagon {
 

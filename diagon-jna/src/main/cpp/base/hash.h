@@ -29,6 +29,9 @@ inline uint32_t murmur3_32(std::string_view bytes, uint32_t seed) noexcept {
   return mix_bits32(hash ^ mix(tail) ^ static_cast<uint32_t>(bytes.size()));
 }
 
+// The first half of MurmurHash3_x64_128 with seed 0 (Austin Appleby, public domain).
+uint64_t murmur3_64(std::string_view bytes) noexcept;
+
 // A finalizer of 64-bit hashes (David Stafford, "Better Bit Mixing", variant 9).
 inline uint64_t mix_bits(uint64_t value) noexcept {
   value = (value ^ (value >> 32)) * 0x4CD6944C5CC20B6D;

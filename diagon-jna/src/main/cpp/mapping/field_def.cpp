@@ -1,70 +1,66 @@
 #include <algorithm>
-#include <array>
-#include <utility>
 
 #include "mapping/schema.h"
 
 namespace diagon {
 namespace {
 
-constexpr std::array<std::pair<v1::FieldType, const char*>, 42> kTypes = {
-    {{v1::TEXT, "text"},
-     {v1::KEYWORD, "keyword"},
-     {v1::LONG, "long"},
-     {v1::INTEGER, "integer"},
-     {v1::SHORT, "short"},
-     {v1::BYTE, "byte"},
-     {v1::DOUBLE, "double"},
-     {v1::FLOAT, "float"},
-     {v1::HALF_FLOAT, "half_float"},
-     {v1::UNSIGNED_LONG, "unsigned_long"},
-     {v1::SCALED_FLOAT, "scaled_float"},
-     {v1::BOOLEAN, "boolean"},
-     {v1::DATE, "date"},
-     {v1::IP, "ip"},
-     {v1::OBJECT, "object"},
-     {v1::ALIAS, "alias"},
-     {v1::BINARY, "binary"},
-     {v1::MATCH_ONLY_TEXT, "match_only_text"},
-     {v1::WILDCARD, "wildcard"},
-     {v1::GEO_POINT, "geo_point"},
-     {v1::INTEGER_RANGE, "integer_range"},
-     {v1::LONG_RANGE, "long_range"},
-     {v1::FLOAT_RANGE, "float_range"},
-     {v1::DOUBLE_RANGE, "double_range"},
-     {v1::DATE_RANGE, "date_range"},
-     {v1::IP_RANGE, "ip_range"},
-     {v1::DATE_NANOS, "date_nanos"},
-     {v1::NESTED, "nested"},
-     {v1::COMPLETION, "completion"},
-     {v1::FLAT_OBJECT, "flat_object"},
-     {v1::CONSTANT_KEYWORD, "constant_keyword"},
-     {v1::ICU_COLLATION_KEYWORD, "icu_collation_keyword"},
-     {v1::TOKEN_COUNT, "token_count"},
-     {v1::SEARCH_AS_YOU_TYPE, "search_as_you_type"},
-     {v1::JOIN, "join"},
-     {v1::PERCOLATOR, "percolator"},
-     {v1::GEO_SHAPE, "geo_shape"},
-     {v1::RANK_FEATURE, "rank_feature"},
-     {v1::RANK_FEATURES, "rank_features"},
-     {v1::KNN_VECTOR, "knn_vector"},
-     {v1::VERSION, "version"},
-     {v1::SEMANTIC, "semantic"}}};
+constexpr FieldTypeDef kFieldTypes[] = {
+    {.type = v1::TEXT, .name = "text"},
+    {.type = v1::KEYWORD, .name = "keyword"},
+    {.type = v1::LONG, .name = "long"},
+    {.type = v1::INTEGER, .name = "integer"},
+    {.type = v1::SHORT, .name = "short"},
+    {.type = v1::BYTE, .name = "byte"},
+    {.type = v1::DOUBLE, .name = "double"},
+    {.type = v1::FLOAT, .name = "float"},
+    {.type = v1::HALF_FLOAT, .name = "half_float"},
+    {.type = v1::UNSIGNED_LONG, .name = "unsigned_long"},
+    {.type = v1::SCALED_FLOAT, .name = "scaled_float"},
+    {.type = v1::BOOLEAN, .name = "boolean"},
+    {.type = v1::DATE, .name = "date"},
+    {.type = v1::IP, .name = "ip"},
+    {.type = v1::OBJECT, .name = "object"},
+    {.type = v1::ALIAS, .name = "alias"},
+    {.type = v1::BINARY, .name = "binary", .indexed = false, .doc_values = false},
+    {.type = v1::MATCH_ONLY_TEXT, .name = "match_only_text"},
+    {.type = v1::WILDCARD, .name = "wildcard"},
+    {.type = v1::GEO_POINT, .name = "geo_point"},
+    {.type = v1::INTEGER_RANGE, .name = "integer_range"},
+    {.type = v1::LONG_RANGE, .name = "long_range"},
+    {.type = v1::FLOAT_RANGE, .name = "float_range"},
+    {.type = v1::DOUBLE_RANGE, .name = "double_range"},
+    {.type = v1::DATE_RANGE, .name = "date_range"},
+    {.type = v1::IP_RANGE, .name = "ip_range"},
+    {.type = v1::DATE_NANOS, .name = "date_nanos"},
+    {.type = v1::NESTED, .name = "nested"},
+    {.type = v1::COMPLETION, .name = "completion", .doc_values = false},
+    {.type = v1::FLAT_OBJECT, .name = "flat_object", .doc_values = false},
+    {.type = v1::CONSTANT_KEYWORD, .name = "constant_keyword", .basic = v1::KEYWORD},
+    {.type = v1::ICU_COLLATION_KEYWORD, .name = "icu_collation_keyword", .basic = v1::KEYWORD},
+    {.type = v1::TOKEN_COUNT, .name = "token_count", .basic = v1::INTEGER},
+    {.type = v1::SEARCH_AS_YOU_TYPE, .name = "search_as_you_type", .basic = v1::TEXT},
+    {.type = v1::JOIN, .name = "join", .basic = v1::KEYWORD},
+    {.type = v1::PERCOLATOR, .name = "percolator", .doc_values = false},
+    {.type = v1::GEO_SHAPE, .name = "geo_shape"},
+    {.type = v1::RANK_FEATURE, .name = "rank_feature", .doc_values = false},
+    {.type = v1::RANK_FEATURES, .name = "rank_features", .doc_values = false},
+    {.type = v1::KNN_VECTOR, .name = "knn_vector", .indexed = false, .doc_values = false},
+    {.type = v1::VERSION, .name = "version", .basic = v1::KEYWORD},
+    {.type = v1::SEMANTIC, .name = "semantic", .basic = v1::TEXT},
+    {.type = v1::MURMUR3, .name = "murmur3", .basic = v1::LONG, .indexed = false},
+};
 
 }  // namespace
 
 std::optional<v1::FieldType> field_type_of(std::string_view name) {
-  for (const auto& [type, text] : kTypes) {
-    if (name == text) return type;
-  }
-  return std::nullopt;
+  const auto found = std::ranges::find(kFieldTypes, name, &FieldTypeDef::name);
+  return found == std::end(kFieldTypes) ? std::nullopt : std::optional(found->type);
 }
 
-const char* name_of(v1::FieldType type) {
-  for (const auto& [known, text] : kTypes) {
-    if (known == type) return text;
-  }
-  return "unknown";
+FieldTypeDef definition_of(v1::FieldType type) noexcept {
+  const auto found = std::ranges::find(kFieldTypes, type, &FieldTypeDef::type);
+  return found == std::end(kFieldTypes) ? FieldTypeDef{.type = type, .name = "unknown"} : *found;
 }
 
 const JoinDef::Relation* JoinDef::of_parent(std::string_view kind) const noexcept {
@@ -81,9 +77,8 @@ const JoinDef::Relation* JoinDef::of_child(std::string_view kind) const noexcept
 
 std::string FieldDef::type_name() const {
   if (join != nullptr) return name == join->field->name ? "join" : "parent";
-  if (is_version) return name_of(v1::VERSION);
-  if (is_collated()) return name_of(v1::ICU_COLLATION_KEYWORD);
-  return constant ? "constant_keyword" : counts_tokens ? "token_count" : name_of(type);
+  const bool is_derived = is_version || is_collated() || constant || counts_tokens || is_hash;
+  return std::string(definition_of(is_derived ? mapped_type : type).name);
 }
 
 Column::Kind FieldDef::column_kind() const noexcept {

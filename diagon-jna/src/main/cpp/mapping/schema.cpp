@@ -29,20 +29,6 @@ v1::FieldType bound_type(v1::FieldType range) {
   }
 }
 
-// Some types only differ from another one by how they read values.
-v1::FieldType basic_type(v1::FieldType type) {
-  switch (type) {
-    case v1::JOIN:
-    case v1::VERSION:
-    case v1::ICU_COLLATION_KEYWORD:
-    case v1::CONSTANT_KEYWORD: return v1::KEYWORD;
-    case v1::TOKEN_COUNT: return v1::INTEGER;
-    case v1::SEMANTIC:
-    case v1::SEARCH_AS_YOU_TYPE: return v1::TEXT;
-    default: return type;
-  }
-}
-
 // Throws if a context of places is taken from a field that has none.
 void check_contexts(const Schema& schema, const FieldDef& field) {
   for (const auto& context : field.contexts) {
@@ -193,12 +179,13 @@ FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& 
   if (added) field.number = static_cast<uint32_t>(fields_.size() - 1);
   field.name = name;
   field.nested = nested;
-  field.type = basic_type(mapping.type());
-  field.indexed = field.type != v1::BINARY && (!mapping.has_index() || mapping.index());
+  const FieldTypeDef type = definition_of(mapping.type());
+  field.type = type.basic;
+  field.mapped_type = type.type;
+  field.is_hash = type.type == v1::MURMUR3;
+  field.indexed = type.indexed && (!mapping.has_index() || mapping.index());
   field.stored = mapping.store();
-  bool by_default = field.type != v1::BINARY && field.type != v1::COMPLETION && field.type != v1::FLAT_OBJECT &&
-                    field.type != v1::PERCOLATOR && !field.is_feature();
-  field.doc_values = !field.is_text() && (mapping.has_doc_values() ? mapping.doc_values() : by_default);
+  field.doc_values = !field.is_text() && (mapping.has_doc_values() ? mapping.doc_values() : type.doc_values);
   field.norms = mapping.has_norms() ? mapping.norms() : field.type == v1::TEXT;
   field.ignore_malformed = mapping.has_ignore_malformed() ? mapping.ignore_malformed() : settings().ignore_malformed();
   field.ignore_z_value = !mapping.has_ignore_z_value() || mapping.ignore_z_value();
@@ -257,7 +244,7 @@ FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& 
   }
   if (field.is_feature()) field.freqs = true;
   if (field.type == v1::KNN_VECTOR) {
-    field.indexed = field.doc_values = false;
+    field.doc_values = false;
     field.vector = VectorType::of(mapping.vector());
     field.ef_search = mapping.vector().ef_search();
     field.positive_product = mapping.vector().positive_product();

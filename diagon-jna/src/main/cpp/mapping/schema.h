@@ -57,10 +57,11 @@ struct JoinDef {
 
 // A field of the mapping, with the defaults of its type filled in.
 struct FieldDef {
-  std::string name;                   // full path
-  uint32_t number = 0;                // index of the field in the schema
-  const NestedDef* nested = nullptr;  // the innermost nested object with the field, if any
-  v1::FieldType type = v1::FIELD_TYPE_UNSPECIFIED;
+  std::string name;                                 // full path
+  uint32_t number = 0;                              // index of the field in the schema
+  const NestedDef* nested = nullptr;                // the innermost nested object with the field, if any
+  v1::FieldType type = v1::FIELD_TYPE_UNSPECIFIED;  // the basic one
+  v1::FieldType mapped_type = v1::FIELD_TYPE_UNSPECIFIED;
   bool indexed = true;
   bool stored = false;
   bool doc_values = true;  // the column is available to aggregations and sorts
@@ -81,6 +82,7 @@ struct FieldDef {
   bool constant = false;                        // keyword: every document has the null_value
   bool counts_tokens = false;  // integer: the value is the number of tokens that the analyzer makes of the text
   bool counts_gaps = true;     // and of positions without a token
+  bool is_hash = false;        // long: the value is the murmur3_64 of the text
   bool coerce = true;
   bool positive_score_impact = true;  // rank_feature
   bool scores_terms = true;           // false: every match of a term query scores the boost
@@ -174,9 +176,18 @@ struct ObjectDef {
   Members members;                    // without aliases, and without names that have a dot or begin with '_'
 };
 
-// Convert between types and their names, such as KEYWORD and "keyword". An unknown name gives nothing.
+// The engine's row for a type of FieldDeclarations in Java. DeclaredFieldsTest compares both.
+struct FieldTypeDef {
+  v1::FieldType type;
+  std::string_view name;
+  v1::FieldType basic = type;  // some types differ from another one only in how they read values
+  bool indexed = true;         // false: never
+  bool doc_values = true;      // by default; text has none
+};
+
+FieldTypeDef definition_of(v1::FieldType type) noexcept;
+// An unknown name gives nothing.
 std::optional<v1::FieldType> field_type_of(std::string_view name);
-const char* name_of(v1::FieldType type);
 inline bool is_object(v1::FieldType type) noexcept { return type == v1::OBJECT || type == v1::NESTED; }
 
 // The fields of an index by full path. Immutable and thread-safe.

@@ -6,6 +6,7 @@
 
 #include "base/depth_guard.h"
 #include "base/error.h"
+#include "base/hash.h"
 #include "base/utf8.h"
 #include "geo/stored_shape.h"
 #include "mapping/completion.h"
@@ -179,6 +180,8 @@ int64_t ValueParser::count_tokens(const FieldDef& field, std::string_view value)
 void ValueParser::add(const FieldDef& field, const element& value) {
   if (field.counts_tokens) {
     sink_.number(field, count_tokens(field, source_.text(value)));
+  } else if (field.is_hash) {
+    sink_.number(field, static_cast<int64_t>(murmur3_64(source_.text(value))));
   } else if (field.is_numeric()) {
     number(field, value);
   } else if (field.type == v1::BOOLEAN) {

@@ -215,7 +215,7 @@ struct DocumentFetcher::Parts {
         spec(fetch_spec),
         fields(context, spec),
         source_fields(context, spec),
-        stored_fields(context, stored_in_documents(context.schema(), spec)),
+        stored_fields(context, stored_in_documents(context.schema(), spec), true),
         highlights(context, spec),
         named(context, spec),
         explainer(context, spec),

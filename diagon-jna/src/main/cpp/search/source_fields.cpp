@@ -60,7 +60,8 @@ void add_point(const GeoPoint& point, bool as_text, v1::FieldValues& out) {
 
 }  // namespace
 
-SourceFieldFetcher::SourceFieldFetcher(const QueryContext& context, const v1::FetchSpec& spec) {
+SourceFieldFetcher::SourceFieldFetcher(const QueryContext& context, const v1::FetchSpec& spec, bool reads_stored)
+    : reads_stored_(reads_stored) {
   if (spec.fields().empty()) return;
   const Schema& schema = context.schema();
   std::unordered_map<const FieldDef*, std::vector<size_t>> requested;
@@ -103,6 +104,10 @@ void SourceFieldFetcher::add_field(const FieldDef& def, const std::string& name,
   // As in the document, with all digits.
   if (def.type == v1::HALF_FLOAT || def.type == v1::RANK_FEATURE || def.vector) field.def.type = v1::FLOAT;
   field.def.is_version = false;
+  if (def.is_hash && !reads_stored_) {
+    field.def.type = v1::TEXT;
+    field.def.is_hash = false;
+  }
   if (def.type == v1::BINARY) field.def.doc_values = true;  // so that the parser returns it
   field.format = (def.is_range() ? *def.bound : field.def).value_format();
   if (!format.empty()) {

@@ -18,7 +18,8 @@ namespace diagon {
 class SourceFieldFetcher {
  public:
   // Fails with kIllegalArgument if a field has no such format.
-  SourceFieldFetcher(const QueryContext& context, const v1::FetchSpec& spec);
+  // The stored value of a murmur3 field is its hash.
+  SourceFieldFetcher(const QueryContext& context, const v1::FetchSpec& spec, bool reads_stored = false);
 
   bool needs_source() const noexcept { return !fields_.empty(); }
   // Leaves out the ignored fields of the document.
@@ -44,6 +45,7 @@ class SourceFieldFetcher {
   void add_range(const FieldDef& bound, const Json& range, v1::FieldValues& out);
   void add_value(const Field& field, const Json& value, v1::FieldValues& out);
 
+  bool reads_stored_;
   std::vector<Field> fields_;
   std::multimap<std::string, size_t, std::less<>> places_;  // numbers of fields by path in the document
   SourceParser parser_;

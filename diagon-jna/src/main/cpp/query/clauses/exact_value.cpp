@@ -93,6 +93,7 @@ WeightPtr term_range_weight(Compiler& compiler, const FieldDef& field, const Ter
 }
 
 WeightPtr exact_value_weight(Compiler& compiler, const FieldDef& field, const v1::Value& value, float boost) {
+  if (field.is_hash) throw Error(ErrorCode::kQueryShard, "Murmur3 fields are not searchable: [" + field.name + "]");
   switch (field.type) {
     case v1::TEXT:
     case v1::MATCH_ONLY_TEXT:

@@ -64,9 +64,10 @@ WeightPtr compile_range(Compiler& compiler, const v1::RangeQuery& query, float b
   const FieldDef* field = compiler.context().field(query.field());
   if (field == nullptr) return match_none_weight();
   if (field->is_range()) return range_relation_weight(compiler, *field, query, boost);
-  switch (field->type) {
+  switch (field->is_hash ? v1::MURMUR3 : field->type) {
     case v1::BINARY: throw Error(ErrorCode::kQueryShard, "Binary fields do not support searching");
     case v1::KNN_VECTOR:
+    case v1::MURMUR3:
     case v1::RANK_FEATURE:
     case v1::RANK_FEATURES:
     case v1::GEO_POINT:

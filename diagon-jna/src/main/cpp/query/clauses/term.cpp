@@ -144,7 +144,7 @@ namespace {
 
 // Documents with an integer of the bitmap.
 WeightPtr bitmap_weight(Compiler& compiler, const FieldDef& field, const std::string& bytes, float boost) {
-  if (!field.is_numeric()) return match_none_weight();
+  if (!field.is_numeric() || field.is_hash) return match_none_weight();
   int bits = field.type == v1::INTEGER ? 32 : 64;
   if (bits == 64 && field.type != v1::LONG)
     throw Error(ErrorCode::kIllegalState,
@@ -184,7 +184,7 @@ WeightPtr compile_terms(Compiler& compiler, const v1::TermsQuery& query, float b
     return term_in_set_weight(compiler, *field, std::move(terms), boost);
   }
   if (single_terms || field->type == v1::IP || field->is_date() || field->is_range() || field->is_feature() ||
-      field->vector) {
+      field->vector || field->is_hash) {
     std::vector<WeightPtr> values;
     for (const auto& value : query.values()) values.push_back(exact_value_weight(compiler, *field, value, 0));
     return constant_score_weight(disjunction_weight(compiler, std::move(values)), boost);

@@ -10,7 +10,7 @@ namespace {
 constexpr uint64_t kFieldClauseBytes = 512;
 
 bool takes_term_queries(const FieldDef& field) {
-  return field.type != v1::GEO_POINT && field.type != v1::GEO_SHAPE && field.type != v1::BINARY &&
+  return !field.is_hash && field.type != v1::GEO_POINT && field.type != v1::GEO_SHAPE && field.type != v1::BINARY &&
          field.type != v1::PERCOLATOR && field.type != v1::KNN_VECTOR;
 }
 

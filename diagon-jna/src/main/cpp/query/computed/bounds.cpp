@@ -44,6 +44,7 @@ StepBounds bounds_of_operation(const v1::Step& step, const StepBounds& a, const 
       if (a.max <= 0) return c;
       if (a.min > 0 && !a.may_be_null) return b;
       return {std::min(b.min, c.min), std::max(b.max, c.max), b.may_be_null || c.may_be_null};
+    case v1::Step::FUNCTION: return {INT64_MIN, INT64_MAX, may_be_null};
     case v1::Step::TO_DOUBLE:
       return {step_value(static_cast<double>(a.min)), step_value(static_cast<double>(a.max)), may_be_null};
     case v1::Step::ADD:

@@ -37,6 +37,12 @@ struct StepLoops {
     return true;
   }
 
+  // Keeps infinities, NaN and -0.0.
+  template <typename F>
+  [[gnu::always_inline]] bool exact(F f) const {
+    return integers([f](int64_t x, int64_t y) { return exact_step_value(f(from_sortable(x), from_sortable(y))); });
+  }
+
   // Times mostly ascend, so the quotient of the row before spares most divisions.
   bool divide(bool floors, bool wants_rest) const {
     int64_t quotient = 0, divisor = 0, start = 0;  // while the divisor is positive, start is their product, and >= 0
@@ -76,6 +82,41 @@ DIAGON_ALSO_AVX2 bool apply_to_doubles(v1::Step::Op op, StepLoops each) noexcept
         *result = step_value(rounded);
         return !std::isfinite(rounded);
       });
+    default: return false;
+  }
+}
+
+// As in Java, halves round up, and the minimum with a NaN is NaN.
+DIAGON_ALSO_AVX2 bool apply_function(v1::Expression::Op function, StepLoops each) noexcept {
+  using Op = v1::Expression;
+  switch (function) {
+    case Op::ADD: return each.exact([](double x, double y) { return x + y; });
+    case Op::SUB: return each.exact([](double x, double y) { return x - y; });
+    case Op::MUL: return each.exact([](double x, double y) { return x * y; });
+    case Op::DIV: return each.exact([](double x, double y) { return x / y; });
+    case Op::MOD: return each.exact([](double x, double y) { return std::fmod(x, y); });
+    case Op::POW: return each.exact([](double x, double y) { return std::pow(x, y); });
+    case Op::LT: return each.exact([](double x, double y) { return x < y ? 1.0 : 0.0; });
+    case Op::LE: return each.exact([](double x, double y) { return x <= y ? 1.0 : 0.0; });
+    case Op::GT: return each.exact([](double x, double y) { return x > y ? 1.0 : 0.0; });
+    case Op::GE: return each.exact([](double x, double y) { return x >= y ? 1.0 : 0.0; });
+    case Op::EQ: return each.exact([](double x, double y) { return x == y ? 1.0 : 0.0; });
+    case Op::NE: return each.exact([](double x, double y) { return x != y ? 1.0 : 0.0; });
+    case Op::MIN_OF: return each.exact([](double x, double y) { return std::isnan(x) || x < y ? x : y; });
+    case Op::MAX_OF: return each.exact([](double x, double y) { return std::isnan(x) || x > y ? x : y; });
+    case Op::NOT: return each.exact([](double x, double) { return std::abs(x) > 0 ? 0.0 : 1.0; });
+    case Op::NEG: return each.exact([](double x, double) { return -x; });
+    case Op::ROUND: return each.exact([](double x, double) { return std::floor(x + 0.5); });
+    case Op::EXP_OF: return each.exact([](double x, double) { return std::exp(x); });
+    case Op::ABS: return each.exact([](double x, double) { return std::abs(x); });
+    case Op::SQRT: return each.exact([](double x, double) { return std::sqrt(x); });
+    case Op::FLOOR: return each.exact([](double x, double) { return std::floor(x); });
+    case Op::CEIL: return each.exact([](double x, double) { return std::ceil(x); });
+    case Op::LOG: return each.exact([](double x, double) { return std::log(x); });
+    case Op::LOG10: return each.exact([](double x, double) { return std::log10(x); });
+    case Op::SIN: return each.exact([](double x, double) { return std::sin(x); });
+    case Op::COS: return each.exact([](double x, double) { return std::cos(x); });
+    case Op::TAN: return each.exact([](double x, double) { return std::tan(x); });
     default: return false;
   }
 }
@@ -138,6 +179,7 @@ bool apply_operation(const v1::Step& step, const StepBounds& bounds, const StepV
     for (size_t i = 0; i < rows; ++i) out.nulls[i] = a.nulls[i] | b.nulls[i];
   }
   const StepLoops each{a, b, rows, out};
+  if (step.op() == v1::Step::FUNCTION) return apply_function(step.function(), each);
   return step.type() == v1::Step::DOUBLE ? apply_to_doubles(step.op(), each)
                                          : apply_to_longs(step.op(), bounds.span() == UINT64_MAX, each);
 }

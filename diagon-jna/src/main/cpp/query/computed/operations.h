@@ -30,11 +30,14 @@ struct StepBounds {
   uint64_t span() const noexcept { return static_cast<uint64_t>(max) - static_cast<uint64_t>(min); }
 };
 
-// Like to_sortable, but -0.0 is equal to 0.0.
-inline int64_t step_value(double number) noexcept {
-  const auto bits = std::bit_cast<int64_t>(number + 0.0);
+// Like to_sortable, but a NaN keeps its bits.
+inline int64_t exact_step_value(double number) noexcept {
+  const auto bits = std::bit_cast<int64_t>(number);
   return bits ^ ((bits >> 63) & INT64_MAX);
 }
+
+// -0.0 is equal to 0.0.
+inline int64_t step_value(double number) noexcept { return exact_step_value(number + 0.0); }
 
 // Returns -1 for an unknown operation.
 int operand_count(v1::Step::Op op) noexcept;

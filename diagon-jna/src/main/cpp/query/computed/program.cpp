@@ -4,6 +4,7 @@
 #include "base/depth_guard.h"
 #include "mapping/schema.h"
 #include "query/compiler.h"
+#include "query/scorers/column_scorer.h"
 
 namespace diagon {
 namespace {
@@ -34,7 +35,8 @@ DIAGON_ALSO_AVX2 void find_places(const StepValues& field, uint64_t min, uint64_
 
 }  // namespace
 
-Program::Program(const v1::Program& program, const QueryContext& context) : context_(context) {
+Program::Program(const v1::Program& program, const QueryContext& context)
+    : context_(context), snapshot_(context.snapshot) {
   const DepthGuard guard("the program");
   context.memory->reserve(static_cast<uint64_t>(program.steps_size()) * sizeof(StepValues), "expressions");
   for (const v1::Step& spec : program.steps()) add(spec);
@@ -71,9 +73,10 @@ void Program::add(const v1::Step& spec) {
       step.bounds = open_field(step.spec);
       step.field = size();
       break;
+    case v1::Step::LOWEST: step.field = kSeveralFields; break;  // no zone map bounds it
     case v1::Step::MATCHES:
-      for (size_t i = 0; i < context_.snapshot.segment_count(); ++i)
-        context_.memory->reserve(context_.snapshot.segment(i).max_doc() / 8, "expressions");
+      for (size_t i = 0; i < snapshot_.segment_count(); ++i)
+        context_.memory->reserve(snapshot_.segment(i).max_doc() / 8, "expressions");
       step.query = compile_aggregation_filter(spec.query(), context_);
       step.bounds = {0, 1, false};
       step.field = kSeveralFields;
@@ -93,8 +96,8 @@ StepBounds Program::open_field(v1::Step& spec) const {
   spec.set_field(field == nullptr ? "" : field->name);
   const auto kind = std::array{Column::Kind::kLong, Column::Kind::kDouble, Column::Kind::kOrdinal}[spec.type()];
   StepBounds all{INT64_MAX, INT64_MIN, false};
-  for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) {
-    const Column* column = context_.snapshot.segment(i).column(spec.field());
+  for (size_t i = 0; i < snapshot_.segment_count(); ++i) {
+    const Column* column = snapshot_.segment(i).column(spec.field());
     all.may_be_null |= column == nullptr || column->docs_with_value < column->max_doc;
     if (column == nullptr) continue;
     if (column->kind != kind) fail_unsupported("the field has another type [" + spec.field() + "]");
@@ -167,7 +170,12 @@ void Program::read_table(Step& step) {
 void Program::begin_segment(size_t segment) {
   if (std::exchange(segment_, segment) == segment) return;
   for (Step& step : steps_) {
-    if (step.spec.op() == v1::Step::FIELD) step.column = context_.snapshot.segment(segment).column(step.spec.field());
+    if (step.spec.op() == v1::Step::FIELD) step.column = snapshot_.segment(segment).column(step.spec.field());
+    if (step.spec.op() == v1::Step::LOWEST) {
+      const Column* of = snapshot_.segment(segment).column(step.spec.field());
+      step.lowest_of = of != nullptr && (of->kind == Column::Kind::kOrdinal) == step.spec.has_term() ? of : nullptr;
+      if (step.lowest_of != nullptr && step.spec.has_term()) step.ordinal = of->terms.find(step.spec.term());
+    }
     step.matches.reset();
   }
 }
@@ -180,6 +188,7 @@ const StepValues& Program::evaluate(uint32_t number) {
   switch (step.spec.op()) {
     case v1::Step::CONSTANT: break;
     case v1::Step::FIELD: read_field(step); break;
+    case v1::Step::LOWEST: read_lowest(step); break;
     case v1::Step::MATCHES: read_matches(step); break;
     case v1::Step::LENGTH: read_lengths(step); break;
     default:
@@ -231,8 +240,34 @@ void Program::read_field(Step& step) const {
   }
 }
 
+void Program::read_lowest(Step& step) const {
+  StepValues& out = *step.out;
+  const size_t rows = docs_.size();
+  std::fill_n(out.nulls.begin(), rows, step.lowest_of == nullptr);
+  if (step.lowest_of == nullptr) return;
+  const Column& column = *step.lowest_of;
+  auto* codes = reinterpret_cast<uint64_t*>(out.values.data());
+  if (column.is_dense()) {
+    column.codes.gather(docs_, codes);
+  } else {
+    ColumnCursor cursor(column);
+    for (size_t i = 0; i < rows; ++i) {
+      const auto [begin, end] = cursor.indexes_of(docs_[i]);
+      out.nulls[i] = begin == end;
+      codes[i] = begin == end ? 0 : cursor.code_at(begin);
+    }
+  }
+  const Column::Kind kind = column.kind;
+  const auto base = static_cast<uint64_t>(column.base);
+  const int64_t wanted = step.ordinal ? int64_t{*step.ordinal} : -1;
+  for (size_t i = 0; i < rows; ++i) {
+    const auto value = static_cast<int64_t>(codes[i] + base);
+    out.values[i] = exact_step_value(kind == Column::Kind::kOrdinal ? value == wanted : as_double(kind, value));
+  }
+}
+
 void Program::read_matches(Step& step) const {
-  if (!step.matches) step.matches = matching_docs(*step.query, context_.snapshot.segment(segment_), segment_);
+  if (!step.matches) step.matches = matching_docs(*step.query, snapshot_.segment(segment_), segment_);
   for (size_t i = 0; i < docs_.size(); ++i) step.out->values[i] = step.matches->get(docs_[i]);
 }
 

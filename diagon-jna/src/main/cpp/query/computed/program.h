@@ -20,7 +20,7 @@ namespace diagon {
 // several values, and for a field of another type. The coordinator then computes the expression itself.
 class Program {
  public:
-  // Fails with kIllegalArgument if the program is malformed. The context must outlive this.
+  // Fails with kIllegalArgument if the program is malformed. The context must outlive the calls of `tabulate`.
   Program(const v1::Program& program, const QueryContext& context);
 
   uint32_t size() const noexcept { return static_cast<uint32_t>(steps_.size()); }
@@ -70,6 +70,8 @@ class Program {
     std::vector<uint8_t> table_nulls;
     // Of the current segment.
     const Column* column = nullptr;
+    const Column* lowest_of = nullptr;
+    std::optional<uint32_t> ordinal;  // of the term of LOWEST
     std::optional<BitSet> matches;
   };
 
@@ -78,11 +80,13 @@ class Program {
   // Succeeds if the zone map shows that all documents of the batch have one value, as the hours of logs mostly do.
   bool try_fill_constant(uint32_t step);
   void read_field(Step& step) const;
+  void read_lowest(Step& step) const;
   void read_matches(Step& step) const;
   void read_table(Step& step);
   void read_lengths(Step& step);
 
   const QueryContext& context_;
+  const Snapshot& snapshot_;
   std::vector<Step> steps_;
   std::vector<StepBounds> narrowed_;
   size_t segment_ = SIZE_MAX;

@@ -1,4 +1,4 @@
-// The queries that only SQL and PPL send.
+// The queries of SQL and PPL.
 #include "query/clauses/clauses.h"
 #include "query/computed/program.h"
 #include "query/scorers/two_phase_scorer.h"
