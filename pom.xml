@@ -77,6 +77,7 @@
     <joda-time.version>2.12.7</joda-time.version>
     <pcollections.version>5.0.0</pcollections.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
+    <h3.version>4.5.1</h3.version>
     <mustache.version>0.9.14</mustache.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <uap-java.version>1.6.1</uap-java.version>

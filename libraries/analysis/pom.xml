@@ -13,6 +13,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>com.uber</groupId>
+      <artifactId>h3</artifactId>
+      <version>${h3.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.diagon</groupId>
       <artifactId>diagon-dates</artifactId>
     </dependency>

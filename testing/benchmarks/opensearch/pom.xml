@@ -40,6 +40,37 @@
               </artifactItems>
             </configuration>
           </execution>
+          <execution>
+            <id>murmur3</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifact>org.opensearch.plugin:mapper-murmur3:3.8.0</artifact>
+              <outputDirectory>${project.build.directory}/opensearch/modules/mapper-murmur3</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <version>3.3.1</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <resources>
+                <resource>
+                  <directory>modules</directory>
+                </resource>
+              </resources>
+              <outputDirectory>${project.build.directory}/opensearch/modules</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -128,7 +128,7 @@ double TDigest::quantile(double q) {
   if (first.weight > 1 && rank < first.weight / 2)
     return std::lerp(min_, first.mean, (rank - 1) / (first.weight / 2 - 1));
   if (last.weight > 1 && total_ - rank <= last.weight / 2)
-    return std::lerp(max_, last.mean, (total_ - rank - 1) / (last.weight / 2 - 1));
+    return std::lerp(max_, last.mean, (total_ - rank - 1) / std::max(last.weight / 2 - 1, 0.5));
   double middle = first.weight / 2;
   for (size_t i = 0; i + 1 < centroids_.size(); ++i) {
     const Centroid& left = centroids_[i];

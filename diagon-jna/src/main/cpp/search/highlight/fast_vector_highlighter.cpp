@@ -224,7 +224,7 @@ std::vector<std::string> highlight_fvh(const std::vector<std::string>& values,
   } else {
     fragments = fragments_of(phrases, options);
   }
-  if (values.size() > 1 && !fragments.front().phrases.empty())
+  if (values.size() > 1 && !fragments.empty() && !fragments.front().phrases.empty())
     fragments = split_at_values(std::move(fragments), ranges);
   if (options.order_by_score && options.number_of_fragments > 0) {
     std::stable_sort(fragments.begin(), fragments.end(),

@@ -1,4 +1,4 @@
-// The common keys of request bodies, for completion. The cluster tells the types of queries, and the members of aggregations.
+// The common keys of request bodies, for completion. The cluster tells the members of queries and aggregations.
 //
 // A shape maps the keys of an object to their values. A value is another shape, a function that returns one, an array of a value, FIELD, or else the
 // literal to insert. The key ANY stands for every name, and FIELDS for the names of fields.
@@ -12,39 +12,23 @@ export const ANY = Symbol('any key');
 const field = {field: FIELD};
 const byField = value => ({[FIELDS]: value});
 
-const query = () => ({
-  ...Object.fromEntries(api.queries.map(name => [name, {}])),
-  ...Object.fromEntries(['match', 'match_phrase', 'match_phrase_prefix', 'match_bool_prefix', 'term', 'prefix', 'wildcard', 'regexp', 'fuzzy', 'span_term']
-    .map(name => [name, byField('')])),
-  terms: byField(['']),
-  range: byField({gte: 0, gt: 0, lte: 0, lt: 0, format: '', time_zone: ''}),
-  exists: field,
-  ids: {values: ['']},
-  bool: {must: [query], filter: [query], should: [query], must_not: [query], minimum_should_match: 1, boost: 1},
-  constant_score: {filter: query, boost: 1},
-  dis_max: {queries: [query], tie_breaker: 0.3},
-  boosting: {positive: query, negative: query, negative_boost: 0.5},
-  nested: {path: FIELD, query, score_mode: 'avg', inner_hits: {}},
-  has_child: {type: '', query, score_mode: 'none', inner_hits: {}},
-  has_parent: {parent_type: '', query, score: false, inner_hits: {}},
-  multi_match: {query: '', fields: [FIELD], type: 'best_fields', operator: 'and', fuzziness: 'AUTO'},
-  combined_fields: {query: '', fields: [FIELD], operator: 'and'},
-  query_string: {query: '', fields: [FIELD], default_operator: 'and'},
-  simple_query_string: {query: '', fields: [FIELD], default_operator: 'and'},
-  more_like_this: {fields: [FIELD], like: '', min_term_freq: 1},
-  function_score: {query, functions: [{filter: query, weight: 1, field_value_factor: field, random_score: {}, gauss: byField({})}], score_mode: 'sum', boost_mode: 'multiply'},
-  script_score: {query, script: {source: '', params: {}}},
-  knn: byField({vector: [], k: 10, filter: query, min_score: 0.8, method_parameters: {ef_search: 100}}),
-  neural: byField({query_text: '', k: 10, filter: query}),
-  hybrid: {queries: [query], filter: query, normalization: {technique: 'min_max'}, combination: {technique: 'arithmetic_mean'}},
-  geo_distance: {distance: '10km', ...byField({lat: 0, lon: 0})},
-  geo_bounding_box: byField({top_left: {}, bottom_right: {}}),
-});
+/** The shapes of the types that the cluster declares. */
+function declared(types) {
+  const shapes = {field: FIELD, 'field, or an array': [FIELD], query, 'span query': query, 'query, or an array': [query], 'span query, or an array': [query], queries: [query]};
+  return Object.fromEntries(Object.entries(types).map(([name, {members, example, on_field: isOnField}]) => {
+    const body = isOnField ? Object.values(example)[0] : example;
+    const shape = Object.fromEntries(Object.entries(members).map(([key, member]) => [key, key === 'field' ? FIELD : shapes[member.type] ?? body[key] ?? member.example]));
+    const ofField = Object.keys(body).find(key => !(key in members));
+    if (isOnField) return [name, byField(shape)];
+    return [name, Object.keys(members).length ? {...shape, ...(ofField && byField(body[ofField]))} : example];
+  }));
+}
+
+const query = () => declared(api.queries);
 
 const aggregations = () => ({
   [ANY]: {
-    ...Object.fromEntries(Object.entries(api.aggregations)
-      .map(([name, {members, example}]) => [name, {...members, ...example, ...('field' in members && field)}])),
+    ...declared(api.aggregations),
     filter: query,
     filters: {filters: {[ANY]: query}},
     nested: {path: FIELD},

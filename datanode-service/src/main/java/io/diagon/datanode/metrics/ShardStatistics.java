@@ -107,6 +107,8 @@ public final class ShardStatistics {
                 .setQueryCurrent(counters.query.current())
                 .setSuggestTotal(counters.suggest.count())
                 .setSuggestNanos(counters.suggest.nanos())
+                .setThrottleNanos(counters.throttle.nanos())
+                .setThrottledWrites(counters.throttle.current())
                 .setSuggestCurrent(counters.suggest.current())
                 .setQueryFailed(counters.queryFailed.sum())
                 .setFetchCurrent(counters.fetch.current())

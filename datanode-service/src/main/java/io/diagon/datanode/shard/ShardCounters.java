@@ -54,6 +54,9 @@ public final class ShardCounters {
     public final Operation get = new Operation();
     public final Operation query = new Operation();
     public final Operation suggest = new Operation();
+    /** The writes that wait for merges. */
+    public final Operation throttle = new Operation();
+
     public final Operation fetch = new Operation();
     public final Operation refresh = new Operation();
     public final Operation flush = new Operation();

@@ -407,17 +407,30 @@ public final class ShardMaintenance {
      * in time.
      */
     public void awaitMerges(long timeoutMillis) {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        while (shard.recentStats().getWaitingSegments() > MAX_WAITING_SEGMENTS) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new SearchException(
-                        ErrorCode.REJECTED_EXECUTION,
-                        "merges are behind, waiting segments ["
-                                + shard.recentStats().getWaitingSegments() + "]");
-            }
-            LockSupport.parkNanos(MERGE_POLL.toNanos());
-            shard.readStats();
+        if (!areMergesBehind()) {
+            return;
         }
+        long start = System.nanoTime();
+        shard.counters().throttle.begin(1);
+        try {
+            while (areMergesBehind()) {
+                if (System.nanoTime() - start > TimeUnit.MILLISECONDS.toNanos(timeoutMillis)) {
+                    throw new SearchException(
+                            ErrorCode.REJECTED_EXECUTION,
+                            "merges are behind, waiting segments ["
+                                    + shard.recentStats().getWaitingSegments() + "]");
+                }
+                LockSupport.parkNanos(MERGE_POLL.toNanos());
+                shard.readStats();
+            }
+        } finally {
+            shard.counters().throttle.record(System.nanoTime() - start);
+            shard.counters().throttle.end(1);
+        }
+    }
+
+    private boolean areMergesBehind() {
+        return shard.recentStats().getWaitingSegments() > MAX_WAITING_SEGMENTS;
     }
 
     /** Only for a primary. */

@@ -49,6 +49,7 @@ final class UnsupportedFeatures {
             "CONSTANT_KEYWORD",
             "ICU_COLLATION_KEYWORD",
             "TOKEN_COUNT",
+            "MURMUR3",
             "SEARCH_AS_YOU_TYPE",
             "RANK_FEATURE",
             "RANK_FEATURES",

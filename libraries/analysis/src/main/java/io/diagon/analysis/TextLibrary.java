@@ -85,6 +85,7 @@ public final class TextLibrary {
                 }
                 case DATE -> parse(request.getDate(), response);
                 case MATCH -> response.setMatches(matches(request.getMatch()));
+                case HEXAGONS -> Hexagons.find(request.getHexagons(), response);
                 case OPERATION_NOT_SET -> throw new IllegalArgumentException("the request has no operation");
             }
         } catch (SearchException failed) {

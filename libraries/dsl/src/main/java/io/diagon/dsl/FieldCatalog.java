@@ -6,6 +6,7 @@ import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.FieldDeclarations;
 import io.diagon.index.FieldTypes;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -116,21 +117,14 @@ public final class FieldCatalog {
         if (types == null) {
             Map<String, FieldType> found = new TreeMap<>();
             for (IndexMapping mapping : mappings.get()) {
-                forEachField(mapping, (name, field) -> found.putIfAbsent(name, basicType(field.getType())));
+                forEachField(
+                        mapping,
+                        (name, field) -> found.putIfAbsent(
+                                name, FieldDeclarations.get(field.getType()).basicType()));
             }
             types = found;
         }
         return types;
-    }
-
-    /** The type whose queries the field takes. */
-    private static FieldType basicType(FieldType type) {
-        return switch (type) {
-            case MATCH_ONLY_TEXT, SEARCH_AS_YOU_TYPE, SEMANTIC -> FieldType.TEXT;
-            case TOKEN_COUNT -> FieldType.INTEGER;
-            case WILDCARD, FLAT_OBJECT, CONSTANT_KEYWORD, ICU_COLLATION_KEYWORD, JOIN, VERSION -> FieldType.KEYWORD;
-            default -> type;
-        };
     }
 
     /**
@@ -189,39 +183,14 @@ public final class FieldCatalog {
                 }
             }
             case DATE, DATE_NANOS, DATE_RANGE -> ValueFormatter.checkPattern(pattern, true);
-            case LONG, INTEGER, SHORT, BYTE, DOUBLE, FLOAT, HALF_FLOAT, UNSIGNED_LONG, SCALED_FLOAT, TOKEN_COUNT ->
+            case LONG, INTEGER, SHORT, BYTE, DOUBLE, FLOAT, HALF_FLOAT, UNSIGNED_LONG, SCALED_FLOAT ->
                 ValueFormatter.checkPattern(pattern, false);
-            case TEXT,
-                    MATCH_ONLY_TEXT,
-                    KEYWORD,
-                    WILDCARD,
-                    BINARY,
-                    BOOLEAN,
-                    IP,
-                    GEO_POINT,
-                    GEO_SHAPE,
-                    COMPLETION,
-                    FLAT_OBJECT,
-                    CONSTANT_KEYWORD,
-                    ICU_COLLATION_KEYWORD,
-                    JOIN,
-                    VERSION,
-                    PERCOLATOR,
-                    SEARCH_AS_YOU_TYPE,
-                    RANK_FEATURE,
-                    RANK_FEATURES,
-                    KNN_VECTOR,
-                    SEMANTIC,
-                    INTEGER_RANGE,
-                    LONG_RANGE,
-                    FLOAT_RANGE,
-                    DOUBLE_RANGE,
-                    IP_RANGE ->
+            case OBJECT, NESTED, ALIAS -> {}
+            default ->
                 throw new SearchException(
                         ErrorCode.ILLEGAL_ARGUMENT,
                         "Field [" + field + "] of type [" + type.name().toLowerCase(Locale.ROOT)
                                 + "] does not support custom formats");
-            case OBJECT, NESTED, ALIAS, FIELD_TYPE_UNSPECIFIED, UNRECOGNIZED -> {}
         }
     }
 }

@@ -66,7 +66,19 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.WriteBatch.returns_definitions", 2),
             Map.entry("diagon.v1.WriteOperation.definition", 2),
             Map.entry("diagon.v1.WriteResult.definition", 2),
-            Map.entry("diagon.v1.DeleteIndexCommand.managed_revision", 2)));
+            Map.entry("diagon.v1.DeleteIndexCommand.managed_revision", 2),
+            Map.entry("diagon.v1.FieldType.MURMUR3", 2),
+            Map.entry("diagon.v1.GeoGrid.hexagons", 2),
+            // They never leave the process of a data node.
+            Map.entry("diagon.v1.TextRequest.hexagons", 2),
+            Map.entry("diagon.v1.TextResponse.hexagons", 2),
+            Map.entry("diagon.v1.Step.Op.LOWEST", 2),
+            Map.entry("diagon.v1.Step.Op.FUNCTION", 2),
+            Map.entry("diagon.v1.Step.function", 2),
+            Map.entry("diagon.v1.Step.term", 2),
+            // An older coordinator ignores them.
+            Map.entry("diagon.v1.ShardStats.throttled_writes", 1),
+            Map.entry("diagon.v1.ShardStats.throttle_nanos", 1)));
 
     /**
      * Reads the message only while an upgrade is unfinished.

@@ -1,5 +1,6 @@
 package io.diagon.index;
 
+import com.google.protobuf.ByteString;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import java.util.List;
@@ -13,11 +14,34 @@ public final class FieldTypes {
         return type == FieldType.OBJECT || type == FieldType.NESTED;
     }
 
+    /** The name in a mapping. */
+    public static String name(FieldType type) {
+        return FieldDeclarations.get(type).name();
+    }
+
+    /** The type that responses show: the fields of a join field for the ids of parents have the type {@code parent}. */
+    public static String typeName(FieldMapping field) {
+        boolean isParentId =
+                field.getType() == FieldType.JOIN && field.getName().indexOf('#') >= 0;
+        return isParentId ? "parent" : name(field.getType());
+    }
+
+    /** Whether a field has doc values unless its mapping says otherwise. */
     public static boolean hasDocValuesByDefault(FieldType type) {
-        return switch (type) {
-            case BINARY, COMPLETION, FLAT_OBJECT, PERCOLATOR, RANK_FEATURE, RANK_FEATURES, KNN_VECTOR -> false;
-            default -> true;
-        };
+        return FieldDeclarations.get(type).has(FieldDeclaration.Trait.COLUMN);
+    }
+
+    /** Whether the field has doc values. Text never has them. */
+    public static boolean hasDocValues(FieldMapping field) {
+        return FieldDeclarations.get(field.getType()).basicType() != FieldType.TEXT
+                && (field.hasDocValues() ? field.getDocValues() : hasDocValuesByDefault(field.getType()));
+    }
+
+    /** Whether sorts and aggregations may read the tokens of a text. */
+    public static boolean hasFielddata(FieldMapping field) {
+        return field.getOtherParametersOrDefault("fielddata", ByteString.EMPTY)
+                .toStringUtf8()
+                .equals("true");
     }
 
     /** Whether one of the fields, or of the fields in them, has the type. */

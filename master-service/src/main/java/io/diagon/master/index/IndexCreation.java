@@ -7,6 +7,8 @@ import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.FieldDeclaration;
+import io.diagon.index.FieldDeclarations;
 import io.diagon.index.IndexSortSettings;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.CreateIndexCommand;
@@ -20,7 +22,6 @@ import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.lifecycle.ManagedIndex;
 import io.diagon.protocol.mapping.FieldMapping;
-import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.shard.IndexSortField;
 import io.diagon.protocol.snapshot.Snapshot;
@@ -40,34 +41,6 @@ import org.jspecify.annotations.Nullable;
 public final class IndexCreation {
     private static final String FORBIDDEN_CHARACTERS = "\\/*?\"<>| ,";
     private static final int MAX_NAME_BYTES = 255;
-
-    /** Field types that have no doc values, or none in the order that users expect. */
-    private static final Set<FieldType> NOT_SORTABLE = Set.of(
-            FieldType.TEXT,
-            FieldType.MATCH_ONLY_TEXT,
-            FieldType.SEARCH_AS_YOU_TYPE,
-            FieldType.WILDCARD,
-            FieldType.BINARY,
-            FieldType.IP,
-            FieldType.HALF_FLOAT,
-            FieldType.GEO_POINT,
-            FieldType.GEO_SHAPE,
-            FieldType.INTEGER_RANGE,
-            FieldType.LONG_RANGE,
-            FieldType.FLOAT_RANGE,
-            FieldType.DOUBLE_RANGE,
-            FieldType.DATE_RANGE,
-            FieldType.IP_RANGE,
-            FieldType.COMPLETION,
-            FieldType.FLAT_OBJECT,
-            FieldType.PERCOLATOR,
-            FieldType.RANK_FEATURE,
-            FieldType.RANK_FEATURES,
-            FieldType.KNN_VECTOR,
-            FieldType.SEMANTIC,
-            FieldType.OBJECT,
-            FieldType.NESTED,
-            FieldType.ALIAS);
 
     private IndexCreation() {}
 
@@ -320,7 +293,7 @@ public final class IndexCreation {
             if (field == null) {
                 throw invalidSort("unknown index sort field", sort);
             }
-            if (NOT_SORTABLE.contains(field.getType())) {
+            if (!FieldDeclarations.get(field.getType()).has(FieldDeclaration.Trait.INDEX_SORT)) {
                 throw invalidSort("invalid index sort field", sort);
             }
             if (field.hasDocValues() && !field.getDocValues()) {

@@ -173,7 +173,7 @@ public final class MappingMerge {
         return switch (parameter) {
             case "index", "enabled", "preserve_separators", "enable_position_increments", "positive_score_impact" ->
                 true;
-            case "doc_values" -> type != FieldType.TEXT && FieldTypes.hasDocValuesByDefault(type);
+            case "doc_values" -> FieldTypes.hasDocValuesByDefault(type);
             case "norms" -> type == FieldType.TEXT || type == FieldType.SEARCH_AS_YOU_TYPE;
             default -> false;
         };

@@ -12,7 +12,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.aggregation.AggregationParser;
-import io.diagon.dsl.aggregation.type.AggregationType;
+import io.diagon.dsl.declaration.Declaration;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.NodeSample;
@@ -55,8 +55,8 @@ final class ConsoleEndpoint implements RestEndpoint {
                 }
             });
             json.writeEndObject();
-            writeNames("queries", QueryParser.names(), json);
-            writeAggregations(json);
+            writeTypes("queries", QueryParser.types(), json);
+            writeTypes("aggregations", AggregationParser.types(), json);
             writeNames(
                     "functions",
                     Functions.names().stream()
@@ -70,18 +70,22 @@ final class ConsoleEndpoint implements RestEndpoint {
     }
 
     /** For each type, an example of its body and of each member. */
-    private static void writeAggregations(JsonGenerator json) {
-        json.writeObjectPropertyStart("aggregations");
-        for (AggregationType type : AggregationParser.types()) {
-            json.writeObjectPropertyStart(type.name());
+    private static void writeTypes(String kind, Collection<? extends Declaration> types, JsonGenerator json) {
+        json.writeObjectPropertyStart(kind);
+        for (Declaration type : types) {
+            json.writeObjectPropertyStart(type.name()).writeBooleanProperty("on_field", type.isOnField());
             json.writeName("example").writeRawValue(type.example());
             json.writeObjectPropertyStart("members");
             type.members().stream()
                     .filter(member -> member.whyNoEffect().isEmpty())
                     .forEach(member -> json.writeName(member.name())
+                            .writeStartObject()
+                            .writeStringProperty("type", member.type().description())
+                            .writeName("example")
                             .writeRawValue(member.type().examples().stream()
                                     .findFirst()
-                                    .orElse("\"\"")));
+                                    .orElse("\"\""))
+                            .writeEndObject());
             json.writeEndObject().writeEndObject();
         }
         json.writeEndObject();

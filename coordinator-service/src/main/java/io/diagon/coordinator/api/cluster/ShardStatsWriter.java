@@ -151,8 +151,9 @@ final class ShardStatsWriter {
                 millis("delete_time_in_millis", ShardStats::getDeleteNanos);
                 sum("delete_current", ShardStats::getDeleteCurrent);
                 sum("noop_update_total", ShardStats::getNoopUpdates);
-                json.writeBooleanProperty("is_throttled", false); // writes never wait for merges
-                zeros("throttle_time_in_millis");
+                json.writeBooleanProperty(
+                        "is_throttled", shards.stream().anyMatch(shard -> shard.getThrottledWrites() > 0));
+                millis("throttle_time_in_millis", ShardStats::getThrottleNanos);
                 writeStatuses();
             }
             case "get" -> {

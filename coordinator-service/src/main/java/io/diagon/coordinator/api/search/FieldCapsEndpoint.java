@@ -18,10 +18,11 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.json.Json;
-import io.diagon.dsl.mapping.FieldParameters;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.FieldDeclaration;
+import io.diagon.index.FieldDeclarations;
 import io.diagon.index.FieldTypes;
 import io.diagon.index.Wildcards;
 import io.diagon.memory.MemoryAccount;
@@ -78,16 +79,13 @@ final class FieldCapsEndpoint implements RestEndpoint {
 
         static Field of(String index, FieldMapping mapping) {
             FieldType type = mapping.getType();
-            boolean isObject = FieldTypes.isObject(type);
+
             return new Field(
                     index,
-                    mapping.getShingleSize() > 0 ? "search_as_you_type" : FieldParameters.typeName(mapping),
-                    !isObject
-                            && type != FieldType.BINARY
-                            && type != FieldType.PERCOLATOR
-                            && type != FieldType.RANK_FEATURES
+                    mapping.getShingleSize() > 0 ? "search_as_you_type" : FieldTypes.typeName(mapping),
+                    FieldDeclarations.get(type).has(FieldDeclaration.Trait.INDEXED)
                             && (!mapping.hasIndex() || mapping.getIndex()),
-                    !isObject && (FieldParameters.hasDocValues(mapping) || FieldParameters.hasFielddata(mapping)),
+                    FieldTypes.hasDocValues(mapping) || FieldTypes.hasFielddata(mapping),
                     mapping.containsOtherParameters("meta")
                             ? Json.parse(mapping.getOtherParametersOrThrow("meta"), MemoryAccount.ofDefinition())
                                     .members()

@@ -6,7 +6,7 @@ import io.diagon.coordinator.http.ParameterValues;
 import io.diagon.coordinator.http.QueryStringParameters;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
+import io.diagon.dsl.declaration.QueryParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.dsl.search.SortParser;

@@ -4,6 +4,7 @@ import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.cluster.TrackedRequest;
 import io.diagon.coordinator.core.search.QueryPhase.ShardQueryResult;
+import io.diagon.dsl.reduce.TermsKind;
 import io.diagon.dsl.reduce.pipeline.PipelineReducer;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.query.BoolQuery;
@@ -118,7 +119,7 @@ final class CanMatchPhase {
     /** Whether the aggregation also depends on documents that the query does not match. */
     private static boolean needsAllShards(Aggregation aggregation) {
         return aggregation.getFilters().getSingleBucketType().equals("global")
-                || aggregation.getTerms().hasSignificance()
+                || TermsKind.of(aggregation.getTerms()).isSignificant()
                 || (aggregation.hasTerms() && aggregation.getTerms().getMinDocCount() == 0)
                 || aggregation.getSubAggregationsList().stream().anyMatch(CanMatchPhase::needsAllShards);
     }

@@ -4,7 +4,7 @@ import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.aggregation.metric.Metric;
 import io.diagon.dsl.aggregation.metric.Metrics;
 import io.diagon.dsl.aggregation.type.AggregationType;
-import io.diagon.dsl.aggregation.type.Place;
+import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.reduce.OrderPaths;
 import io.diagon.error.ErrorCode;
@@ -43,6 +43,7 @@ public final class AggregationParser {
             IpRangeAggregations.IP_RANGE,
             GeoAggregations.GEOHASH_GRID,
             GeoAggregations.GEOTILE_GRID,
+            GeoAggregations.GEOHEX_GRID,
             FilterAggregations.FILTERS,
             FilterAggregations.FILTER,
             FilterAggregations.MISSING,

@@ -1,13 +1,13 @@
 package io.diagon.dsl.aggregation;
 
-import static io.diagon.dsl.aggregation.type.MemberType.INTEGER;
-import static io.diagon.dsl.aggregation.type.MemberType.POSITIVE;
-import static io.diagon.dsl.aggregation.type.MemberType.TIME_ZONE;
+import static io.diagon.dsl.declaration.MemberType.INTEGER;
+import static io.diagon.dsl.declaration.MemberType.POSITIVE;
+import static io.diagon.dsl.declaration.MemberType.TIME_ZONE;
 
 import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.aggregation.type.Input;
-import io.diagon.dsl.aggregation.type.MemberType;
-import io.diagon.dsl.aggregation.type.Place;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.AutoHistogramAggregation;

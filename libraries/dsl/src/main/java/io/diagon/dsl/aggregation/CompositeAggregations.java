@@ -1,14 +1,14 @@
 package io.diagon.dsl.aggregation;
 
-import static io.diagon.dsl.aggregation.type.MemberType.BOOLEAN;
-import static io.diagon.dsl.aggregation.type.MemberType.NUMBER;
-import static io.diagon.dsl.aggregation.type.MemberType.POSITIVE;
+import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
+import static io.diagon.dsl.declaration.MemberType.NUMBER;
+import static io.diagon.dsl.declaration.MemberType.POSITIVE;
 
 import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.aggregation.type.Input;
-import io.diagon.dsl.aggregation.type.MemberType;
-import io.diagon.dsl.aggregation.type.Members;
-import io.diagon.dsl.aggregation.type.Place;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.Aggregation;

@@ -4,8 +4,8 @@ import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.aggregation.type.BucketOrders;
 import io.diagon.dsl.aggregation.type.Input;
-import io.diagon.dsl.aggregation.type.MemberType;
-import io.diagon.dsl.aggregation.type.Members;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.BoundingBox;
 import io.diagon.error.ErrorCode;
@@ -38,6 +38,18 @@ final class GeoAggregations {
                     MemberType.of("length or distance", GeoAggregations::geohashLength, "2", "'500km'"),
                     GeoGrid.Builder::setPrecision),
             GeoGrid.newBuilder().setPrecision(5).build());
+
+    static final AggregationType GEOHEX_GRID = grid(
+            "geohex_grid",
+            BOUNDS.optional(
+                    "precision",
+                    MemberType.of("resolution of H3", Json::asInt, "1")
+                            .unless(
+                                    value -> value.asInt() < 0 || value.asInt() > 15,
+                                    ErrorCode.ILLEGAL_ARGUMENT,
+                                    "Invalid precision of <value> . Must be between 0 and 15."),
+                    GeoGrid.Builder::setPrecision),
+            GeoGrid.newBuilder().setHexagons(true).setPrecision(5).build());
 
     private GeoAggregations() {}
 

@@ -1,16 +1,16 @@
 package io.diagon.dsl.aggregation;
 
-import static io.diagon.dsl.aggregation.type.MemberType.BOOLEAN;
-import static io.diagon.dsl.aggregation.type.MemberType.TIME_ZONE;
+import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
+import static io.diagon.dsl.declaration.MemberType.TIME_ZONE;
 
 import io.diagon.date.DateFormat;
 import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.aggregation.type.Input;
-import io.diagon.dsl.aggregation.type.MemberType;
-import io.diagon.dsl.aggregation.type.Members;
-import io.diagon.dsl.aggregation.type.Place;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;

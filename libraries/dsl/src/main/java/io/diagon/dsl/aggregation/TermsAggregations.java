@@ -1,17 +1,17 @@
 package io.diagon.dsl.aggregation;
 
-import static io.diagon.dsl.aggregation.type.MemberType.BOOLEAN;
-import static io.diagon.dsl.aggregation.type.MemberType.COUNT;
-import static io.diagon.dsl.aggregation.type.MemberType.NUMBER;
-import static io.diagon.dsl.aggregation.type.MemberType.POSITIVE;
-import static io.diagon.dsl.aggregation.type.MemberType.TIME_ZONE;
+import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
+import static io.diagon.dsl.declaration.MemberType.COUNT;
+import static io.diagon.dsl.declaration.MemberType.NUMBER;
+import static io.diagon.dsl.declaration.MemberType.POSITIVE;
+import static io.diagon.dsl.declaration.MemberType.TIME_ZONE;
 
 import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.aggregation.type.BucketOrders;
 import io.diagon.dsl.aggregation.type.Input;
-import io.diagon.dsl.aggregation.type.MemberType;
-import io.diagon.dsl.aggregation.type.Members;
-import io.diagon.dsl.aggregation.type.Place;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;

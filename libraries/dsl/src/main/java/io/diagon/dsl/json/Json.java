@@ -133,6 +133,11 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         return new Json(kind, changed, elements, text, line, column);
     }
 
+    /** Returns an object with this value as its only member, at the same position. */
+    public Json under(String name) {
+        return new Json(Kind.OBJECT, Map.of(name, this), List.of(), "", line, column);
+    }
+
     /** Returns the elements of an array, or a list of this value. For parameters that accept one value or an array. */
     public List<Json> asList() {
         return isArray() ? elements : List.of(this);

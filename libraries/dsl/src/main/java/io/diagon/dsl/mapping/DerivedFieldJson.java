@@ -5,6 +5,7 @@ import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.FieldTypes;
 import io.diagon.protocol.mapping.DerivedField;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.script.Script;
@@ -51,7 +52,7 @@ public final class DerivedFieldJson {
                 case "ignore_malformed" -> field.setIgnoreMalformed(value.asBoolean());
                 default ->
                     throw FieldParser.failure("unknown parameter [" + key + "] on mapper [" + name + "] of type ["
-                            + FieldParameters.name(field.getType()) + "]");
+                            + FieldTypes.name(field.getType()) + "]");
             }
         });
         if (!field.hasScript()) {
@@ -77,7 +78,7 @@ public final class DerivedFieldJson {
      * @param raw writes JSON that is stored as bytes
      */
     public static void write(DerivedField field, JsonGenerator json, BiConsumer<JsonGenerator, ByteString> raw) {
-        json.writeStartObject().writeStringProperty("type", FieldParameters.name(field.getType()));
+        json.writeStartObject().writeStringProperty("type", FieldTypes.name(field.getType()));
         Script script = field.getScript();
         json.writeObjectPropertyStart("script");
         if (script.hasId()) {
@@ -91,8 +92,7 @@ public final class DerivedFieldJson {
         json.writeEndObject();
         if (field.getPropertiesCount() > 0) {
             json.writeObjectPropertyStart("properties");
-            field.getPropertiesMap()
-                    .forEach((path, type) -> json.writeStringProperty(path, FieldParameters.name(type)));
+            field.getPropertiesMap().forEach((path, type) -> json.writeStringProperty(path, FieldTypes.name(type)));
             json.writeEndObject();
         }
         if (!field.getPrefilterField().isEmpty()) {

@@ -6,6 +6,9 @@ import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.FieldDeclaration;
+import io.diagon.index.FieldDeclarations;
+import io.diagon.index.FieldParameter;
 import io.diagon.index.FieldTypes;
 import io.diagon.index.SemanticFields;
 import io.diagon.protocol.common.GeoPoint;
@@ -69,14 +72,13 @@ final class FieldParser {
         FieldType type = type(name, definition);
         FieldMapping.Builder field = FieldMapping.newBuilder().setName(name).setType(type);
         field.setDisableObjects(definition.flag("disable_objects", false));
-        for (Map.Entry<String, Json> parameter : definition.members().entrySet()) {
-            if (!FieldParameters.accepts(type, parameter.getKey())) {
-                throw unknown(name, type, parameter.getKey(), parameter.getValue());
+        definition.members().forEach((key, value) -> {
+            FieldParameter parameter = FieldDeclarations.get(type).parameters().get(key);
+            if (parameter == null) {
+                throw unknown(name, type, key, value);
             }
-            if (!FieldParameters.isOfVectors(type, parameter.getKey())) {
-                readParameter(field, parameter.getKey(), parameter.getValue(), depth);
-            }
-        }
+            readParameter(field, parameter, value, depth);
+        });
         checkParameters(field);
         if (type == FieldType.KNN_VECTOR) {
             VectorParameters.read(field, definition);
@@ -144,7 +146,7 @@ final class FieldParser {
                     + text + "]");
         }
         return failure("unknown parameter [" + parameter + "] on mapper [" + name + "] of type ["
-                + FieldParameters.name(type) + "]");
+                + FieldTypes.name(type) + "]");
     }
 
     private static FieldType type(String name, Json definition) {
@@ -159,84 +161,84 @@ final class FieldParser {
             }
             throw failure("No type specified for field [" + name + "]");
         }
-        return FieldParameters.type(type.asText())
+        return FieldDeclarations.find(type.asText())
+                .map(FieldDeclaration::type)
                 .orElseThrow(
                         () -> failure("No handler for type [" + type.asText() + "] declared on field [" + name + "]"));
     }
 
-    private static void readParameter(FieldMapping.Builder field, String parameter, Json value, int depth) {
+    private static void readParameter(FieldMapping.Builder field, FieldParameter parameter, Json value, int depth) {
         if (field.getType() == FieldType.GEO_SHAPE && GeoShapeParameters.read(field, parameter, value)) {
             return;
         }
-        if (FieldParameters.AS_JSON.contains(parameter) || FieldParameters.COLLATOR.contains(parameter)) {
-            if (parameter.equals("locale")) {
-                checkLocale(field.getName(), value.asText());
-            }
-            boolean isFlag = parameter.equals("fielddata") && value.isScalar();
-            field.putOtherParameters(
-                    parameter, isFlag ? ByteString.copyFromUtf8(Boolean.toString(value.asBoolean())) : value.toBytes());
-            return;
-        }
+
         boolean isFeature = field.getType() == FieldType.RANK_FEATURE || field.getType() == FieldType.RANK_FEATURES;
-        if (isFeature && Set.of("index", "store", "doc_values").contains(parameter)) {
+        if (isFeature && Set.of("index", "store", "doc_values").contains(parameter.key())) {
             return; // OpenSearch ignores them
         }
         switch (parameter) {
-            case "type", "disable_objects" -> {}
-            case "properties" -> field.addAllProperties(parseProperties(value, depth + 1, field.getDisableObjects()));
-            case "boost" -> field.setBoost(value.asFloat());
-            case "use_similarity" -> field.setUseSimilarity(value.asBoolean());
-            case "index_phrases" -> field.setIndexPhrases(value.asBoolean());
-            case "index_prefixes" -> {
+            case TYPE, DISABLE_OBJECTS -> {}
+            case PROPERTIES -> field.addAllProperties(parseProperties(value, depth + 1, field.getDisableObjects()));
+            case BOOST -> field.setBoost(value.asFloat());
+            case USE_SIMILARITY -> field.setUseSimilarity(value.asBoolean());
+            case INDEX_PHRASES -> field.setIndexPhrases(value.asBoolean());
+            case INDEX_PREFIXES -> {
                 if (!value.isNull()) {
                     field.setIndexPrefixes(prefixLengths(value));
                 }
             }
-            case "fields" ->
+            case FIELDS ->
                 value.members()
                         .forEach((name, sub) -> field.addFields(parseMultiField(field.getName(), name, sub, depth)));
-            case "dynamic" -> field.setDynamic(parseDynamic(value));
-            case "include_in_parent" -> field.setIncludeInParent(value.asBoolean());
-            case "include_in_root" -> field.setIncludeInRoot(value.asBoolean());
-            case "enabled" -> field.setEnabled(value.asBoolean());
-            case "path" -> field.setAliasPath(value.asText());
-            case "copy_to" -> value.asList().forEach(target -> field.addCopyTo(target.asText()));
-            case "index" -> field.setIndex(value.asBoolean());
-            case "doc_values" -> field.setDocValues(value.asBoolean());
-            case "store" -> field.setStore(value.asBoolean());
-            case "norms" -> field.setNorms(value.asBoolean());
-            case "coerce" -> field.setCoerce(value.asBoolean());
-            case "ignore_z_value" -> field.setIgnoreZValue(value.asBoolean());
-            case "ignore_malformed" -> field.setIgnoreMalformed(value.asBoolean());
-            case "eager_global_ordinals" -> field.setEagerGlobalOrdinals(value.asBoolean());
-            case "split_queries_on_whitespace" -> field.setSplitQueriesOnWhitespace(value.asBoolean());
-            case "ignore_above" -> field.setIgnoreAbove(nonNegative(field, parameter, value));
-            case "preserve_separators" -> field.setPreserveSeparators(value.asBoolean());
-            case "max_input_length" -> field.setMaxInputLength(nonNegative(field, parameter, value));
-            case "contexts" -> field.addAllContexts(CompletionContexts.parse(value));
-            case "position_increment_gap" -> field.setPositionIncrementGap(nonNegative(field, parameter, value));
-            case "null_value" -> {
+            case DYNAMIC -> field.setDynamic(parseDynamic(value));
+            case INCLUDE_IN_PARENT -> field.setIncludeInParent(value.asBoolean());
+            case INCLUDE_IN_ROOT -> field.setIncludeInRoot(value.asBoolean());
+            case ENABLED -> field.setEnabled(value.asBoolean());
+            case PATH -> field.setAliasPath(value.asText());
+            case COPY_TO -> value.asList().forEach(target -> field.addCopyTo(target.asText()));
+            case INDEX -> field.setIndex(value.asBoolean());
+            case DOC_VALUES -> field.setDocValues(value.asBoolean());
+            case STORE -> field.setStore(value.asBoolean());
+            case NORMS -> field.setNorms(value.asBoolean());
+            case COERCE -> field.setCoerce(value.asBoolean());
+            case IGNORE_Z_VALUE -> field.setIgnoreZValue(value.asBoolean());
+            case IGNORE_MALFORMED -> field.setIgnoreMalformed(value.asBoolean());
+            case EAGER_GLOBAL_ORDINALS -> field.setEagerGlobalOrdinals(value.asBoolean());
+            case SPLIT_QUERIES_ON_WHITESPACE -> field.setSplitQueriesOnWhitespace(value.asBoolean());
+            case IGNORE_ABOVE -> field.setIgnoreAbove(nonNegative(field, parameter.key(), value));
+            case PRESERVE_SEPARATORS -> field.setPreserveSeparators(value.asBoolean());
+            case MAX_INPUT_LENGTH -> field.setMaxInputLength(nonNegative(field, parameter.key(), value));
+            case CONTEXTS -> field.addAllContexts(CompletionContexts.parse(value));
+            case POSITION_INCREMENT_GAP -> field.setPositionIncrementGap(nonNegative(field, parameter.key(), value));
+            case NULL_VALUE -> {
                 if (!value.isNull()) {
                     field.setNullValue(field.getType() == FieldType.GEO_POINT ? point(value) : value.asValue());
                 }
             }
-            case "relations" -> addRelations(field, value);
-            case "positive_score_impact" -> {
+            case RELATIONS -> addRelations(field, value);
+            case POSITIVE_SCORE_IMPACT -> {
                 boolean isPositive = value.asBoolean();
                 if (field.getType() == FieldType.RANK_FEATURE) {
                     field.setPositiveScoreImpact(isPositive);
                 }
             }
-            case "enable_position_increments" -> field.setEnablePositionIncrements(value.asBoolean());
-            case "max_shingle_size" -> {} // read with the shingles
-            case "value" -> field.setNullValue(Value.newBuilder().setStringValue(value.asText()));
-            case "analyzer" -> field.setAnalyzer(value.asText());
-            case "search_analyzer" -> field.setSearchAnalyzer(value.asText());
-            case "normalizer" -> field.setNormalizer(value.isNull() ? "" : value.asText());
-            case "format" -> field.setFormat(value.asText());
-            case "scaling_factor" -> field.setScalingFactor(value.asDouble());
-            case "index_options" -> field.setIndexOptions(indexOptions(field, value.asText()));
-            default -> throw new IllegalStateException("parameter is accepted but not read: " + parameter);
+            case ENABLE_POSITION_INCREMENTS -> field.setEnablePositionIncrements(value.asBoolean());
+            case MAX_SHINGLE_SIZE -> {} // read with the shingles
+            case VALUE -> field.setNullValue(Value.newBuilder().setStringValue(value.asText()));
+            case ANALYZER -> field.setAnalyzer(value.asText());
+            case SEARCH_ANALYZER -> field.setSearchAnalyzer(value.asText());
+            case NORMALIZER -> field.setNormalizer(value.isNull() ? "" : value.asText());
+            case FORMAT -> field.setFormat(value.asText());
+            case SCALING_FACTOR -> field.setScalingFactor(value.asDouble());
+            case INDEX_OPTIONS -> field.setIndexOptions(indexOptions(field, value.asText()));
+            case MODEL_ID, DIMENSION, DATA_TYPE, SPACE_TYPE, METHOD, MODE, COMPRESSION_LEVEL -> {} // VectorParameters
+            case SEARCH_MODEL_ID, CHUNKING, RAW_FIELD_TYPE -> {} // SemanticParameters
+            case FIELDDATA -> field.putOtherParameters("fielddata", ByteString.copyFromUtf8("" + value.asBoolean()));
+            case LOCALE -> {
+                checkLocale(field.getName(), value.asText());
+                field.putOtherParameters("locale", value.toBytes());
+            }
+            default -> field.putOtherParameters(parameter.key(), value.toBytes()); // the engine reads some of them
         }
     }
 
@@ -286,7 +288,7 @@ final class FieldParser {
                 || field.getType() == FieldType.ALIAS
                 || field.getType() == FieldType.SEMANTIC
                 || field.getType() == FieldType.PERCOLATOR) {
-            throw failure("Type [" + FieldParameters.name(field.getType()) + "] cannot be used in multi field");
+            throw failure("Type [" + FieldTypes.name(field.getType()) + "] cannot be used in multi field");
         }
         return field;
     }

@@ -3,6 +3,7 @@ package io.diagon.dsl.mapping;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.json.Json;
+import io.diagon.index.FieldParameter;
 import io.diagon.protocol.mapping.FieldMapping;
 import java.util.Locale;
 
@@ -14,23 +15,23 @@ final class GeoShapeParameters {
     private GeoShapeParameters() {}
 
     /** Returns false if other types have the parameter too. */
-    static boolean read(FieldMapping.Builder field, String parameter, Json value) {
+    static boolean read(FieldMapping.Builder field, FieldParameter parameter, Json value) {
         switch (parameter) {
-            case "index", "boost", "similarity" -> {} // accepted without effect, and not returned
-            case "orientation" -> field.setClockwise(isClockwise(value));
-            case "tree" -> {
+            case INDEX, BOOST, SIMILARITY -> {} // accepted without effect, and not returned
+            case ORIENTATION -> field.setClockwise(isClockwise(value));
+            case TREE -> {
                 String tree = value.asText();
                 if (!tree.equals("geohash") && !tree.equals("quadtree") && !tree.equals("legacyquadtree")) {
                     throw FieldParser.failure("Unknown prefix tree type [" + tree + "]");
                 }
                 putTree(field, parameter, tree.equals("quadtree") ? "" : '"' + tree + '"');
             }
-            case "precision" -> putTree(field, parameter, "\"" + GeoPoints.distance(value, 1) + "m\"");
-            case "tree_levels" -> putTree(field, parameter, Integer.toString(value.asInt()));
-            case "distance_error_pct" -> putTree(field, parameter, Double.toString(value.asDouble()));
-            case "points_only" -> putTree(field, parameter, Boolean.toString(value.asBoolean()));
-            case "strategy" -> {
-                field.removeOtherParameters(parameter);
+            case PRECISION -> putTree(field, parameter, "\"" + GeoPoints.distance(value, 1) + "m\"");
+            case TREE_LEVELS -> putTree(field, parameter, Integer.toString(value.asInt()));
+            case DISTANCE_ERROR_PCT -> putTree(field, parameter, Double.toString(value.asDouble()));
+            case POINTS_ONLY -> putTree(field, parameter, Boolean.toString(value.asBoolean()));
+            case STRATEGY -> {
+                field.removeOtherParameters(parameter.key());
                 putTree(field, parameter, value.asText().equals("term") ? "\"term\"" : "");
             }
             default -> {
@@ -49,9 +50,9 @@ final class GeoShapeParameters {
     }
 
     /** @param json empty: the default, which is not returned */
-    private static void putTree(FieldMapping.Builder field, String parameter, String json) {
+    private static void putTree(FieldMapping.Builder field, FieldParameter parameter, String json) {
         if (!json.isEmpty()) {
-            field.putOtherParameters(parameter, ByteString.copyFromUtf8(json));
+            field.putOtherParameters(parameter.key(), ByteString.copyFromUtf8(json));
         }
         if (!field.containsOtherParameters("strategy")) {
             field.putOtherParameters("strategy", ByteString.copyFromUtf8("\"recursive\""));

@@ -110,7 +110,7 @@ public final class MappingWriter {
         FieldType type = field.getType();
         if (FieldTypes.isObject(type)) {
             if (type == FieldType.NESTED || field.getPropertiesCount() == 0) {
-                json.writeStringProperty("type", FieldParameters.name(type));
+                json.writeStringProperty("type", FieldTypes.name(type));
             }
             flag("include_in_parent", field.getIncludeInParent(), true);
             flag("include_in_root", field.getIncludeInRoot(), true);
@@ -119,7 +119,7 @@ public final class MappingWriter {
             flag("enabled", field.hasEnabled() && !field.getEnabled(), false);
             children("properties", field.getPropertiesList());
         } else {
-            json.writeStringProperty("type", FieldParameters.typeName(field));
+            json.writeStringProperty("type", FieldTypes.typeName(field));
             parameters(field, type);
         }
         json.writeEndObject();
@@ -129,7 +129,7 @@ public final class MappingWriter {
         text("path", field.getAliasPath());
         flag("index", field.hasIndex() && !field.getIndex(), false);
         if (type == FieldType.WILDCARD) {
-            json.writeBooleanProperty("doc_values", FieldParameters.hasDocValues(field));
+            json.writeBooleanProperty("doc_values", FieldTypes.hasDocValues(field));
         } else if (type == FieldType.SEARCH_AS_YOU_TYPE
                 || (field.hasDocValues() && field.getDocValues() != FieldTypes.hasDocValuesByDefault(type))) {
             json.writeBooleanProperty("doc_values", field.getDocValues());
@@ -205,7 +205,7 @@ public final class MappingWriter {
             SemanticParameters.write(field, json);
         }
         field.getOtherParametersMap().forEach((name, value) -> {
-            if (!name.equals("fielddata") || FieldParameters.hasFielddata(field)) {
+            if (!name.equals("fielddata") || FieldTypes.hasFielddata(field)) {
                 raw(name, value);
             }
         });

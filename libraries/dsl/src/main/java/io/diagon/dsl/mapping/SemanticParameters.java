@@ -7,12 +7,10 @@ import io.diagon.protocol.common.SpaceType;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.SemanticMapping;
-import java.util.Set;
 import tools.jackson.core.JsonGenerator;
 
 /** Parses the parameters of a {@code semantic} field, and maps the object with its embeddings. */
 final class SemanticParameters {
-    static final Set<String> NAMES = Set.of("model_id", "search_model_id", "chunking", "raw_field_type", "dimension");
 
     private SemanticParameters() {}
 

@@ -5,13 +5,14 @@ import io.diagon.dsl.SpaceTypes;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.FieldParameter;
 import io.diagon.protocol.common.SpaceType;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.VectorMapping;
 import io.diagon.protocol.mapping.VectorMapping.DataType;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -20,8 +21,6 @@ import java.util.stream.Stream;
  * user wrote them.
  */
 final class VectorParameters {
-    static final Set<String> NAMES =
-            Set.of("dimension", "data_type", "space_type", "method", "mode", "compression_level", "model_id");
 
     private static final int MAX_DIMENSION = 16_000;
     private static final int MAX_M = 512;
@@ -59,8 +58,10 @@ final class VectorParameters {
         checkChoice(definition, "mode", "in_memory", "on_disk");
         checkChoice(definition, "compression_level", "1x", "2x", "4x", "8x", "16x", "32x");
         field.setVector(vector);
-        NAMES.forEach(
-                name -> definition.find(name).ifPresent(value -> field.putOtherParameters(name, value.toBytes())));
+        EnumSet.range(FieldParameter.DIMENSION, FieldParameter.COMPRESSION_LEVEL).stream()
+                .map(FieldParameter::key)
+                .forEach(name ->
+                        definition.find(name).ifPresent(value -> field.putOtherParameters(name, value.toBytes())));
         field.putOtherParameters("dimension", ByteString.copyFromUtf8(Integer.toString(dimension)));
     }
 

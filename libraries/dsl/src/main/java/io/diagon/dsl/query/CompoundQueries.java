@@ -1,152 +1,116 @@
 package io.diagon.dsl.query;
 
+import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
+import static io.diagon.dsl.declaration.MemberType.FLOAT;
+import static io.diagon.dsl.declaration.QueryParameters.MINIMUM;
+import static io.diagon.error.ErrorCode.PARSING;
+
 import io.diagon.dsl.Queries;
-import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.Place;
+import io.diagon.dsl.declaration.QueryParameters;
+import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.BoostingQuery;
 import io.diagon.protocol.query.ConstantScoreQuery;
 import io.diagon.protocol.query.DisMaxQuery;
-import io.diagon.protocol.query.NestedQuery;
 import io.diagon.protocol.query.Query;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
-/**
- * Parses the compound queries: {@code bool}, {@code constant_score}, {@code dis_max}, {@code boosting} and
- * {@code nested}.
- */
+/** The queries that combine other queries. */
 final class CompoundQueries {
+
+    static final MemberType<Query> QUERY = new MemberType<>(
+            "query",
+            List.of("{'term': {'stock': 1}}"),
+            (value, place) -> QueryParser.parseNested(value, place.context()));
+
+    private static final String TOO_MANY = "maxClauseCount is set to " + Queries.MAX_CLAUSES;
+    private static final MemberType<List<Query>> CLAUSES =
+            new MemberType<>(QUERY.list().description(), QUERY.list().examples(), CompoundQueries::clauses);
+
+    private static final Members<BoolQuery.Builder> BOOL = new Members<BoolQuery.Builder>()
+            .optional("must", CLAUSES, BoolQuery.Builder::addAllMust)
+            .optional("should", CLAUSES, BoolQuery.Builder::addAllShould)
+            .optional("filter", CLAUSES, BoolQuery.Builder::addAllFilter)
+            .optional("must_not", CLAUSES, BoolQuery.Builder::addAllMustNot)
+            .alias("mustNot", "must_not")
+            .optional(
+                    "minimum_should_match",
+                    MemberType.of(
+                            MINIMUM.description(),
+                            value -> value.isNull() ? "" : QueryParameters.minimumShouldMatch(value),
+                            "2"),
+                    BoolQuery.Builder::setMinimumShouldMatch)
+            .deferred("adjust_pure_negative", BOOLEAN)
+            .check(bool -> count(bool) <= Queries.MAX_CLAUSES, ErrorCode.TOO_MANY_CLAUSES, TOO_MANY)
+            .then((bool, body, _) -> {
+                if (!body.flag("adjust_pure_negative", true)
+                        && count(bool) > 0
+                        && count(bool) == bool.getMustNotCount()) {
+                    bool.addFilter(Queries.matchNone());
+                }
+            });
+
+    private static final Members<ConstantScoreQuery.Builder> CONSTANT_SCORE = new Members<ConstantScoreQuery.Builder>()
+            .optional("filter", QUERY, ConstantScoreQuery.Builder::setFilter)
+            .needs("filter", PARSING, "[constant_score] requires a 'filter' element")
+            .refusing("unexpected token [<key>]");
+
+    private static final Members<DisMaxQuery.Builder> DIS_MAX = new Members<DisMaxQuery.Builder>()
+            .optional("queries", QUERY.list(), DisMaxQuery.Builder::addAllQueries)
+            .optional("tie_breaker", FLOAT, DisMaxQuery.Builder::setTieBreaker)
+            .check(
+                    max -> max.getQueriesCount() > 0,
+                    PARSING,
+                    "[dis_max] requires 'queries' field with at least one clause")
+            .check(max -> max.getQueriesCount() <= Queries.MAX_CLAUSES, ErrorCode.TOO_MANY_CLAUSES, TOO_MANY);
+
+    private static final Members<BoostingQuery.Builder> BOOSTING = new Members<BoostingQuery.Builder>()
+            .optional("positive", QUERY, BoostingQuery.Builder::setPositive)
+            .optional("negative", QUERY, BoostingQuery.Builder::setNegative)
+            .optional("negative_boost", FLOAT, BoostingQuery.Builder::setNegativeBoost)
+            .needs("positive", PARSING, "[boosting] query requires 'positive' query to be set'")
+            .needs("negative", PARSING, "[boosting] query requires 'negative' query to be set'")
+            .check(
+                    boosting -> boosting.getNegativeBoost() >= 0,
+                    PARSING,
+                    "[boosting] query requires 'negative_boost' to be set to be a positive value'");
+
+    private static final String TWO = "[{'match': {'title': 't1'}}, {'match': {'title': 'new'}}]";
+
+    static final List<QueryType> TYPES = List.of(
+            QueryType.of("bool", "{'should': " + TWO + "}", Query.Builder::getBoolBuilder, BOOL),
+            QueryType.of("dis_max", "{'queries': " + TWO + "}", Query.Builder::getDisMaxBuilder, DIS_MAX),
+            QueryType.of(
+                    "constant_score",
+                    "{'filter': {'match_all': {}}}",
+                    Query.Builder::getConstantScoreBuilder,
+                    CONSTANT_SCORE),
+            QueryType.of(
+                    "boosting",
+                    "{'positive': {'match_all': {}}, 'negative': {'term': {'tag': 't1'}}, 'negative_boost': 0.2}",
+                    query -> query.getBoostingBuilder().setNegativeBoost(-1),
+                    BOOSTING));
+
     private CompoundQueries() {}
 
-    static Query constantScore(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        ConstantScoreQuery.Builder constant = ConstantScoreQuery.newBuilder();
-        body.members().forEach((key, value) -> {
-            if (key.equals("filter")) {
-                constant.setFilter(QueryParser.parseNested(value, context));
-            } else if (!QueryParameters.readBoostOrName(key, value, query)) {
-                throw value.error(ErrorCode.PARSING, "unexpected token [" + key + "]");
-            }
-        });
-        if (!constant.hasFilter()) {
-            throw body.error(ErrorCode.PARSING, "[constant_score] requires a 'filter' element");
-        }
-        return query.setConstantScore(constant).build();
+    private static int count(BoolQuery.Builder bool) {
+        return bool.getMustCount() + bool.getShouldCount() + bool.getFilterCount() + bool.getMustNotCount();
     }
 
-    static Query disMax(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        DisMaxQuery.Builder disMax = DisMaxQuery.newBuilder();
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "queries" ->
-                    value.asList().forEach(inner -> disMax.addQueries(QueryParser.parseNested(inner, context)));
-                case "tie_breaker" -> disMax.setTieBreaker(value.asFloat());
-                default -> QueryParameters.requireBoostOrName("dis_max", key, value, query);
-            }
-        });
-        if (disMax.getQueriesCount() == 0) {
-            throw body.error(ErrorCode.PARSING, "[dis_max] requires 'queries' field with at least one clause");
-        }
-        if (disMax.getQueriesCount() > Queries.MAX_CLAUSES) {
-            throw body.error(ErrorCode.TOO_MANY_CLAUSES, "maxClauseCount is set to " + Queries.MAX_CLAUSES);
-        }
-        return query.setDisMax(disMax).build();
-    }
-
-    static Query boosting(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        BoostingQuery.Builder boosting = BoostingQuery.newBuilder().setNegativeBoost(-1);
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "positive" -> boosting.setPositive(QueryParser.parseNested(value, context));
-                case "negative" -> boosting.setNegative(QueryParser.parseNested(value, context));
-                case "negative_boost" -> boosting.setNegativeBoost(value.asFloat());
-                default -> QueryParameters.requireBoostOrName("boosting", key, value, query);
-            }
-        });
-        if (!boosting.hasPositive()) {
-            throw body.error(ErrorCode.PARSING, "[boosting] query requires 'positive' query to be set'");
-        }
-        if (!boosting.hasNegative()) {
-            throw body.error(ErrorCode.PARSING, "[boosting] query requires 'negative' query to be set'");
-        }
-        if (!(boosting.getNegativeBoost() >= 0)) {
-            throw body.error(
-                    ErrorCode.PARSING, "[boosting] query requires 'negative_boost' to be set to be a positive value'");
-        }
-        return query.setBoosting(boosting).build();
-    }
-
-    static Query nested(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        NestedQuery.Builder nested = NestedQuery.newBuilder();
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "path" -> nested.setPath(value.asText());
-                case "query" -> nested.setQuery(QueryParser.parseNested(value, context));
-                case "score_mode" -> nested.setScoreMode(scoreMode(value));
-                case "ignore_unmapped" -> nested.setIgnoreUnmapped(value.asBoolean());
-                case "inner_hits" -> {} // see InnerHitsDefinitions
-                default -> QueryParameters.requireBoostOrName("nested", key, value, query);
-            }
-        });
-        if (!nested.hasQuery()) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[nested] requires 'query' field");
-        }
-        if (nested.getPath().isEmpty()) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[nested] requires 'path' field");
-        }
-        return query.setNested(nested).build();
-    }
-
-    static NestedQuery.ScoreMode scoreMode(Json value) {
-        return switch (value.asText()) {
-            case "avg" -> NestedQuery.ScoreMode.SCORE_AVG;
-            case "sum" -> NestedQuery.ScoreMode.SCORE_SUM;
-            case "min" -> NestedQuery.ScoreMode.SCORE_MIN;
-            case "max" -> NestedQuery.ScoreMode.SCORE_MAX;
-            case "none" -> NestedQuery.ScoreMode.SCORE_NONE;
-            default ->
-                throw value.error(
-                        ErrorCode.ILLEGAL_ARGUMENT, "No score mode for child query [" + value.asText() + "] found");
-        };
-    }
-
-    static Query bool(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        BoolQuery.Builder bool = BoolQuery.newBuilder();
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "must" -> parseClauses(key, value, context, bool::addMust);
-                case "should" -> parseClauses(key, value, context, bool::addShould);
-                case "filter" -> parseClauses(key, value, context, bool::addFilter);
-                case "must_not", "mustNot" -> parseClauses(key, value, context, bool::addMustNot);
-                case "minimum_should_match" ->
-                    bool.setMinimumShouldMatch(value.isNull() ? "" : QueryParameters.minimumShouldMatch(value));
-                case "adjust_pure_negative" -> {}
-                default -> QueryParameters.requireBoostOrName("bool", key, value, query);
-            }
-        });
-        int count = bool.getMustCount() + bool.getShouldCount() + bool.getFilterCount() + bool.getMustNotCount();
-        if (count > Queries.MAX_CLAUSES) {
-            throw body.error(ErrorCode.TOO_MANY_CLAUSES, "maxClauseCount is set to " + Queries.MAX_CLAUSES);
-        }
-        if (!body.flag("adjust_pure_negative", true) && count > 0 && count == bool.getMustNotCount()) {
-            bool.addFilter(Queries.matchNone());
-        }
-        return query.setBool(bool).build();
-    }
-
-    private static void parseClauses(String occur, Json value, QueryContext context, Consumer<Query> target) {
+    private static List<Query> clauses(Json value, Place place) {
+        List<Query> clauses = new ArrayList<>();
         for (Json clause : value.isNull() ? List.<Json>of() : value.asList()) {
             if (clause.isScalar()) {
-                throw clause.error(ErrorCode.PARSING, "[bool] query malformed, no start_object after query name");
+                throw clause.error(PARSING, "[bool] query malformed, no start_object after query name");
             }
-            target.accept(QueryParser.parseMember("bool", occur, clause, context));
+            clauses.add(QueryParser.parseMember("bool", place.key(), clause, place.context()));
         }
+        return clauses;
     }
 }

@@ -1,41 +1,46 @@
 package io.diagon.dsl.query;
 
+import static io.diagon.dsl.declaration.QueryParameters.FIELD;
+import static io.diagon.error.ErrorCode.PARSING;
+
 import io.diagon.dsl.GeoPoints;
-import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.Place;
+import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.query.DistanceFeatureQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.settings.TimeValues;
-import java.util.List;
-import java.util.Map;
 
 /** Parses {@code distance_feature}. The type of the field decides whether the origin is a date or a point. */
 final class DistanceFeatureQueries {
+    private static final String NO_STRING = "[<type>] <key> doesn't support values of type: <token>";
+
+    static final QueryType TYPE = QueryType.of(
+            "distance_feature",
+            "{'field': 'sold', 'origin': '2024-01-05', 'pivot': '2d'}",
+            Query.Builder::getDistanceFeatureBuilder,
+            new Members<DistanceFeatureQuery.Builder>()
+                    .required(
+                            "field",
+                            FIELD.unless(field -> !field.isString(), PARSING, NO_STRING),
+                            DistanceFeatureQuery.Builder::setField)
+                    .deferred("origin", MemberType.json("date or point"))
+                    .deferred(
+                            "pivot",
+                            MemberType.json("time or distance").unless(pivot -> !pivot.isString(), PARSING, NO_STRING))
+                    .refusing(QueryType.UNKNOWN)
+                    .then(DistanceFeatureQueries::readOrigin));
+
     private DistanceFeatureQueries() {}
 
-    static Query distanceFeature(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        Map<String, Json> members = body.members();
-        members.forEach((key, value) -> {
-            boolean isOwn = List.of("field", "origin", "pivot").contains(key);
-            if (isOwn && !key.equals("origin") && !value.isString()) {
-                throw malformed(
-                        value,
-                        key + " doesn't support values of type: " + value.kind().token());
-            }
-            if (!isOwn && !QueryParameters.readBoostOrName(key, value, query)) {
-                throw malformed(value, "unknown field [" + key + "]");
-            }
-        });
-        Json field = required(members, "field");
-        Json origin = required(members, "origin");
-        Json pivot = required(members, "pivot");
-        DistanceFeatureQuery.Builder feature = DistanceFeatureQuery.newBuilder().setField(field.text());
-        FieldType type = context.fields().type(field.text());
+    private static void readOrigin(DistanceFeatureQuery.Builder feature, Json body, Place place) {
+        Json origin = body.required("origin");
+        Json pivot = body.required("pivot");
+        FieldType type = place.context().fields().type(feature.getField());
         boolean isPoint = type == FieldType.GEO_POINT;
         boolean isDate = type == FieldType.DATE || type == FieldType.DATE_NANOS;
         if (!isPoint) {
@@ -48,7 +53,6 @@ final class DistanceFeatureQueries {
         if (!isDate) {
             read(isPoint, () -> feature.setPoint(GeoPoints.parse(origin)).setPivotMeters(GeoPoints.distance(pivot, 1)));
         }
-        return query.setDistanceFeature(feature).build();
     }
 
     /**
@@ -62,18 +66,5 @@ final class DistanceFeatureQueries {
                 throw malformed;
             }
         }
-    }
-
-    private static Json required(Map<String, Json> members, String name) {
-        Json value = members.get(name);
-        if (value == null) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Required [" + name + "]");
-        }
-        return value;
-    }
-
-    private static SearchException malformed(Json value, String problem) {
-        return new SearchException(
-                ErrorCode.PARSING, "[" + value.line() + ":" + value.column() + "] [distance_feature] " + problem);
     }
 }

@@ -1,9 +1,14 @@
 package io.diagon.dsl.query;
 
-import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
+import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
+import static io.diagon.dsl.declaration.MemberType.INTEGER;
+import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
+import static io.diagon.error.ErrorCode.PARSING;
+
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.query.ExprQuery;
 import io.diagon.protocol.query.Expression;
 import io.diagon.protocol.query.Expression.Op;
@@ -61,32 +66,32 @@ final class ExprQueries {
             List.of("right", "then"),
             List.of("else"));
 
-    private ExprQueries() {}
+    private static final QueryType LONG_FORM = QueryType.of(
+            "expr",
+            "{'expression': {'op': '>', 'left': {'field': 'price'}, 'right': {'const': 9}}}",
+            Query.Builder::getExprBuilder,
+            new Members<ExprQuery.Builder>()
+                    .required(
+                            "expression",
+                            MemberType.of("expression", node -> expression(node, 0)),
+                            ExprQuery.Builder::setExpression));
 
-    static Query expr(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        if (body.members().containsKey("expression")) {
-            body.members().forEach((key, value) -> {
-                if (!key.equals("expression") && !QueryParameters.readBoostOrName(key, value, query)) {
-                    throw QueryParameters.unsupported("expr", key, value);
-                }
-            });
-            return query.setExpr(ExprQuery.newBuilder().setExpression(expression(required(body, "expression"), 0)))
-                    .build();
-        }
-        return query.setExpr(ExprQuery.newBuilder().setExpression(expression(body, 0)))
-                .build();
-    }
+    /** The body may also be the expression itself. */
+    static final QueryType TYPE = LONG_FORM.parsedBy((body, place) -> LONG_FORM
+            .parser()
+            .accept(body.members().containsKey("expression") ? body : body.under("expression"), place));
+
+    private ExprQueries() {}
 
     private static Expression expression(Json node, int depth) {
         if (depth > MAX_DEPTH) {
-            throw node.error(ErrorCode.ILLEGAL_ARGUMENT, "[expr] is nested deeper than [" + MAX_DEPTH + "]");
+            throw node.error(ILLEGAL_ARGUMENT, "[expr] is nested deeper than [" + MAX_DEPTH + "]");
         }
         if (node.isNumber() || node.kind() == Json.Kind.BOOLEAN) {
             return constant(node);
         }
         if (!node.isObject()) {
-            throw node.error(ErrorCode.PARSING, "[expr] expects an object with [field], [const] or [op]");
+            throw node.error(PARSING, "[expr] expects an object with [field], [const] or [op]");
         }
         Map<String, Json> members = node.members();
         if (members.containsKey("op")) {
@@ -101,8 +106,7 @@ final class ExprQueries {
             return constant(required(node, "const"));
         }
         throw node.error(
-                ErrorCode.PARSING,
-                "[expr] expects an object with [field], [const] or [op] but found " + members.keySet());
+                PARSING, "[expr] expects an object with [field], [const] or [op] but found " + members.keySet());
     }
 
     private static Expression constant(Json value) {
@@ -114,7 +118,7 @@ final class ExprQueries {
             case INTEGER, DECIMAL ->
                 Expression.newBuilder().setConstant(value.asDouble()).build();
             case NULL, OBJECT, ARRAY ->
-                throw value.error(ErrorCode.PARSING, "[expr] constant must be a number, boolean or string");
+                throw value.error(PARSING, "[expr] constant must be a number, boolean or string");
         };
     }
 
@@ -122,7 +126,7 @@ final class ExprQueries {
         Json name = required(node, "op");
         Op op = OPERATORS.get(name.asText());
         if (op == null) {
-            throw name.error(ErrorCode.PARSING, "[expr] unknown operator [" + name.asText() + "]");
+            throw name.error(PARSING, "[expr] unknown operator [" + name.asText() + "]");
         }
         Expression.Builder operation = Expression.newBuilder().setOp(op);
         int known = 1;
@@ -143,7 +147,7 @@ final class ExprQueries {
         }
         if (known != node.members().size()) {
             throw node.error(
-                    ErrorCode.PARSING,
+                    PARSING,
                     "[expr] operator [" + name.asText() + "] has unknown parameters in "
                             + node.members().keySet());
         }
@@ -164,7 +168,7 @@ final class ExprQueries {
                 };
         if (operation.getOperandsCount() != expected) {
             throw name.error(
-                    ErrorCode.PARSING,
+                    PARSING,
                     "[expr] operator [" + name.asText() + "] takes [" + expected + "] operands but got ["
                             + operation.getOperandsCount() + "]");
         }
@@ -173,7 +177,7 @@ final class ExprQueries {
     private static Json required(Json node, String key) {
         Json value = node.members().get(key);
         if (value == null) {
-            throw node.error(ErrorCode.PARSING, "[expr] requires [" + key + "]");
+            throw node.error(PARSING, "[expr] requires [" + key + "]");
         }
         return value;
     }

@@ -1,171 +1,149 @@
 package io.diagon.dsl.query;
 
-import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
+import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
+import static io.diagon.dsl.declaration.MemberType.FLOAT;
+import static io.diagon.dsl.declaration.QueryParameters.ANALYZER;
+import static io.diagon.dsl.declaration.QueryParameters.BOOSTED_FIELD;
+import static io.diagon.dsl.declaration.QueryParameters.FROM_ONE;
+import static io.diagon.dsl.declaration.QueryParameters.FROM_ZERO;
+import static io.diagon.dsl.declaration.QueryParameters.FUZZINESS;
+import static io.diagon.dsl.declaration.QueryParameters.MATCH_TYPE;
+import static io.diagon.dsl.declaration.QueryParameters.MINIMUM;
+import static io.diagon.dsl.declaration.QueryParameters.OPERATOR;
+import static io.diagon.dsl.declaration.QueryParameters.REWRITE;
+import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
+import static io.diagon.error.ErrorCode.PARSING;
+
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.QueryParameters;
+import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
-import io.diagon.protocol.query.FieldAndBoost;
+import io.diagon.protocol.common.Value;
+import io.diagon.protocol.query.CombinedFieldsQuery;
 import io.diagon.protocol.query.MatchPhraseQuery;
 import io.diagon.protocol.query.MatchQuery;
 import io.diagon.protocol.query.MultiMatchQuery;
 import io.diagon.protocol.query.Query;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Parses the full-text queries {@code match}, {@code match_bool_prefix}, {@code match_phrase},
- * {@code match_phrase_prefix} and {@code multi_match}.
- */
+/** The queries that analyze a text. */
 final class FullTextQueries {
+
+    private static final String NO_TEXT = "[<type>] requires query value";
+    private static final MemberType<Value> TEXT =
+            MemberType.of("text", Json::asValue).unless(Json::isNull, ILLEGAL_ARGUMENT, "value cannot be null");
+    private static final MemberType<Boolean> MATCHES_ALL = MemberType.oneOf("none", "all")
+            .map("all"::equals)
+            .unless(
+                    value -> !value.asText().matches("(?i)none|all"),
+                    PARSING,
+                    "Unsupported zero_terms_query value [<value>]");
+
+    private static final Members<MatchQuery.Builder> OPTIONS = new Members<MatchQuery.Builder>()
+            .optional("query", TEXT, MatchQuery.Builder::setQuery)
+            .optional("operator", OPERATOR, MatchQuery.Builder::setOperator)
+            .optional("analyzer", ANALYZER, MatchQuery.Builder::setAnalyzer)
+            .optional("minimum_should_match", MINIMUM, MatchQuery.Builder::setMinimumShouldMatch)
+            .optional("fuzziness", FUZZINESS, MatchQuery.Builder::setFuzziness)
+            .optional("prefix_length", FROM_ZERO, MatchQuery.Builder::setPrefixLength)
+            .optional("max_expansions", FROM_ONE, MatchQuery.Builder::setMaxExpansions)
+            .optional("fuzzy_transpositions", BOOLEAN, MatchQuery.Builder::setFuzzyTranspositions)
+            .optional("fuzzy_rewrite", REWRITE, MatchQuery.Builder::setFuzzyRewrite)
+            .optional("zero_terms_query", MATCHES_ALL, MatchQuery.Builder::setZeroTermsAll)
+            .optional("lenient", BOOLEAN, MatchQuery.Builder::setLenient)
+            .optional(
+                    "auto_generate_synonyms_phrase_query",
+                    BOOLEAN.map(phrases -> !phrases),
+                    MatchQuery.Builder::setSynonymsMatchAllWords)
+            .optional(
+                    "cutoff_frequency",
+                    FLOAT.unless(value -> !(value.asFloat() >= 0), ILLEGAL_ARGUMENT, "[<key>] must not be negative"),
+                    MatchQuery.Builder::setCutoffFrequency);
+
+    private static final Members<MatchQuery.Builder> MATCH = OPTIONS.needs("query", ILLEGAL_ARGUMENT, NO_TEXT);
+
+    private static final Members<MatchPhraseQuery.Builder> PHRASE = new Members<MatchPhraseQuery.Builder>()
+            .optional("query", TEXT, MatchPhraseQuery.Builder::setQuery)
+            .optional("slop", FROM_ZERO, MatchPhraseQuery.Builder::setSlop)
+            .optional("analyzer", ANALYZER, MatchPhraseQuery.Builder::setAnalyzer)
+            .optional("zero_terms_query", MATCHES_ALL, MatchPhraseQuery.Builder::setZeroTermsAll)
+            .needs("query", ILLEGAL_ARGUMENT, NO_TEXT);
+
+    private static final Members<MultiMatchQuery.Builder> MULTI_MATCH = OPTIONS.within(
+                    MultiMatchQuery.Builder::getMatchBuilder)
+            .optional(
+                    "fields",
+                    BOOSTED_FIELD.list().map(QueryParameters::distinct),
+                    MultiMatchQuery.Builder::addAllFields)
+            .optional("type", MATCH_TYPE, MultiMatchQuery.Builder::setType)
+            .optional("tie_breaker", FLOAT, MultiMatchQuery.Builder::setTieBreaker)
+            .optional("slop", FROM_ZERO, MultiMatchQuery.Builder::setSlop)
+            .needs("query", PARSING, "No text specified for multi_match query")
+            .then((multi, body, _) -> complete(multi, body));
+
+    private static final Members<CombinedFieldsQuery.Builder> COMBINED_FIELDS = new Members<
+                    CombinedFieldsQuery.Builder>()
+            .required("query", MemberType.text("text"), CombinedFieldsQuery.Builder::setQuery)
+            .optional("fields", BOOSTED_FIELD.list(), CombinedFieldsQuery.Builder::addAllFields)
+            .optional("operator", OPERATOR, CombinedFieldsQuery.Builder::setOperator)
+            .optional("minimum_should_match", MINIMUM, CombinedFieldsQuery.Builder::setMinimumShouldMatch)
+            .refusing(QueryType.UNKNOWN);
+
+    private static final String WORDS = "{'title': {'query': 't1 new'}}";
+    private static final String TYPED = "{'title': {'query': 't1 ne'}}";
+    private static final String IN_FIELDS = "{'query': 't1 new', 'fields': ['title']}";
+
+    static final List<QueryType> TYPES = List.of(
+            QueryType.onField("match", WORDS, "query", FullTextQueries::match, MATCH),
+            QueryType.onField(
+                    "match_bool_prefix",
+                    TYPED,
+                    "query",
+                    (query, field) -> match(query, field).setLastTokenIsPrefix(true),
+                    MATCH.without("cutoff_frequency")),
+            QueryType.onField("match_phrase", WORDS, "query", FullTextQueries::phrase, PHRASE),
+            QueryType.onField(
+                    "match_phrase_prefix",
+                    TYPED,
+                    "query",
+                    (query, field) -> phrase(query, field).setLastTokenIsPrefix(true),
+                    PHRASE.optional("max_expansions", FROM_ONE, MatchPhraseQuery.Builder::setMaxExpansions)),
+            QueryType.of("multi_match", IN_FIELDS, Query.Builder::getMultiMatchBuilder, MULTI_MATCH),
+            QueryType.of("combined_fields", IN_FIELDS, Query.Builder::getCombinedFieldsBuilder, COMBINED_FIELDS));
+
     private FullTextQueries() {}
 
-    static Query match(Json body, QueryContext context) {
-        return match("match", body, false);
+    private static MatchQuery.Builder match(Query.Builder query, String field) {
+        return query.getMatchBuilder().setField(field);
     }
 
-    static Query matchBoolPrefix(Json body, QueryContext context) {
-        return match("match_bool_prefix", body, true);
+    private static MatchPhraseQuery.Builder phrase(Query.Builder query, String field) {
+        return query.getMatchPhraseBuilder().setField(field);
     }
 
-    private static Query match(String name, Json body, boolean lastTokenIsPrefix) {
-        Query.Builder query = Query.newBuilder();
-        FieldClause clause = FieldClause.parse(name, body, query);
-        MatchQuery.Builder match =
-                MatchQuery.newBuilder().setField(clause.field()).setLastTokenIsPrefix(lastTokenIsPrefix);
-        clause.parameters().forEach((key, value) -> {
-            if (key.equals("cutoff_frequency") && !lastTokenIsPrefix) {
-                match.setCutoffFrequency(cutoffFrequency(value));
-            } else if (!key.equals("query")
-                    && !readMatchParameter(key, value, match)
-                    && !QueryParameters.readBoostOrName(key, value, query)) {
-                throw QueryParameters.unsupported(name, key, value);
+    private static void complete(MultiMatchQuery.Builder multi, Json body) {
+        List<String> refused =
+                switch (multi.getType()) {
+                    case BOOL_PREFIX -> List.of("slop", "cutoff_frequency");
+                    case CROSS_FIELDS, PHRASE, PHRASE_PREFIX -> List.of("fuzziness");
+                    default -> List.of();
+                };
+        for (String member : refused) {
+            if (body.members().containsKey(member)) {
+                String type = multi.getType().name().toLowerCase(Locale.ROOT);
+                String subject = member.equals("fuzziness") ? "Fuzziness" : "[" + member + "]";
+                throw body.error(PARSING, subject + " not allowed for type [" + type + "]");
             }
-        });
-        if (clause.value() == null && !clause.parameters().containsKey("query")) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + name + "] requires query value");
-        }
-        return query.setMatch(match.setQuery(clause.required("query").asValue()))
-                .build();
-    }
-
-    /** Reads a parameter that match and multi_match share. Returns false for any other parameter. */
-    private static boolean readMatchParameter(String key, Json value, MatchQuery.Builder match) {
-        switch (key) {
-            case "operator" -> match.setOperator(QueryParameters.operator(value));
-            case "analyzer" -> match.setAnalyzer(value.asText());
-            case "minimum_should_match" -> match.setMinimumShouldMatch(QueryParameters.minimumShouldMatch(value));
-            case "fuzziness" -> match.setFuzziness(QueryParameters.fuzziness(value));
-            case "prefix_length" -> match.setPrefixLength(QueryParameters.nonNegative(value, "prefix_length"));
-            case "max_expansions" -> match.setMaxExpansions(QueryParameters.positive(value, "max_expansions"));
-            case "fuzzy_transpositions" -> match.setFuzzyTranspositions(value.asBoolean());
-            case "zero_terms_query" -> match.setZeroTermsAll(zeroTermsAll(value));
-            case "lenient" -> match.setLenient(value.asBoolean());
-            case "auto_generate_synonyms_phrase_query" -> match.setSynonymsMatchAllWords(!value.asBoolean());
-            case "fuzzy_rewrite" -> match.setFuzzyRewrite(QueryParameters.rewrite(value));
-            default -> {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static float cutoffFrequency(Json value) {
-        float frequency = value.asFloat();
-        if (!(frequency >= 0)) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[cutoff_frequency] must not be negative");
-        }
-        return frequency;
-    }
-
-    private static boolean zeroTermsAll(Json value) {
-        return switch (value.asText().toLowerCase(Locale.ROOT)) {
-            case "none" -> false;
-            case "all" -> true;
-            default ->
-                throw value.error(ErrorCode.PARSING, "Unsupported zero_terms_query value [" + value.asText() + "]");
-        };
-    }
-
-    static Query matchPhrase(Json body, QueryContext context) {
-        return phrase("match_phrase", body, false);
-    }
-
-    static Query matchPhrasePrefix(Json body, QueryContext context) {
-        return phrase("match_phrase_prefix", body, true);
-    }
-
-    private static Query phrase(String name, Json body, boolean prefix) {
-        Query.Builder query = Query.newBuilder();
-        FieldClause clause = FieldClause.parse(name, body, query);
-        MatchPhraseQuery.Builder phrase =
-                MatchPhraseQuery.newBuilder().setField(clause.field()).setLastTokenIsPrefix(prefix);
-        clause.parameters().forEach((key, value) -> {
-            switch (key) {
-                case "query" -> {}
-                case "slop" -> phrase.setSlop(QueryParameters.nonNegative(value, "slop"));
-                case "analyzer" -> phrase.setAnalyzer(value.asText());
-                case "zero_terms_query" -> phrase.setZeroTermsAll(zeroTermsAll(value));
-                default -> {
-                    if (prefix && key.equals("max_expansions")) {
-                        phrase.setMaxExpansions(QueryParameters.positive(value, key));
-                    } else if (!QueryParameters.readBoostOrName(key, value, query)) {
-                        throw QueryParameters.unsupported(name, key, value);
-                    }
-                }
-            }
-        });
-        if (clause.value() == null && !clause.parameters().containsKey("query")) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + name + "] requires query value");
-        }
-        return query.setMatchPhrase(phrase.setQuery(clause.required("query").asValue()))
-                .build();
-    }
-
-    static Query multiMatch(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        MultiMatchQuery.Builder multi = MultiMatchQuery.newBuilder();
-        MatchQuery.Builder match = MatchQuery.newBuilder();
-        List<FieldAndBoost> fields = new ArrayList<>();
-        Json type = body.members().get("type");
-        if (type != null && QueryParameters.multiMatchType(type) == MultiMatchQuery.Type.BOOL_PREFIX) {
-            for (String parameter : List.of("slop", "cutoff_frequency")) {
-                if (body.members().containsKey(parameter)) {
-                    throw body.error(ErrorCode.PARSING, "[" + parameter + "] not allowed for type [bool_prefix]");
-                }
-            }
-        }
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "query" -> match.setQuery(value.asValue());
-                case "fields" -> value.asList().forEach(field -> QueryParameters.addField(field, fields));
-                case "type" -> multi.setType(QueryParameters.multiMatchType(value));
-                case "tie_breaker" -> multi.setTieBreaker(value.asFloat());
-                case "cutoff_frequency" -> match.setCutoffFrequency(cutoffFrequency(value));
-                case "slop" -> multi.setSlop(QueryParameters.nonNegative(value, "slop"));
-                default -> {
-                    if (!readMatchParameter(key, value, match) && !QueryParameters.readBoostOrName(key, value, query)) {
-                        throw QueryParameters.unsupported("multi_match", key, value);
-                    }
-                }
-            }
-        });
-        if (!match.hasQuery()) {
-            throw body.error(ErrorCode.PARSING, "No text specified for multi_match query");
-        }
-        if (match.hasFuzziness()
-                && multi.getType().getNumber() >= MultiMatchQuery.Type.CROSS_FIELDS_VALUE
-                && multi.getType() != MultiMatchQuery.Type.BOOL_PREFIX) {
-            throw body.error(
-                    ErrorCode.PARSING,
-                    "Fuzziness not allowed for type [" + multi.getType().name().toLowerCase(Locale.ROOT) + "]");
         }
         if (body.find("lenient").isEmpty()) {
-            match.setLenient(fields.stream().anyMatch(field -> field.getField().equals("*")));
-            if (fields.isEmpty()) {
+            multi.getMatchBuilder()
+                    .setLenient(multi.getFieldsList().stream()
+                            .anyMatch(field -> field.getField().equals("*")));
+            if (multi.getFieldsCount() == 0) {
                 multi.getSelectionBuilder().setIsLenientWithAllFields(true);
             }
         }
-        return query.setMultiMatch(multi.addAllFields(fields).setMatch(match)).build();
     }
 }

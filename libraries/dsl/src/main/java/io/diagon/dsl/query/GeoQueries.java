@@ -1,135 +1,106 @@
 package io.diagon.dsl.query;
 
+import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
+import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
+import static io.diagon.error.ErrorCode.PARSING;
+
 import io.diagon.dsl.GeoPoints;
-import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.Place;
+import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.GeoPoint;
 import io.diagon.protocol.query.GeoQuery;
 import io.diagon.protocol.query.Query;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
-/** Parses the queries on geographic fields: {@code geo_bounding_box}, {@code geo_distance} and {@code geo_polygon}. */
+/** The queries for points in a region. The member that has the region is named after the field. */
 final class GeoQueries {
+
+    private static final Members<GeoQuery.Builder> SHARED = new Members<GeoQuery.Builder>()
+            .optional("ignore_unmapped", BOOLEAN, GeoQuery.Builder::setIgnoreUnmapped)
+            .deferred("validation_method", MemberType.text("choice", "strict", "coerce", "ignore_malformed"))
+            .others((geo, value, place) -> {
+                if (!geo.getField().isEmpty() || value.isNumber() || value.isNull()) {
+                    throw value.error(
+                            PARSING, place.describe("failed to parse [<type>] query. unexpected field [<key>]"));
+                }
+                geo.setField(place.key());
+            })
+            .check(geo -> !geo.getField().isEmpty(), PARSING, "[<type>] requires a field");
+
+    static final List<QueryType> TYPES = List.of(
+            QueryType.of(
+                    "geo_bounding_box",
+                    "{'place': {'top_left': '2,0', 'bottom_right': '0,9'}}",
+                    Query.Builder::getGeoBuilder,
+                    SHARED.withoutEffect(
+                                    "type",
+                                    MemberType.text("choice", "memory", "indexed"),
+                                    "There is one way to search.")
+                            .then(GeoQueries::box)),
+            QueryType.of(
+                    "geo_distance",
+                    "{'place': '1,5', 'distance': 400000}",
+                    Query.Builder::getGeoBuilder,
+                    SHARED.deferred("distance", MemberType.json("distance", "'900km'"))
+                            .deferred("unit", MemberType.json("unit", "'ft'"))
+                            .withoutEffect(
+                                    "distance_type", MemberType.text("choice", "arc", "plane"), "Distances are arcs.")
+                            .needs("distance", PARSING, "geo_distance requires 'distance' to be specified")
+                            .then(GeoQueries::circle)),
+            QueryType.of(
+                    "geo_polygon",
+                    "{'place': {'points': ['0,0', '9,0', '0,8']}}",
+                    Query.Builder::getGeoBuilder,
+                    SHARED.then(GeoQueries::polygon)));
+
     private GeoQueries() {}
 
-    /** The parameters that all of these queries have, and the member that is named after the field. */
-    private static final class Clause {
-        private final String type;
-        private final Json body;
-        private final Query.Builder query = Query.newBuilder();
-        private final GeoQuery.Builder geo = GeoQuery.newBuilder();
-        private @Nullable Json region;
-        private boolean coerce;
-
-        /** @param own the other parameters of the query type */
-        Clause(String type, Json body, List<String> own) {
-            this.type = type;
-            this.body = body;
-            body.members().forEach((key, value) -> {
-                switch (key) {
-                    case "ignore_unmapped" -> geo.setIgnoreUnmapped(value.asBoolean());
-                    case "validation_method" -> coerce = !value.asText().equalsIgnoreCase("strict");
-                    default -> {
-                        if (!own.contains(key) && !QueryParameters.readBoostOrName(key, value, query)) {
-                            setField(key, value);
-                        }
-                    }
-                }
-            });
-            if (region == null) {
-                throw body.error(ErrorCode.PARSING, "[" + type + "] requires a field");
-            }
-        }
-
-        private void setField(String key, Json value) {
-            if (region != null || value.isNumber() || value.isNull()) {
-                throw value.error(
-                        ErrorCode.PARSING, "failed to parse [" + type + "] query. unexpected field [" + key + "]");
-            }
-            geo.setField(key);
-            region = value;
-        }
-
-        Json region() {
-            return Objects.requireNonNull(region);
-        }
-
-        GeoPoint point(Json value) {
-            return check(GeoPoints.parse(value));
-        }
-
-        GeoPoint check(GeoPoint point) {
-            return GeoPoints.check(point, type, coerce);
-        }
-
-        GeoQuery.Ring ring(List<Json> points) {
-            GeoQuery.Ring.Builder ring = GeoQuery.Ring.newBuilder();
-            points.forEach(each -> ring.addPoints(point(each)));
-            return ring.build();
-        }
-
-        GeoQuery.Box.Builder box(double top, double left, double bottom, double right) {
-            if (top < bottom) {
-                throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "top is below bottom corner: " + top + " vs. " + bottom);
-            }
-            GeoPoint topLeft = check(GeoPoints.point(top, left));
-            GeoPoint bottomRight = check(GeoPoints.point(bottom, right));
-            return GeoQuery.Box.newBuilder()
-                    .setTop(topLeft.getLatitude())
-                    .setLeft(topLeft.getLongitude())
-                    .setBottom(bottomRight.getLatitude())
-                    .setRight(bottomRight.getLongitude());
-        }
-
-        Query build() {
-            return query.setGeo(geo).build();
-        }
-    }
-
-    static Query boundingBox(Json body, QueryContext context) {
-        Clause clause = new Clause("geo_bounding_box", body, List.of("type"));
-        Json region = clause.region();
+    private static void box(GeoQuery.Builder geo, Json body, Place place) {
+        Json region = body.required(geo.getField());
         BoundingBox box = BoundingBox.parse(region);
         if (!box.isComplete()) {
-            throw region.error(ErrorCode.ILLEGAL_ARGUMENT, "[geo_bounding_box] needs all four sides of the box");
+            throw region.error(ILLEGAL_ARGUMENT, "[geo_bounding_box] needs all four sides of the box");
         }
-        clause.geo.setBox(clause.box(box.top(), box.left(), box.bottom(), box.right()));
-        return clause.build();
+        if (box.top() < box.bottom()) {
+            throw body.error(ILLEGAL_ARGUMENT, "top is below bottom corner: " + box.top() + " vs. " + box.bottom());
+        }
+        GeoPoint topLeft = checked(GeoPoints.point(box.top(), box.left()), body, place);
+        GeoPoint bottomRight = checked(GeoPoints.point(box.bottom(), box.right()), body, place);
+        geo.getBoxBuilder()
+                .setTop(topLeft.getLatitude())
+                .setLeft(topLeft.getLongitude())
+                .setBottom(bottomRight.getLatitude())
+                .setRight(bottomRight.getLongitude());
     }
 
-    static Query distance(Json body, QueryContext context) {
-        Clause clause = new Clause("geo_distance", body, List.of("distance", "unit", "distance_type"));
-        Json distance = body.members().get("distance");
-        if (distance == null) {
-            throw body.error(ErrorCode.PARSING, "geo_distance requires 'distance' to be specified");
-        }
-        Json unit = body.members().get("unit");
-        double meters = GeoPoints.distance(distance, unit == null ? 1 : GeoPoints.unit(unit));
+    private static void circle(GeoQuery.Builder geo, Json body, Place place) {
+        Json distance = body.required("distance");
+        double meters = GeoPoints.distance(
+                distance, body.find("unit").map(GeoPoints::unit).orElse(1.0));
         if (!(meters > 0)) {
-            throw distance.error(ErrorCode.ILLEGAL_ARGUMENT, "distance must be greater than zero");
+            throw distance.error(ILLEGAL_ARGUMENT, "distance must be greater than zero");
         }
-        clause.geo.setCircle(GeoQuery.Circle.newBuilder()
-                .setCenter(clause.point(clause.region()))
-                .setRadiusMeters(meters));
-        return clause.build();
+        geo.getCircleBuilder()
+                .setCenter(checked(GeoPoints.parse(body.required(geo.getField())), body, place))
+                .setRadiusMeters(meters);
     }
 
-    static Query polygon(Json body, QueryContext context) {
-        Clause clause = new Clause("geo_polygon", body, List.of());
-        Json points = clause.region().members().get("points");
-        if (points == null || points.elements().size() < 3) {
-            throw clause.region()
-                    .error(
-                            ErrorCode.ILLEGAL_ARGUMENT,
-                            points == null || points.elements().isEmpty()
-                                    ? "no points defined for geo_polygon query"
-                                    : "too few points defined for geo_polygon query");
+    private static void polygon(GeoQuery.Builder geo, Json body, Place place) {
+        Json region = body.required(geo.getField());
+        List<Json> points = region.find("points").map(Json::elements).orElse(List.of());
+        if (points.size() < 3) {
+            throw region.error(
+                    ILLEGAL_ARGUMENT, (points.isEmpty() ? "no" : "too few") + " points defined for geo_polygon query");
         }
-        clause.geo.setPolygon(GeoQuery.Polygon.newBuilder().setOuter(clause.ring(points.elements())));
-        return clause.build();
+        GeoQuery.Ring.Builder ring = geo.getPolygonBuilder().getOuterBuilder();
+        points.forEach(point -> ring.addPoints(checked(GeoPoints.parse(point), body, place)));
+    }
+
+    private static GeoPoint checked(GeoPoint point, Json body, Place place) {
+        String method = body.find("validation_method").map(Json::asText).orElse("strict");
+        return GeoPoints.check(point, place.type(), !method.equalsIgnoreCase("strict"));
     }
 }

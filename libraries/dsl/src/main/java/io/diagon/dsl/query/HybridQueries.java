@@ -1,10 +1,16 @@
 package io.diagon.dsl.query;
 
+import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
+import static io.diagon.error.ErrorCode.PARSING;
+
 import io.diagon.dsl.Queries;
 import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.Place;
+import io.diagon.dsl.declaration.QueryParameters;
+import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Query;
@@ -30,19 +36,37 @@ public final class HybridQueries {
     private static final int MAX_QUERIES = 5;
     private static final int DEFAULT_RANK_CONSTANT = 60;
 
+    private static final Members<Query.Builder> MEMBERS = new Members<Query.Builder>()
+            .deferred("_name", MemberType.json("text"))
+            .deferred("queries", MemberType.json("queries"))
+            .deferred("filter", MemberType.json("query", "{'term': {'stock': 1}}"))
+            .deferred("pagination_depth", MemberType.json("integer from 1", "50"))
+            .deferred("normalization", MemberType.json("object", "{'technique': 'min_max'}"))
+            .deferred("combination", MemberType.json("object", "{'technique': 'arithmetic_mean'}"))
+            .then(HybridQueries::read);
+
+    /** It has no {@code boost}. */
+    static final QueryType TYPE = new QueryType(
+            "hybrid",
+            "{'queries': [{'match': {'title': 't1'}}, {'knn': {'vector': {'vector': [1, 2], 'k': 3}}}]}",
+            MEMBERS.all(),
+            false,
+            (body, place) -> MEMBERS.read(place.query(), body, place));
+
     private HybridQueries() {}
 
-    static Query hybrid(Json body, QueryContext context) {
+    private static void read(Query.Builder hybrid, Json body, Place place) {
+        QueryContext context = place.context();
         if (context.isWithinQuery()) {
             throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+                    ILLEGAL_ARGUMENT,
                     "hybrid query must be a top level query and cannot be wrapped into other queries");
         }
-        body.allowOnly("hybrid", "queries", "filter", "pagination_depth", "normalization", "combination", "_name");
+
         List<Json> queries = body.required("queries").elements();
         if (queries.isEmpty() || queries.size() > MAX_QUERIES) {
             throw body.error(
-                    ErrorCode.PARSING,
+                    PARSING,
                     "[hybrid] requires between 1 and " + MAX_QUERIES + " [queries], got [" + queries.size() + "]");
         }
         Optional<Query> filter = body.find("filter").map(json -> QueryParser.parseNested(json, context));
@@ -51,10 +75,7 @@ public final class HybridQueries {
             Query query = QueryParser.parseNested(withDefaultK(json), context);
             union.addShould(filter.map(each -> filtered(query, each)).orElse(query));
         }
-        return Query.newBuilder()
-                .setName(body.find("_name").map(Json::asText).orElse(""))
-                .setBool(union)
-                .build();
+        hybrid.setName(body.find("_name").map(Json::asText).orElse("")).setBool(union);
     }
 
     /** Ten hits are too few to normalize by. With {@link #DEFAULT_DEPTH} of them, nDCG@10 on CACM is a tenth higher. */
@@ -125,7 +146,7 @@ public final class HybridQueries {
                     .sum();
             if (!(Math.abs(sum - 1) <= 0.01) || fusion.getWeightsList().stream().anyMatch(weight -> weight < 0)) {
                 throw weights.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
+                        ILLEGAL_ARGUMENT,
                         "weights must be in the range [0.0 ... 1.0] and their sum must be 1.0, got "
                                 + fusion.getWeightsList());
             }
@@ -136,7 +157,7 @@ public final class HybridQueries {
     private static Json object(Json owner, String name, String... members) {
         Json object = owner.find(name).orElse(Json.EMPTY_OBJECT);
         if (!object.isObject()) {
-            throw object.error(ErrorCode.PARSING, "[" + name + "] must be an object");
+            throw object.error(PARSING, "[" + name + "] must be an object");
         }
         object.allowOnly(name, members);
         return object;
@@ -149,8 +170,7 @@ public final class HybridQueries {
             case "z_score" -> Normalization.Z_SCORE;
             default ->
                 throw name.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "provided normalization technique is not supported [" + name.asText() + "]");
+                        ILLEGAL_ARGUMENT, "provided normalization technique is not supported [" + name.asText() + "]");
         };
     }
 
@@ -160,8 +180,7 @@ public final class HybridQueries {
                 Combination.valueOf(name.asText().toUpperCase(Locale.ROOT));
             default ->
                 throw name.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "provided combination technique is not supported [" + name.asText() + "]");
+                        ILLEGAL_ARGUMENT, "provided combination technique is not supported [" + name.asText() + "]");
         };
     }
 
@@ -193,6 +212,6 @@ public final class HybridQueries {
     }
 
     private static SearchException invalid(String reason) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
+        return new SearchException(ILLEGAL_ARGUMENT, reason);
     }
 }

@@ -1,271 +1,186 @@
 package io.diagon.dsl.query;
 
-import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
+import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
+import static io.diagon.dsl.declaration.MemberType.INTEGER;
+import static io.diagon.dsl.declaration.QueryParameters.ANALYZER;
+import static io.diagon.dsl.declaration.QueryParameters.FIELD;
+import static io.diagon.dsl.declaration.QueryParameters.FROM_ZERO;
+import static io.diagon.dsl.declaration.QueryParameters.FUZZINESS;
+import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
+import static io.diagon.error.ErrorCode.PARSING;
+
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.Place;
+import io.diagon.dsl.declaration.QueryParameters;
+import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
-import io.diagon.protocol.query.IntervalsQuery;
 import io.diagon.protocol.query.IntervalsRule;
-import io.diagon.protocol.query.Query;
+import io.diagon.protocol.query.IntervalsRule.AllOf;
+import io.diagon.protocol.query.IntervalsRule.AnyOf;
+import io.diagon.protocol.query.IntervalsRule.Filter;
+import io.diagon.protocol.query.IntervalsRule.Fuzzy;
+import io.diagon.protocol.query.IntervalsRule.Match;
+import io.diagon.protocol.query.IntervalsRule.Mode;
+import io.diagon.protocol.query.IntervalsRule.Prefix;
+import io.diagon.protocol.query.IntervalsRule.Regexp;
+import io.diagon.protocol.query.IntervalsRule.Wildcard;
 import io.diagon.protocol.script.Script;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/** Parses the {@code intervals} query. */
+/** The {@code intervals} query and its rules. */
 final class IntervalsQueries {
+
+    private static final MemberType<String> TEXT = MemberType.text("text")
+            .unless(value -> !value.isString(), PARSING, "[<type>] <key> doesn't support values of type: <token>");
+    private static final MemberType<Integer> EXPANSIONS = INTEGER.map(count -> Math.max(count, 0));
+    private static final MemberType<List<IntervalsRule>> INNER =
+            new MemberType<>("rule", List.of(), IntervalsQueries::innerRule).list();
+    private static final MemberType<Mode> MODE =
+            MemberType.constant(Mode.values(), "", ILLEGAL_ARGUMENT, "no mode can be parsed from ordinal %s");
+    private static final MemberType<Filter.Type> FILTER_TYPE =
+            MemberType.constant(Filter.Type.values(), "", ILLEGAL_ARGUMENT, "Unknown filter type [%s]");
+
+    private static final Members<IntervalsRule.Builder> FILTERED = new Members<IntervalsRule.Builder>()
+            .optional(
+                    "filter",
+                    new MemberType<Filter>("filter", List.of(), IntervalsQueries::filter),
+                    IntervalsRule.Builder::setFilter);
+    private static final Members<IntervalsRule.Builder> IN_FIELD =
+            new Members<IntervalsRule.Builder>().optional("use_field", FIELD, IntervalsRule.Builder::setUseField);
+
+    private static final Members<Match.Builder> MATCH = ordered(Match.Builder::setMode)
+            .required("query", TEXT, Match.Builder::setQuery)
+            .optional("max_gaps", INTEGER, Match.Builder::setMaxGaps)
+            .optional("analyzer", ANALYZER, Match.Builder::setAnalyzer);
+
+    private static final Members<AllOf.Builder> ALL_OF = ordered(AllOf.Builder::setMode)
+            .required("intervals", INNER, AllOf.Builder::addAllIntervals)
+            .optional("max_gaps", INTEGER, AllOf.Builder::setMaxGaps);
+
+    private static final Members<AnyOf.Builder> ANY_OF =
+            new Members<AnyOf.Builder>().required("intervals", INNER, AnyOf.Builder::addAllIntervals);
+
+    private static final Members<Prefix.Builder> PREFIX = new Members<Prefix.Builder>()
+            .required("prefix", TEXT, Prefix.Builder::setPrefix)
+            .optional("analyzer", ANALYZER, Prefix.Builder::setAnalyzer);
+
+    private static final Members<Wildcard.Builder> WILDCARD = new Members<Wildcard.Builder>()
+            .required("pattern", TEXT, Wildcard.Builder::setPattern)
+            .optional("analyzer", ANALYZER, Wildcard.Builder::setAnalyzer)
+            .optional("max_expansions", EXPANSIONS, Wildcard.Builder::setMaxExpansions);
+
+    private static final Members<Regexp.Builder> REGEXP = new Members<Regexp.Builder>()
+            .required("pattern", TEXT, Regexp.Builder::setPattern)
+            .optional("flags", MemberType.text("flags"), Regexp.Builder::setFlags)
+            .deferred("flags_value", INTEGER)
+            .optional("max_expansions", EXPANSIONS, Regexp.Builder::setMaxExpansions)
+            .optional("case_insensitive", BOOLEAN, Regexp.Builder::setCaseInsensitive)
+            .then((regexp, body, _) -> body.find("flags_value")
+                    .ifPresent(bits -> regexp.setFlags(TermLevelQueries.regexpFlags(bits.asInt()))));
+
+    private static final Members<Fuzzy.Builder> FUZZY = new Members<Fuzzy.Builder>()
+            .required("term", TEXT, Fuzzy.Builder::setTerm)
+            .optional("prefix_length", FROM_ZERO, Fuzzy.Builder::setPrefixLength)
+            .optional("transpositions", BOOLEAN, Fuzzy.Builder::setTranspositions)
+            .optional("fuzziness", FUZZINESS, Fuzzy.Builder::setFuzziness)
+            .optional("analyzer", ANALYZER, Fuzzy.Builder::setAnalyzer);
+
+    private static final Members<IntervalsRule.Builder> RULES = rule(
+                    "match", each -> each.getMatchBuilder().setMaxGaps(-1), MATCH, FILTERED.with(IN_FIELD))
+            .with(rule("all_of", each -> each.getAllOfBuilder().setMaxGaps(-1), ALL_OF, FILTERED))
+            .with(rule("any_of", IntervalsRule.Builder::getAnyOfBuilder, ANY_OF, FILTERED))
+            .with(rule("prefix", IntervalsRule.Builder::getPrefixBuilder, PREFIX, IN_FIELD))
+            .with(rule("wildcard", IntervalsRule.Builder::getWildcardBuilder, WILDCARD, IN_FIELD))
+            .with(rule("regexp", IntervalsRule.Builder::getRegexpBuilder, REGEXP, IN_FIELD))
+            .with(rule(
+                    "fuzzy",
+                    each -> each.getFuzzyBuilder().setTranspositions(true).setFuzziness(QueryParameters.FUZZINESS_AUTO),
+                    FUZZY,
+                    IN_FIELD))
+            .refusing(
+                    "Unknown interval type [<key>], expecting one of [match, any_of, all_of, prefix, wildcard, regexp]");
+
+    static final QueryType TYPE = QueryType.onField(
+            "intervals",
+            "{'title': {'match': {'query': 'new t1', 'max_gaps': 1}}}",
+            "",
+            (query, field) -> query.getIntervalsBuilder().setField(field).getRuleBuilder(),
+            RULES.then((_, body, _) -> requireOneRule(body)));
+
     private IntervalsQueries() {}
 
-    static Query intervals(Json body, QueryContext context) {
-        if (body.members().size() != 1) {
-            throw body.error(
-                    ErrorCode.PARSING,
-                    body.members().isEmpty()
-                            ? "Expected [FIELD_NAME] but got [END_OBJECT]"
-                            : "Expected [END_OBJECT] but got [FIELD_NAME]");
-        }
-        Map.Entry<String, Json> field = body.members().entrySet().iterator().next();
-        Query.Builder query = Query.newBuilder();
-        IntervalsQuery.Builder intervals = IntervalsQuery.newBuilder().setField(field.getKey());
-        String found = null;
-        for (Map.Entry<String, Json> member : object(field.getValue()).members().entrySet()) {
-            if (QueryParameters.readBoostOrName(member.getKey(), member.getValue(), query)) {
-                continue;
-            }
-            if (found != null) {
-                throw member.getValue()
-                        .error(
-                                ErrorCode.PARSING,
-                                "Only one interval rule can be specified, found [" + found + "] and [" + member.getKey()
-                                        + "]");
-            }
-            found = member.getKey();
-            intervals.setRule(rule(found, member.getValue(), context));
-        }
-        if (found == null) {
-            throw body.error(ErrorCode.PARSING, "Missing intervals from interval query definition");
-        }
-        return query.setIntervals(intervals).build();
+    /** @param shared the members that the rule has in common with others */
+    private static <B> Members<IntervalsRule.Builder> rule(
+            String name,
+            Function<IntervalsRule.Builder, B> start,
+            Members<B> own,
+            Members<IntervalsRule.Builder> shared) {
+        record Builders<T>(IntervalsRule.Builder rule, T own) {}
+        Members<Builders<B>> members = own.<Builders<B>>within(Builders::own).with(shared.within(Builders::rule));
+        String names = members.all().stream().map(Members.Member::name).collect(Collectors.joining("`, `"));
+        return new Members<IntervalsRule.Builder>()
+                .optional(
+                        name,
+                        MemberType.json("rule with `" + names + "`"),
+                        (rule, body, place) -> members.read(
+                                new Builders<>(rule, start.apply(rule)),
+                                body,
+                                new Place(name, place.owner(), place.context())));
     }
 
-    private static Json object(Json value) {
-        if (!value.isObject()) {
-            throw value.error(
-                    ErrorCode.PARSING,
-                    "Expected [START_OBJECT] but got [" + value.kind().token() + "]");
+    /** The older member {@code ordered} overrides {@code mode}. */
+    private static <B> Members<B> ordered(BiConsumer<B, Mode> setter) {
+        return new Members<B>()
+                .deferred(
+                        "mode",
+                        MemberType.json(MODE.description(), MODE.examples().toArray(String[]::new)))
+                .deferred("ordered", BOOLEAN)
+                .then((rule, body, place) -> body.find("ordered")
+                        .map(ordered -> ordered.asBoolean() ? Mode.ORDERED : Mode.UNORDERED)
+                        .or(() -> body.find("mode").map(mode -> MODE.reader().apply(mode, place)))
+                        .ifPresent(mode -> setter.accept(rule, mode)));
+    }
+
+    private static void requireOneRule(Json body) {
+        List<String> names = body.members().keySet().stream().filter(RULES::has).toList();
+        if (names.size() != 1) {
+            throw body.error(
+                    PARSING,
+                    names.isEmpty()
+                            ? "Missing intervals from interval query definition"
+                            : "Only one interval rule can be specified, found [" + String.join("] and [", names) + "]");
         }
-        return value;
     }
 
     /** Parses an object whose only key is the name of a rule. */
-    private static IntervalsRule innerRule(Json body, QueryContext context) {
-        if (object(body).members().size() != 1) {
-            throw body.error(
-                    ErrorCode.PARSING,
-                    body.members().isEmpty()
-                            ? "Expected [FIELD_NAME] but got [END_OBJECT]"
-                            : "Expected [END_OBJECT] but got [FIELD_NAME]");
-        }
-        Map.Entry<String, Json> rule = body.members().entrySet().iterator().next();
-        context.enterQuery(body);
+    private static IntervalsRule innerRule(Json body, Place place) {
+        place.context().enterQuery(body);
         try {
-            return rule(rule.getKey(), rule.getValue(), context);
+            IntervalsRule.Builder rule = IntervalsRule.newBuilder();
+            RULES.read(rule, body, place);
+            requireOneRule(body);
+            return rule.build();
         } finally {
-            context.leaveQuery();
+            place.context().leaveQuery();
         }
     }
 
-    private static IntervalsRule rule(String name, Json body, QueryContext context) {
-        IntervalsRule.Builder rule = IntervalsRule.newBuilder();
-        switch (name) {
-            case "match" -> match(body, rule, context);
-            case "all_of" -> allOf(body, rule, context);
-            case "any_of" -> anyOf(body, rule, context);
-            case "prefix" -> prefix(body, rule);
-            case "wildcard" -> wildcard(body, rule);
-            case "regexp" -> regexp(body, rule);
-            case "fuzzy" -> fuzzy(body, rule);
-            default ->
-                throw body.error(
-                        ErrorCode.PARSING,
-                        "Unknown interval type [" + name
-                                + "], expecting one of [match, any_of, all_of, prefix, wildcard, regexp]");
+    private static Filter filter(Json body, Place place) {
+        if (body.members().size() != 1) {
+            throw body.error(PARSING, "[filter] must have one rule");
         }
-        return rule.build();
-    }
-
-    private static void match(Json body, IntervalsRule.Builder rule, QueryContext context) {
-        IntervalsRule.Match.Builder match = rule.getMatchBuilder().setMaxGaps(-1);
-        members("match", "query", body).forEach((key, value) -> {
-            switch (key) {
-                case "query" -> match.setQuery(string("match", key, value));
-                case "max_gaps" -> match.setMaxGaps(value.asInt());
-                case "ordered", "mode" -> match.setMode(mode(body));
-                case "analyzer" -> match.setAnalyzer(value.asText());
-                case "filter" -> rule.setFilter(filter(value, context));
-                case "use_field" -> rule.setUseField(value.asText());
-                default -> throw unknown("match", key, value);
-            }
-        });
-    }
-
-    private static void allOf(Json body, IntervalsRule.Builder rule, QueryContext context) {
-        IntervalsRule.AllOf.Builder allOf = rule.getAllOfBuilder().setMaxGaps(-1);
-        members("all_of", "intervals", body).forEach((key, value) -> {
-            switch (key) {
-                case "intervals" -> allOf.addAllIntervals(innerRules(value, context));
-                case "max_gaps" -> allOf.setMaxGaps(value.asInt());
-                case "ordered", "mode" -> allOf.setMode(mode(body));
-                case "filter" -> rule.setFilter(filter(value, context));
-                default -> throw unknown("all_of", key, value);
-            }
-        });
-    }
-
-    private static void anyOf(Json body, IntervalsRule.Builder rule, QueryContext context) {
-        IntervalsRule.AnyOf.Builder anyOf = rule.getAnyOfBuilder();
-        members("any_of", "intervals", body).forEach((key, value) -> {
-            switch (key) {
-                case "intervals" -> anyOf.addAllIntervals(innerRules(value, context));
-                case "filter" -> rule.setFilter(filter(value, context));
-                default -> throw unknown("any_of", key, value);
-            }
-        });
-    }
-
-    private static void prefix(Json body, IntervalsRule.Builder rule) {
-        IntervalsRule.Prefix.Builder prefix = rule.getPrefixBuilder();
-        members("prefix", "prefix", body).forEach((key, value) -> {
-            switch (key) {
-                case "prefix" -> prefix.setPrefix(string("prefix", key, value));
-                case "analyzer" -> prefix.setAnalyzer(value.asText());
-                case "use_field" -> rule.setUseField(value.asText());
-                default -> throw unknown("prefix", key, value);
-            }
-        });
-    }
-
-    private static void wildcard(Json body, IntervalsRule.Builder rule) {
-        IntervalsRule.Wildcard.Builder wildcard = rule.getWildcardBuilder();
-        members("wildcard", "pattern", body).forEach((key, value) -> {
-            switch (key) {
-                case "pattern" -> wildcard.setPattern(string("wildcard", key, value));
-                case "analyzer" -> wildcard.setAnalyzer(value.asText());
-                case "max_expansions" -> wildcard.setMaxExpansions(Math.max(value.asInt(), 0));
-                case "use_field" -> rule.setUseField(value.asText());
-                default -> throw unknown("wildcard", key, value);
-            }
-        });
-    }
-
-    private static void regexp(Json body, IntervalsRule.Builder rule) {
-        IntervalsRule.Regexp.Builder regexp = rule.getRegexpBuilder();
-        members("regexp", "pattern", body).forEach((key, value) -> {
-            switch (key) {
-                case "pattern" -> regexp.setPattern(string("regexp", key, value));
-                case "flags" -> {
-                    if (!body.members().containsKey("flags_value")) {
-                        regexp.setFlags(value.asText());
-                    }
-                }
-                case "flags_value" -> regexp.setFlags(TermLevelQueries.regexpFlags(value.asInt()));
-                case "max_expansions" -> regexp.setMaxExpansions(Math.max(value.asInt(), 0));
-                case "case_insensitive" -> regexp.setCaseInsensitive(value.asBoolean());
-                case "use_field" -> rule.setUseField(value.asText());
-                default -> throw unknown("regexp", key, value);
-            }
-        });
-    }
-
-    private static void fuzzy(Json body, IntervalsRule.Builder rule) {
-        IntervalsRule.Fuzzy.Builder fuzzy =
-                rule.getFuzzyBuilder().setTranspositions(true).setFuzziness(QueryParameters.FUZZINESS_AUTO);
-        members("fuzzy", "term", body).forEach((key, value) -> {
-            switch (key) {
-                case "term" -> fuzzy.setTerm(string("fuzzy", key, value));
-                case "prefix_length" -> fuzzy.setPrefixLength(QueryParameters.nonNegative(value, key));
-                case "transpositions" -> fuzzy.setTranspositions(value.asBoolean());
-                case "fuzziness" -> fuzzy.setFuzziness(QueryParameters.fuzziness(value));
-                case "analyzer" -> fuzzy.setAnalyzer(value.asText());
-                case "use_field" -> rule.setUseField(value.asText());
-                default -> throw unknown("fuzzy", key, value);
-            }
-        });
-    }
-
-    private static IntervalsRule.Filter filter(Json body, QueryContext context) {
-        if (object(body).members().size() != 1) {
-            throw body.error(ErrorCode.PARSING, "[filter] must have one rule");
-        }
-        Map.Entry<String, Json> filter = body.members().entrySet().iterator().next();
-        if (filter.getKey().equals("script")) {
-            return IntervalsRule.Filter.newBuilder()
-                    .setScript(context.script(filter.getValue(), Script.Context.INTERVAL))
+        String name = body.members().keySet().iterator().next();
+        Filter.Builder filter = Filter.newBuilder();
+        if (name.equals("script")) {
+            return filter.setScript(place.context().script(body.required(name), Script.Context.INTERVAL))
                     .build();
         }
-        IntervalsRule.Filter.Type type =
-                switch (filter.getKey().toLowerCase(Locale.ROOT)) {
-                    case "after" -> IntervalsRule.Filter.Type.AFTER;
-                    case "before" -> IntervalsRule.Filter.Type.BEFORE;
-                    case "contained_by" -> IntervalsRule.Filter.Type.CONTAINED_BY;
-                    case "containing" -> IntervalsRule.Filter.Type.CONTAINING;
-                    case "not_contained_by" -> IntervalsRule.Filter.Type.NOT_CONTAINED_BY;
-                    case "not_containing" -> IntervalsRule.Filter.Type.NOT_CONTAINING;
-                    case "not_overlapping" -> IntervalsRule.Filter.Type.NOT_OVERLAPPING;
-                    case "overlapping" -> IntervalsRule.Filter.Type.OVERLAPPING;
-                    default ->
-                        throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "Unknown filter type [" + filter.getKey() + "]");
-                };
-        return IntervalsRule.Filter.newBuilder()
-                .setType(type)
-                .setRule(innerRule(filter.getValue(), context))
+        return filter.setType(FILTER_TYPE.reader().apply(Json.scalar(Json.Kind.STRING, name), place))
+                .setRule(innerRule(body.required(name), place))
                 .build();
-    }
-
-    private static List<IntervalsRule> innerRules(Json value, QueryContext context) {
-        return value.asList().stream().map(rule -> innerRule(rule, context)).toList();
-    }
-
-    /** The order of a rule. The older parameter {@code ordered} comes before {@code mode}. */
-    private static IntervalsRule.Mode mode(Json body) {
-        Json ordered = body.members().get("ordered");
-        if (ordered != null) {
-            return ordered.asBoolean() ? IntervalsRule.Mode.ORDERED : IntervalsRule.Mode.UNORDERED;
-        }
-        Json mode = body.members().get("mode");
-        String name = mode == null ? "unordered" : mode.asText().toLowerCase(Locale.ROOT);
-        return switch (name) {
-            case "ordered" -> IntervalsRule.Mode.ORDERED;
-            case "unordered" -> IntervalsRule.Mode.UNORDERED;
-            case "unordered_no_overlap" -> IntervalsRule.Mode.UNORDERED_NO_OVERLAP;
-            default -> throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "no mode can be parsed from ordinal " + name);
-        };
-    }
-
-    private static Map<String, Json> members(String rule, String required, Json body) {
-        if (!body.isObject()) {
-            throw body.error(
-                    ErrorCode.PARSING,
-                    "[" + rule + "] Expected START_OBJECT but was: "
-                            + body.kind().token());
-        }
-        if (!body.members().containsKey(required)) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "Required [" + required + "]");
-        }
-        return body.members();
-    }
-
-    private static String string(String rule, String key, Json value) {
-        if (!value.isString()) {
-            throw value.error(
-                    ErrorCode.PARSING,
-                    "[" + rule + "] " + key + " doesn't support values of type: "
-                            + value.kind().token());
-        }
-        return value.asText();
-    }
-
-    private static RuntimeException unknown(String rule, String key, Json value) {
-        return value.error(ErrorCode.PARSING, "[" + rule + "] unknown field [" + key + "]");
     }
 }

@@ -1,9 +1,21 @@
 package io.diagon.dsl.query;
 
+import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
+import static io.diagon.dsl.declaration.MemberType.FLOAT;
+import static io.diagon.dsl.declaration.MemberType.INTEGER;
+import static io.diagon.dsl.declaration.QueryParameters.ANALYZER;
+import static io.diagon.dsl.declaration.QueryParameters.FIELD;
+import static io.diagon.dsl.declaration.QueryParameters.MINIMUM;
+import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
+import static io.diagon.error.ErrorCode.PARSING;
+
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.IndexedDocuments;
 import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.Place;
+import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -19,74 +31,80 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses {@code more_like_this}, and reads the documents that it names. */
 final class MoreLikeThisQueries {
+    /** A negative limit has the effect of 0. */
+    private static final MemberType<Integer> LIMIT = INTEGER.like("3").map(limit -> Math.max(0, limit));
+
+    private static final MemberType<Json> ITEMS = MemberType.json("texts or documents", "'new'", "[{'_id': '2'}]");
+
+    private static final Members<MoreLikeThisQuery.Builder> MEMBERS = new Members<MoreLikeThisQuery.Builder>()
+            .deferred("like", ITEMS)
+            .optional(
+                    "unlike",
+                    ITEMS,
+                    (more, items, place) -> read(
+                            items, more::addUnlikeTexts, more::addUnlikeDocuments, new ArrayList<>(), place.context()))
+            .optional(
+                    "fields",
+                    FIELD.list()
+                            .unless(
+                                    fields -> fields.asList().isEmpty(),
+                                    PARSING,
+                                    "more_like_this requires 'fields' to be non-empty"),
+                    MoreLikeThisQuery.Builder::addAllFields)
+            .optional("stop_words", MemberType.text("word", "new").list(), MoreLikeThisQuery.Builder::addAllStopWords)
+            .optional("analyzer", ANALYZER, MoreLikeThisQuery.Builder::setAnalyzer)
+            .optional("minimum_should_match", MINIMUM, MoreLikeThisQuery.Builder::setMinimumShouldMatch)
+            .optional("boost_terms", FLOAT, MoreLikeThisQuery.Builder::setBoostTerms)
+            .optional(
+                    "fail_on_unsupported_field",
+                    BOOLEAN.map(fails -> !fails),
+                    MoreLikeThisQuery.Builder::setIgnoreUnsupportedFields)
+            .optional(
+                    "max_query_terms",
+                    INTEGER.unless(
+                            terms -> terms.asInt() <= 0,
+                            ILLEGAL_ARGUMENT,
+                            "requires 'maxQueryTerms' to be greater than 0"),
+                    MoreLikeThisQuery.Builder::setMaxQueryTerms)
+            .optional("min_term_freq", LIMIT, MoreLikeThisQuery.Builder::setMinTermFreq)
+            .optional("min_doc_freq", LIMIT, MoreLikeThisQuery.Builder::setMinDocFreq)
+            .optional("max_doc_freq", LIMIT, MoreLikeThisQuery.Builder::setMaxDocFreq)
+            .optional("min_word_length", LIMIT, MoreLikeThisQuery.Builder::setMinWordLength)
+            .optional("max_word_length", LIMIT, MoreLikeThisQuery.Builder::setMaxWordLength)
+            .deferred("include", BOOLEAN)
+            .refusing("[mlt] query does not support [<key>]")
+            .then(MoreLikeThisQueries::readLiked);
+
+    static final QueryType TYPE = QueryType.of(
+            "more_like_this",
+            "{'fields': ['title'], 'like': 't1 new', 'min_term_freq': 1}",
+            query -> query.getMoreLikeThisBuilder()
+                    .setMaxQueryTerms(25)
+                    .setMinTermFreq(2)
+                    .setMinDocFreq(5)
+                    .setMaxDocFreq(Integer.MAX_VALUE)
+                    .setMinimumShouldMatch("30%"),
+            MEMBERS);
+
     private MoreLikeThisQueries() {}
 
-    static Query moreLikeThis(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        MoreLikeThisQuery.Builder more = MoreLikeThisQuery.newBuilder()
-                .setMaxQueryTerms(25)
-                .setMinTermFreq(2)
-                .setMinDocFreq(5)
-                .setMaxDocFreq(Integer.MAX_VALUE)
-                .setMinimumShouldMatch("30%");
-        List<String> liked = new ArrayList<>();
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "like" -> read(value, more::addLikeTexts, more::addLikeDocuments, liked, context);
-                case "unlike" ->
-                    read(value, more::addUnlikeTexts, more::addUnlikeDocuments, new ArrayList<>(), context);
-                case "fields" -> value.asTexts().forEach(more::addFields);
-                case "stop_words" -> value.asTexts().forEach(more::addStopWords);
-                case "analyzer" -> more.setAnalyzer(value.asText());
-                case "minimum_should_match" -> more.setMinimumShouldMatch(QueryParameters.minimumShouldMatch(value));
-                case "boost_terms" -> more.setBoostTerms(value.asFloat());
-                case "fail_on_unsupported_field" -> more.setIgnoreUnsupportedFields(!value.asBoolean());
-                case "max_query_terms" -> more.setMaxQueryTerms(maxQueryTerms(value));
-                case "min_term_freq" -> more.setMinTermFreq(limit(value));
-                case "min_doc_freq" -> more.setMinDocFreq(limit(value));
-                case "max_doc_freq" -> more.setMaxDocFreq(limit(value));
-                case "min_word_length" -> more.setMinWordLength(limit(value));
-                case "max_word_length" -> more.setMaxWordLength(limit(value));
-                case "include" -> value.asBoolean();
-                default -> {
-                    if (!QueryParameters.readBoostOrName(key, value, query)) {
-                        throw value.error(ErrorCode.PARSING, "[mlt] query does not support [" + key + "]");
-                    }
-                }
-            }
-        });
+    private static void readLiked(MoreLikeThisQuery.Builder more, Json body, Place place) {
         Json like = body.members().get("like");
         if (like == null || like.asList().isEmpty()) {
-            throw body.error(ErrorCode.PARSING, "more_like_this requires 'like' to be specified");
+            throw body.error(PARSING, "more_like_this requires 'like' to be specified");
         }
-        if (body.members().containsKey("fields") && more.getFieldsCount() == 0) {
-            throw body.error(ErrorCode.PARSING, "more_like_this requires 'fields' to be non-empty");
-        }
+        List<String> liked = new ArrayList<>();
+        read(like, more::addLikeTexts, more::addLikeDocuments, liked, place.context());
         if (like.asList().stream().noneMatch(Json::isObject)) {
             more.clearUnlikeDocuments(); // OpenSearch ignores them if all liked items are texts
         }
-        Json include = body.members().get("include");
-        if (liked.isEmpty() || (include != null && include.asBoolean())) {
-            return query.setMoreLikeThis(more).build();
+        if (!liked.isEmpty() && !body.flag("include", false)) {
+            place.query()
+                    .setBool(BoolQuery.newBuilder()
+                            .addShould(Query.newBuilder().setMoreLikeThis(more))
+                            .addMustNot(Query.newBuilder()
+                                    .setIds(IdsQuery.newBuilder().addAllIds(liked))));
         }
-        return query.setBool(BoolQuery.newBuilder()
-                        .addShould(Query.newBuilder().setMoreLikeThis(more))
-                        .addMustNot(
-                                Query.newBuilder().setIds(IdsQuery.newBuilder().addAllIds(liked))))
-                .build();
-    }
-
-    private static int maxQueryTerms(Json value) {
-        int terms = value.asInt();
-        if (terms <= 0) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "requires 'maxQueryTerms' to be greater than 0");
-        }
-        return terms;
-    }
-
-    /** A negative limit has the effect of 0. */
-    private static int limit(Json value) {
-        return Math.max(0, value.asInt());
     }
 
     /** @param ids gets the ids of the documents that are read */
@@ -104,8 +122,7 @@ final class MoreLikeThisQueries {
                 }
             } else if (item.isArray() || item.isNull()) {
                 throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Content of 'like' parameter should either be a string or an object");
+                        ILLEGAL_ARGUMENT, "Content of 'like' parameter should either be a string or an object");
             } else {
                 texts.accept(item.asText());
             }
@@ -165,7 +182,7 @@ final class MoreLikeThisQueries {
         }
 
         private static SearchException malformed(String problem) {
-            return new SearchException(ErrorCode.PARSING, "failed to parse More Like This item. " + problem);
+            return new SearchException(PARSING, "failed to parse More Like This item. " + problem);
         }
 
         /**
@@ -175,7 +192,7 @@ final class MoreLikeThisQueries {
         void read(QueryContext context, Consumer<Document> documents) {
             if (!context.state().known()) {
                 throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
+                        ILLEGAL_ARGUMENT,
                         "a stored [more_like_this] query can not refer to a document; give it as [doc] [" + id + "]");
             }
             List<String> indices = index.isEmpty() ? context.documents().searchedIndices() : List.of(index);

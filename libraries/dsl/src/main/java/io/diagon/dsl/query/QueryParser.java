@@ -2,94 +2,71 @@ package io.diagon.dsl.query;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.ClosestName;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.querystring.QueryStringQueries;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.protocol.query.MatchAllQuery;
-import io.diagon.protocol.query.MatchNoneQuery;
 import io.diagon.protocol.query.Query;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Parses a query: an object whose only key is the query type. A new query type starts here. It also needs a
- * message in query.proto, its scorer in the engine's query/compiler.cpp and the in-memory engine's QueryCompiler, and,
- * if it has sub-queries, a case in query/children.h. */
+/**
+ * Parses a query: an object whose only key is its type. A new type needs a {@link QueryType}, a message in
+ * query.proto, a case in the engine's query/compiler.cpp and, if it has inner queries, one in query/children.h.
+ */
 public final class QueryParser {
-    /** Parses the object under the name of a query type. */
-    @FunctionalInterface
-    private interface TypeParser {
-        Query parse(Json body, QueryContext context);
-    }
 
-    private static final Map<String, TypeParser> TYPES = Map.ofEntries(
-            Map.entry("match_all", QueryParser::matchAll),
-            Map.entry("match_none", QueryParser::matchNone),
-            Map.entry("wrapper", QueryParser::wrapper),
-            Map.entry("term", TermLevelQueries::term),
-            Map.entry("terms", TermLevelQueries::terms),
-            Map.entry("terms_set", TermLevelQueries::termsSet),
-            Map.entry("exists", TermLevelQueries::exists),
-            Map.entry("ids", TermLevelQueries::ids),
-            Map.entry("prefix", TermLevelQueries::prefix),
-            Map.entry("wildcard", TermLevelQueries::wildcard),
-            Map.entry("regexp", TermLevelQueries::regexp),
-            Map.entry("fuzzy", TermLevelQueries::fuzzy),
-            Map.entry("range", TermLevelQueries::range),
-            Map.entry("match", FullTextQueries::match),
-            Map.entry("match_bool_prefix", FullTextQueries::matchBoolPrefix),
-            Map.entry("match_phrase", FullTextQueries::matchPhrase),
-            Map.entry("match_phrase_prefix", FullTextQueries::matchPhrasePrefix),
-            Map.entry("multi_match", FullTextQueries::multiMatch),
-            Map.entry("intervals", IntervalsQueries::intervals),
-            Map.entry("span_term", SpanQueries::term),
-            Map.entry("span_near", SpanQueries::near),
-            Map.entry("span_gap", SpanQueries::gap),
-            Map.entry("span_first", SpanQueries::first),
-            Map.entry("span_or", SpanQueries::or),
-            Map.entry("span_not", SpanQueries::not),
-            Map.entry("span_containing", SpanQueries::containing),
-            Map.entry("span_within", SpanQueries::within),
-            Map.entry("span_multi", SpanQueries::multi),
-            Map.entry("field_masking_span", SpanQueries::fieldMasking),
-            Map.entry("span_field_masking", SpanQueries::fieldMasking),
-            Map.entry("bool", CompoundQueries::bool),
-            Map.entry("constant_score", CompoundQueries::constantScore),
-            Map.entry("dis_max", CompoundQueries::disMax),
-            Map.entry("boosting", CompoundQueries::boosting),
-            Map.entry("nested", withInnerHits(CompoundQueries::nested)),
-            Map.entry("has_child", withInnerHits(JoinQueries::hasChild)),
-            Map.entry("has_parent", withInnerHits(JoinQueries::hasParent)),
-            Map.entry("parent_id", JoinQueries::parentId),
-            Map.entry("percolate", PercolateQueries::percolate),
-            Map.entry("rank_feature", RankFeatureQueries::rankFeature),
-            Map.entry("more_like_this", MoreLikeThisQueries::moreLikeThis),
-            Map.entry("distance_feature", DistanceFeatureQueries::distanceFeature),
-            Map.entry("combined_fields", CombinedFieldsQueries::combinedFields),
-            Map.entry("function_score", FunctionScoreQueries::functionScore),
-            Map.entry("query_string", QueryStringQueries::queryString),
-            Map.entry("simple_query_string", QueryStringQueries::simpleQueryString),
-            Map.entry("knn", VectorQueries::knn),
-            Map.entry("neural", VectorQueries::neural),
-            Map.entry("hybrid", HybridQueries::hybrid),
-            Map.entry("script", ScriptQueries::script),
-            Map.entry("script_score", ScriptQueries::scriptScore),
-            Map.entry("udf", ScriptQueries::udf),
-            Map.entry("expr", ExprQueries::expr),
-            Map.entry("geo_bounding_box", GeoQueries::boundingBox),
-            Map.entry("geo_distance", GeoQueries::distance),
-            Map.entry("geo_polygon", GeoQueries::polygon),
-            Map.entry("geo_shape", GeoShapeQueries::shape));
+    private static final List<QueryType> SINGLE_TYPES = List.of(
+            withoutMembers("match_all", Query.Builder::getMatchAllBuilder),
+            withoutMembers("match_none", Query.Builder::getMatchNoneBuilder),
+            new QueryType(
+                    "wrapper",
+                    "{'query': 'eyJtYXRjaF9hbGwiOnt9fQ=='}",
+                    List.of(),
+                    false,
+                    (body, place) -> place.query().mergeFrom(wrapper(body, place.context()))),
+            DistanceFeatureQueries.TYPE,
+            ExprQueries.TYPE,
+            FunctionScoreQueries.TYPE,
+            GeoShapeQueries.TYPE,
+            HybridQueries.TYPE,
+            IntervalsQueries.TYPE,
+            MoreLikeThisQueries.TYPE,
+            PercolateQueries.TYPE,
+            QueryStringQueries.QUERY_STRING,
+            QueryStringQueries.SIMPLE_QUERY_STRING,
+            RankFeatureQueries.TYPE);
+
+    private static final Map<String, QueryType> TYPES = Stream.of(
+                    SINGLE_TYPES,
+                    CompoundQueries.TYPES,
+                    FullTextQueries.TYPES,
+                    GeoQueries.TYPES,
+                    JoinQueries.TYPES,
+                    ScriptQueries.TYPES,
+                    SpanQueries.TYPES,
+                    TermLevelQueries.TYPES,
+                    VectorQueries.TYPES)
+            .flatMap(List::stream)
+            .collect(Collectors.toUnmodifiableMap(QueryType::name, type -> type));
 
     private QueryParser() {}
 
-    /** The types of queries. */
-    public static SortedSet<String> names() {
-        return new TreeSet<>(TYPES.keySet());
+    /** In the order of their names. */
+    public static List<QueryType> types() {
+        return List.copyOf(new TreeMap<>(TYPES).values());
+    }
+
+    private static <B> QueryType withoutMembers(String name, Function<Query.Builder, B> start) {
+        return QueryType.of(name, "{}", start, new Members<B>().refusing(QueryType.UNKNOWN));
     }
 
     public static Query parse(Json body, QueryContext context) {
@@ -107,8 +84,8 @@ public final class QueryParser {
         if (!clause.isObject()) {
             throw clause.error(ErrorCode.PARSING, "[" + name + "] query malformed, no start_object after query name");
         }
-        TypeParser parser = TYPES.get(name);
-        if (parser == null) {
+        QueryType type = TYPES.get(name);
+        if (type == null) {
             throw clause.error(
                     ErrorCode.PARSING, "unknown query [" + name + "]" + ClosestName.hint(name, TYPES.keySet()));
         }
@@ -116,7 +93,7 @@ public final class QueryParser {
             throw body.error(
                     ErrorCode.PARSING, "[" + name + "] malformed query, expected [END_OBJECT] but found [FIELD_NAME]");
         }
-        return parser.parse(clause, context);
+        return type.parse(clause, context);
     }
 
     /** Parses a query that is part of a larger request or of another query, and limits how deep queries nest. */
@@ -127,11 +104,6 @@ public final class QueryParser {
         } finally {
             context.leaveQuery();
         }
-    }
-
-    private static TypeParser withInnerHits(TypeParser parser) {
-        return (body, context) ->
-                context.innerHits().define(body.members().get("inner_hits"), () -> parser.parse(body, context));
     }
 
     /** A query that is given as JSON in Base64. */
@@ -147,28 +119,6 @@ public final class QueryParser {
             throw encoded.error(ErrorCode.PARSING, "[wrapper] query is not Base64");
         }
         return parseNested(Json.parse(ByteString.copyFrom(json), context.memory()), context);
-    }
-
-    private static Query matchAll(Json body, QueryContext context) {
-        return withoutParameters("match_all", body)
-                .setMatchAll(MatchAllQuery.getDefaultInstance())
-                .build();
-    }
-
-    private static Query matchNone(Json body, QueryContext context) {
-        return withoutParameters("match_none", body)
-                .setMatchNone(MatchNoneQuery.getDefaultInstance())
-                .build();
-    }
-
-    private static Query.Builder withoutParameters(String name, Json body) {
-        Query.Builder query = Query.newBuilder();
-        body.members().forEach((key, value) -> {
-            if (!QueryParameters.readBoostOrName(key, value, query)) {
-                throw value.error(ErrorCode.PARSING, "[" + name + "] unknown field [" + key + "]");
-            }
-        });
-        return query;
     }
 
     /** Calls {@link #parseNested}. A parsing error also names the object and the member, as in OpenSearch. */

@@ -1,83 +1,61 @@
 package io.diagon.dsl.query;
 
-import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
-import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
+import static io.diagon.dsl.declaration.MemberType.FLOAT;
+import static io.diagon.dsl.declaration.QueryParameters.FIELD;
+import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
+
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.QueryType;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.RankFeatureQuery;
-import java.util.Set;
+import io.diagon.protocol.query.RankFeatureQuery.Function;
+import java.util.Locale;
 
-/** Parses the {@code rank_feature} query. The shards check the ranges of its parameters. */
+/** The {@code rank_feature} query. The shards check the ranges of its parameters. */
 final class RankFeatureQueries {
+
+    private static final Members<RankFeatureQuery.Builder> NONE = new Members<>();
+    private static final Members<RankFeatureQuery.Builder> FUNCTIONS = function(
+                    Function.SATURATION,
+                    "{'pivot': 2}",
+                    NONE.optional("pivot", FLOAT, RankFeatureQuery.Builder::setPivot))
+            .with(function(
+                    Function.LOG,
+                    "{'scaling_factor': 2}",
+                    NONE.required("scaling_factor", FLOAT, RankFeatureQuery.Builder::setScalingFactor)))
+            .with(function(
+                    Function.SIGMOID,
+                    "{'pivot': 2, 'exponent': 0.5}",
+                    NONE.required("pivot", FLOAT, RankFeatureQuery.Builder::setPivot)
+                            .required("exponent", FLOAT, RankFeatureQuery.Builder::setExponent)))
+            .with(function(Function.LINEAR, "{}", NONE));
+
+    static final QueryType TYPE = QueryType.of(
+            "rank_feature",
+            "{'field': 'rank'}",
+            Query.Builder::getRankFeatureBuilder,
+            NONE.required("field", FIELD, RankFeatureQuery.Builder::setField)
+                    .with(FUNCTIONS)
+                    .refusing("[feature] unknown field [<key>]")
+                    .then((_, body, _) -> {
+                        if (body.members().keySet().stream()
+                                        .filter(FUNCTIONS::has)
+                                        .count()
+                                > 1) {
+                            throw body.error(
+                                    ILLEGAL_ARGUMENT,
+                                    "Can only specify one of [log], [saturation], [sigmoid] and [linear]");
+                        }
+                    }));
+
     private RankFeatureQueries() {}
 
-    static Query rankFeature(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        RankFeatureQuery.Builder feature = RankFeatureQuery.newBuilder();
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "field" -> feature.setField(value.asText());
-                case "saturation", "log", "sigmoid", "linear" -> {}
-                default -> {
-                    if (!QueryParameters.readBoostOrName(key, value, query)) {
-                        throw value.error(ErrorCode.PARSING, "[feature] unknown field [" + key + "]");
-                    }
-                }
-            }
-        });
-        if (feature.getField().isEmpty()) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "Required [field]");
-        }
-        if (body.members().keySet().stream()
-                        .filter(Set.of("saturation", "log", "sigmoid", "linear")::contains)
-                        .count()
-                > 1) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "Can only specify one of [log], [saturation], [sigmoid] and [linear]");
-        }
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "saturation" -> readFunction(key, value, Set.of(), feature);
-                case "log" ->
-                    readFunction(
-                            key, value, Set.of("scaling_factor"), feature.setFunction(RankFeatureQuery.Function.LOG));
-                case "sigmoid" ->
-                    readFunction(
-                            key,
-                            value,
-                            Set.of("pivot", "exponent"),
-                            feature.setFunction(RankFeatureQuery.Function.SIGMOID));
-                case "linear" ->
-                    readFunction(key, value, Set.of(), feature.setFunction(RankFeatureQuery.Function.LINEAR));
-                default -> {}
-            }
-        });
-        return query.setRankFeature(feature).build();
-    }
-
-    private static void readFunction(
-            String name, Json function, Set<String> required, RankFeatureQuery.Builder feature) {
-        if (!function.isObject()) {
-            throw function.error(
-                    ErrorCode.PARSING,
-                    "[feature] " + name + " doesn't support values of type: "
-                            + function.kind().token());
-        }
-        function.members().forEach((key, value) -> {
-            if (!required.contains(key) && !(name.equals("saturation") && key.equals("pivot"))) {
-                throw value.error(ErrorCode.PARSING, "[" + name + "] unknown field [" + key + "]");
-            }
-            switch (key) {
-                case "pivot" -> feature.setPivot(value.asFloat());
-                case "scaling_factor" -> feature.setScalingFactor(value.asFloat());
-                default -> feature.setExponent(value.asFloat());
-            }
-        });
-        for (String key : required) {
-            if (!function.members().containsKey(key)) {
-                throw function.error(ErrorCode.ILLEGAL_ARGUMENT, "Required [" + key + "]");
-            }
-        }
+    private static Members<RankFeatureQuery.Builder> function(
+            Function function, String example, Members<RankFeatureQuery.Builder> parameters) {
+        return NONE.optional(
+                function.name().toLowerCase(Locale.ROOT),
+                MemberType.json("object", example),
+                (feature, value, place) -> parameters.read(feature.setFunction(function), value, place));
     }
 }

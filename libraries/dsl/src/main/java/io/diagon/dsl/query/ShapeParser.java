@@ -214,15 +214,14 @@ final class ShapeParser {
         }
         Geometry.Builder line = polygon.addGeometriesBuilder().setType(Geometry.Type.LINESTRING);
         ring.elements().forEach(each -> addPosition(line, each));
-        closeRing(ring, line, coerce, "[4]");
+        closeRing(ring, line);
     }
 
     /** Closes a ring, or checks that it is closed. */
-    static void closeRing(Json at, Geometry.Builder ring, boolean coerce, String least) {
+    private void closeRing(Json at, Geometry.Builder ring) {
         int points = ring.getCoordinatesCount() / 2;
         if (points < (coerce ? 3 : 4)) {
-            throw parsing(
-                    at, "invalid number of points in LinearRing (found [" + points + "] - must be >= " + least + ")");
+            throw parsing(at, "invalid number of points in LinearRing (found [" + points + "] - must be >= [4])");
         }
         double longitude = ring.getCoordinates(0);
         double latitude = ring.getCoordinates(1);
@@ -234,7 +233,7 @@ final class ShapeParser {
         }
     }
 
-    static void checkEnvelope(Json at, Geometry.Builder envelope) {
+    private static void checkEnvelope(Json at, Geometry.Builder envelope) {
         if (envelope.getCoordinates(1) < envelope.getCoordinates(3)) {
             throw at.error(ErrorCode.ILLEGAL_ARGUMENT, "max y cannot be less than min x");
         }

@@ -1,10 +1,22 @@
 package io.diagon.dsl.query;
 
-import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
-import io.diagon.dsl.TimeZones;
+import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
+import static io.diagon.dsl.declaration.MemberType.INTEGER;
+import static io.diagon.dsl.declaration.MemberType.TIME_ZONE;
+import static io.diagon.dsl.declaration.QueryParameters.FIELD;
+import static io.diagon.dsl.declaration.QueryParameters.FUZZINESS;
+import static io.diagon.dsl.declaration.QueryParameters.REWRITE;
+import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
+import static io.diagon.error.ErrorCode.PARSING;
+
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.Place;
+import io.diagon.dsl.declaration.QueryParameters;
+import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
+import io.diagon.protocol.common.Value;
 import io.diagon.protocol.query.ExistsQuery;
 import io.diagon.protocol.query.FuzzyQuery;
 import io.diagon.protocol.query.IdsQuery;
@@ -21,168 +33,221 @@ import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
 import io.diagon.script.runtime.JsonMaps;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Parses the term-level queries {@code term}, {@code terms}, {@code terms_set}, {@code exists}, {@code ids},
- * {@code range}, {@code prefix}, {@code wildcard}, {@code regexp} and {@code fuzzy}.
- */
+/** The queries whose values are not analyzed. */
 final class TermLevelQueries {
+
+    private static final String NO_VALUE = "value cannot be null";
+    private static final MemberType<Value> VALUE = MemberType.of("value", Json::asValue);
+    private static final MemberType<String> PATTERN = MemberType.text("text");
+    private static final MemberType<Json> BOUND = MemberType.json("value", "'2024-01-05'", "null");
+
+    static final Members<TermQuery.Builder> SPAN_TERM = valued("term", VALUE, TermQuery.Builder::setValue);
+    private static final Members<TermQuery.Builder> TERM =
+            SPAN_TERM.optional("case_insensitive", BOOLEAN, TermQuery.Builder::setCaseInsensitive);
+
+    private static final Members<PrefixQuery.Builder> PREFIX = valued("prefix", PATTERN, PrefixQuery.Builder::setValue)
+            .optional("rewrite", REWRITE, PrefixQuery.Builder::setRewrite)
+            .optional("case_insensitive", BOOLEAN, PrefixQuery.Builder::setCaseInsensitive);
+
+    private static final Members<WildcardQuery.Builder> WILDCARD = valued(
+                    "wildcard", PATTERN, WildcardQuery.Builder::setValue)
+            .optional("rewrite", REWRITE, WildcardQuery.Builder::setRewrite)
+            .optional("case_insensitive", BOOLEAN, WildcardQuery.Builder::setCaseInsensitive);
+
+    private static final Members<RegexpQuery.Builder> REGEXP = valued("value", PATTERN, RegexpQuery.Builder::setValue)
+            .optional("rewrite", REWRITE, RegexpQuery.Builder::setRewrite)
+            .optional("flags", MemberType.text("flags", "ALL", "NONE", "INTERVAL"), RegexpQuery.Builder::setFlags)
+            .optional("flags_value", INTEGER.map(TermLevelQueries::regexpFlags), RegexpQuery.Builder::setFlags)
+            .optional("max_determinized_states", INTEGER.like("1000"), RegexpQuery.Builder::setMaxDeterminizedStates)
+            .optional("case_insensitive", BOOLEAN, RegexpQuery.Builder::setCaseInsensitive);
+
+    private static final Members<FuzzyQuery.Builder> FUZZY = TermLevelQueries.<FuzzyQuery.Builder, Value>valued(
+                    "term", VALUE, FuzzyQuery.Builder::setValue)
+            .optional("rewrite", REWRITE, FuzzyQuery.Builder::setRewrite)
+            .optional("fuzziness", FUZZINESS, FuzzyQuery.Builder::setFuzziness)
+            .optional("prefix_length", INTEGER, FuzzyQuery.Builder::setPrefixLength)
+            .optional("max_expansions", INTEGER, FuzzyQuery.Builder::setMaxExpansions)
+            .optional("transpositions", BOOLEAN, FuzzyQuery.Builder::setTranspositions);
+
+    private static final Members<RangeQuery.Builder> RANGE = new Members<RangeQuery.Builder>()
+            .optional("gt", BOUND, (range, value) -> from(range.setIncludeFrom(false), value))
+            .optional("gte", BOUND, (range, value) -> from(range.setIncludeFrom(true), value))
+            .optional("lt", BOUND, (range, value) -> to(range.setIncludeTo(false), value))
+            .optional("lte", BOUND, (range, value) -> to(range.setIncludeTo(true), value))
+            .alias("ge", "gte")
+            .alias("le", "lte")
+            .optional("from", BOUND, TermLevelQueries::from)
+            .optional("to", BOUND, TermLevelQueries::to)
+            .optional("include_lower", BOOLEAN, RangeQuery.Builder::setIncludeFrom)
+            .optional("include_upper", BOOLEAN, RangeQuery.Builder::setIncludeTo)
+            .optional("format", MemberType.text("format of dates", "yyyy-dd-MM"), RangeQuery.Builder::setFormat)
+            .optional("time_zone", TIME_ZONE, RangeQuery.Builder::setTimeZone)
+            .optional(
+                    "relation",
+                    MemberType.constant(
+                            RangeQuery.Relation.values(),
+                            "",
+                            ILLEGAL_ARGUMENT,
+                            "[range] query does not support relation [%s]"),
+                    RangeQuery.Builder::setRelation);
+
+    private static final Members<TermsSetQuery.Builder> TERMS_SET = new Members<TermsSetQuery.Builder>()
+            .optional("terms", VALUE.list(), TermsSetQuery.Builder::addAllValues)
+            .optional("minimum_should_match_field", FIELD, TermsSetQuery.Builder::setMinimumShouldMatchField)
+            .optional(
+                    "minimum_should_match_script",
+                    MemberType.script(Script.Context.TERMS_SET),
+                    TermsSetQuery.Builder::setMinimumShouldMatchScript)
+            .needs("terms", ILLEGAL_ARGUMENT, NO_VALUE)
+            .check(
+                    set -> set.hasMinimumShouldMatchScript()
+                            || !set.getMinimumShouldMatchField().isEmpty(),
+                    ILLEGAL_ARGUMENT,
+                    "No minimum should match has been specified for the terms_set query")
+            .then((set, _, _) -> addNumberOfTerms(set));
+
+    private static final Members<ExistsQuery.Builder> EXISTS = new Members<ExistsQuery.Builder>()
+            .optional("field", FIELD.like("'_seq_no'", "'pri*'"), ExistsQuery.Builder::setField)
+            .check(exists -> !exists.getField().isEmpty(), PARSING, "[exists] must be provided with a [field]")
+            .check(
+                    exists -> !exists.getField().equals("_source"),
+                    ErrorCode.QUERY_SHARD,
+                    "The _source field is not searchable")
+            .then((exists, _, place) -> {
+                if (List.of("_seq_no", "_version").contains(exists.getField())) {
+                    place.query().setMatchAll(MatchAllQuery.getDefaultInstance());
+                }
+            });
+
+    private static final Members<IdsQuery.Builder> IDS = new Members<IdsQuery.Builder>()
+            .optional("values", MemberType.text("id", "1", "2").list(), IdsQuery.Builder::addAllIds)
+            .needs("values", ILLEGAL_ARGUMENT, "[ids] requires providing values")
+            .refusing(QueryType.UNKNOWN);
+
+    private static final QueryType TERMS_OPTIONS = QueryType.of(
+            "terms",
+            "{'tag': ['t1', 't2']}",
+            query -> query,
+            new Members<Query.Builder>()
+                    .deferred(
+                            "value_type",
+                            MemberType.choice("`default` or `bitmap`", TermsLookup::isBitmap, "default")));
+
+    static final List<QueryType> TYPES = List.of(
+            QueryType.onField(
+                    "term",
+                    "{'tag': {'value': 't1'}}",
+                    "value",
+                    (query, field) -> query.getTermBuilder().setField(field),
+                    TERM),
+            TERMS_OPTIONS.parsedBy(TermLevelQueries::terms),
+            QueryType.onField(
+                    "terms_set",
+                    "{'title': {'terms': ['t1', 'new'], 'minimum_should_match_field': 'stock'}}",
+                    "",
+                    (query, field) -> query.getTermsSetBuilder().setField(field),
+                    TERMS_SET),
+            QueryType.of("exists", "{'field': 'price'}", Query.Builder::getExistsBuilder, EXISTS),
+            QueryType.of("ids", "{'values': ['3']}", Query.Builder::getIdsBuilder, IDS),
+            QueryType.onField(
+                    "range",
+                    "{'sold': {'from': '2024-01-02', 'to': '2024-01-10'}}",
+                    "",
+                    (query, field) -> query.getRangeBuilder()
+                            .setField(field)
+                            .setIncludeFrom(true)
+                            .setIncludeTo(true),
+                    RANGE),
+            QueryType.onField(
+                    "prefix",
+                    "{'title': {'value': 't'}}",
+                    "value",
+                    (query, field) -> query.getPrefixBuilder().setField(field),
+                    PREFIX),
+            QueryType.onField(
+                    "wildcard",
+                    "{'title': {'value': 't?'}}",
+                    "value",
+                    (query, field) -> query.getWildcardBuilder().setField(field),
+                    WILDCARD),
+            QueryType.onField(
+                    "regexp",
+                    "{'title': {'value': 't<1-3>'}}",
+                    "value",
+                    (query, field) -> query.getRegexpBuilder().setField(field),
+                    REGEXP),
+            QueryType.onField(
+                    "fuzzy",
+                    "{'title': {'value': 'nwe'}}",
+                    "value",
+                    (query, field) ->
+                            query.getFuzzyBuilder().setField(field).setFuzziness(QueryParameters.FUZZINESS_AUTO),
+                    FUZZY));
+
     private TermLevelQueries() {}
 
-    static Query term(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        FieldClause clause = FieldClause.parse("term", body, query);
-        TermQuery.Builder term = TermQuery.newBuilder().setField(clause.field());
-        clause.parameters().forEach((key, value) -> {
-            switch (key) {
-                case "value", "term" -> {}
-                case "case_insensitive" -> term.setCaseInsensitive(value.asBoolean());
-                default -> QueryParameters.requireBoostOrName("term", key, value, query);
+    /** The required member {@code value}, which may have a second name. */
+    private static <B, T> Members<B> valued(String alias, MemberType<T> type, BiConsumer<B, T> setter) {
+        Members<B> members =
+                new Members<B>().optional("value", type.unless(Json::isNull, ILLEGAL_ARGUMENT, NO_VALUE), setter);
+        return (members.has(alias) ? members : members.alias(alias, "value")).then((_, body, _) -> {
+            if (body.find("value").isEmpty() && body.find(alias).isEmpty()) {
+                throw body.error(ILLEGAL_ARGUMENT, NO_VALUE);
             }
         });
-        Json value = clause.parameters().containsKey("term") ? clause.required("term") : clause.required("value");
-        return query.setTerm(term.setValue(value.asValue())).build();
     }
 
-    static Query terms(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        TermsQuery.Builder terms = TermsQuery.newBuilder();
-        List<Json> values = List.of();
-        boolean isBitmap = false;
-        for (Map.Entry<String, Json> member : body.members().entrySet()) {
-            Json value = member.getValue();
-            if (!value.isScalar()) {
-                if (!terms.getField().isEmpty()) {
-                    throw value.error(ErrorCode.PARSING, "[terms] query does not support multiple fields");
-                }
-                terms.setField(member.getKey());
-                values = value.isArray() ? value.elements() : TermsLookup.read(value, context);
-            } else if (member.getKey().equals("value_type")) {
-                isBitmap = TermsLookup.isBitmap(value);
-            } else if (!QueryParameters.readBoostOrName(member.getKey(), value, query)) {
-                throw QueryParameters.unsupported("terms", member.getKey(), value);
-            }
+    /** The field is the member that is no scalar, so it may have the name of an option. */
+    private static void terms(Json body, Place place) {
+        List<String> fields = body.members().keySet().stream()
+                .filter(key -> !body.required(key).isScalar())
+                .toList();
+        if (fields.size() > 1) {
+            throw body.required(fields.get(1)).error(PARSING, "[terms] query does not support multiple fields");
         }
-        if (terms.getField().isEmpty()) {
+        String field = fields.isEmpty() ? "" : fields.getFirst();
+        Json options = body.with(field, null);
+        TERMS_OPTIONS.parser().accept(options, place);
+        if (field.isEmpty()) {
             throw body.error(
-                    ErrorCode.PARSING,
+                    PARSING,
                     "[terms] query requires a field name, followed by array of terms or a document lookup "
                             + "specification");
         }
-        if (isBitmap) {
-            return query.setTerms(terms.setBitmap(TermsLookup.bitmap(body, values)))
-                    .build();
+        TermsQuery.Builder terms = place.query().getTermsBuilder().setField(field);
+        Json given = body.required(field);
+        List<Json> values = given.isArray() ? given.elements() : TermsLookup.read(given, place.context());
+        if (options.find("value_type").filter(TermsLookup::isBitmap).isPresent()) {
+            terms.setBitmap(TermsLookup.bitmap(body, values));
+        } else {
+            addValues(values, terms);
         }
-        addValues(values, terms);
-        return query.setTerms(terms).build();
+    }
+
+    private static void addNumberOfTerms(TermsSetQuery.Builder set) {
+        if (set.hasMinimumShouldMatchScript()) {
+            Map<String, @Nullable Object> params = Scripts.params(set.getMinimumShouldMatchScript());
+            params.put("num_terms", set.getValuesCount());
+            set.getMinimumShouldMatchScriptBuilder().setParams(JsonMaps.write(params));
+        }
     }
 
     private static void addValues(List<Json> values, TermsQuery.Builder terms) {
         for (Json element : values) {
             if (element.isNull()) {
-                throw element.error(ErrorCode.ILLEGAL_ARGUMENT, "No value specified for terms query");
+                throw element.error(ILLEGAL_ARGUMENT, "No value specified for terms query");
             }
             terms.addValues((element.isScalar()
                             ? element
                             : Json.scalar(Json.Kind.STRING, element.toBytes().toStringUtf8()))
                     .asValue());
         }
-    }
-
-    static Query termsSet(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        FieldClause clause = FieldClause.parse("terms_set", body, query);
-        TermsSetQuery.Builder terms = TermsSetQuery.newBuilder().setField(clause.field());
-        clause.parameters().forEach((key, value) -> {
-            switch (key) {
-                case "terms" -> value.asList().forEach(term -> terms.addValues(term.asValue()));
-                case "minimum_should_match_field" -> terms.setMinimumShouldMatchField(value.asText());
-                case "minimum_should_match_script" ->
-                    terms.setMinimumShouldMatchScript(context.script(value, Script.Context.TERMS_SET));
-                default -> QueryParameters.requireBoostOrName("terms_set", key, value, query);
-            }
-        });
-        clause.required("terms");
-        if (terms.hasMinimumShouldMatchScript()) {
-            Map<String, @Nullable Object> params = Scripts.params(terms.getMinimumShouldMatchScript());
-            params.put("num_terms", terms.getValuesCount());
-            terms.getMinimumShouldMatchScriptBuilder().setParams(JsonMaps.write(params));
-        } else if (terms.getMinimumShouldMatchField().isEmpty()) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "No minimum should match has been specified for the terms_set query");
-        }
-        return query.setTermsSet(terms).build();
-    }
-
-    static Query exists(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        ExistsQuery.Builder exists = ExistsQuery.newBuilder();
-        body.members().forEach((key, value) -> {
-            if (key.equals("field")) {
-                exists.setField(value.asText());
-            } else if (!QueryParameters.readBoostOrName(key, value, query)) {
-                throw QueryParameters.unsupported("exists", key, value);
-            }
-        });
-        if (exists.getField().isEmpty()) {
-            throw body.error(ErrorCode.PARSING, "[exists] must be provided with a [field]");
-        }
-        return switch (exists.getField()) {
-            case "_seq_no", "_version" ->
-                query.setMatchAll(MatchAllQuery.getDefaultInstance()).build();
-            case "_source" -> throw body.error(ErrorCode.QUERY_SHARD, "The _source field is not searchable");
-            default -> query.setExists(exists).build();
-        };
-    }
-
-    static Query ids(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        IdsQuery.Builder ids = IdsQuery.newBuilder();
-        body.members().forEach((key, value) -> {
-            if (key.equals("values")) {
-                value.asList().forEach(id -> ids.addIds(id.asText()));
-            } else if (!QueryParameters.readBoostOrName(key, value, query)) {
-                throw value.error(ErrorCode.PARSING, "[ids] unknown field [" + key + "]");
-            }
-        });
-        if (!body.members().containsKey("values")) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[ids] requires providing values");
-        }
-        return query.setIds(ids).build();
-    }
-
-    static Query range(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        FieldClause clause = FieldClause.parse("range", body, query);
-        if (clause.value() != null) {
-            throw clause.at().error(ErrorCode.PARSING, "[range] query does not support [" + clause.field() + "]");
-        }
-        RangeQuery.Builder range = RangeQuery.newBuilder()
-                .setField(clause.field())
-                .setIncludeFrom(true)
-                .setIncludeTo(true);
-        clause.parameters().forEach((key, value) -> {
-            switch (key) {
-                case "from" -> from(range, value);
-                case "to" -> to(range, value);
-                case "gt" -> from(range.setIncludeFrom(false), value);
-                case "gte", "ge" -> from(range.setIncludeFrom(true), value);
-                case "lt" -> to(range.setIncludeTo(false), value);
-                case "lte", "le" -> to(range.setIncludeTo(true), value);
-                case "include_lower" -> range.setIncludeFrom(value.asBoolean());
-                case "include_upper" -> range.setIncludeTo(value.asBoolean());
-                case "format" -> range.setFormat(value.asText());
-                case "time_zone" -> range.setTimeZone(TimeZones.parse(value));
-                case "relation" -> range.setRelation(relation(value));
-                default -> QueryParameters.requireBoostOrName("range", key, value, query);
-            }
-        });
-        return query.setRange(range).build();
     }
 
     private static void from(RangeQuery.Builder range, Json value) {
@@ -197,65 +262,6 @@ final class TermLevelQueries {
         }
     }
 
-    private static RangeQuery.Relation relation(Json value) {
-        return switch (value.asText().toLowerCase(Locale.ROOT)) {
-            case "intersects" -> RangeQuery.Relation.INTERSECTS;
-            case "contains" -> RangeQuery.Relation.CONTAINS;
-            case "within" -> RangeQuery.Relation.WITHIN;
-            default ->
-                throw value.error(
-                        ErrorCode.ILLEGAL_ARGUMENT, "[range] query does not support relation [" + value.asText() + "]");
-        };
-    }
-
-    static Query prefix(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        FieldClause clause = FieldClause.parse("prefix", body, query);
-        PrefixQuery.Builder prefix = PrefixQuery.newBuilder().setField(clause.field());
-        clause.parameters().forEach((key, value) -> {
-            switch (key) {
-                case "value", "prefix" -> {}
-                case "rewrite" -> prefix.setRewrite(QueryParameters.rewrite(value));
-                case "case_insensitive" -> prefix.setCaseInsensitive(value.asBoolean());
-                default -> QueryParameters.requireBoostOrName("prefix", key, value, query);
-            }
-        });
-        return query.setPrefix(prefix.setValue(value(clause, "prefix"))).build();
-    }
-
-    static Query wildcard(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        FieldClause clause = FieldClause.parse("wildcard", body, query);
-        WildcardQuery.Builder wildcard = WildcardQuery.newBuilder().setField(clause.field());
-        clause.parameters().forEach((key, value) -> {
-            switch (key) {
-                case "value", "wildcard" -> {}
-                case "rewrite" -> wildcard.setRewrite(QueryParameters.rewrite(value));
-                case "case_insensitive" -> wildcard.setCaseInsensitive(value.asBoolean());
-                default -> QueryParameters.requireBoostOrName("wildcard", key, value, query);
-            }
-        });
-        return query.setWildcard(wildcard.setValue(value(clause, "wildcard"))).build();
-    }
-
-    static Query regexp(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        FieldClause clause = FieldClause.parse("regexp", body, query);
-        RegexpQuery.Builder regexp = RegexpQuery.newBuilder().setField(clause.field());
-        clause.parameters().forEach((key, value) -> {
-            switch (key) {
-                case "value" -> {}
-                case "rewrite" -> regexp.setRewrite(QueryParameters.rewrite(value));
-                case "flags" -> regexp.setFlags(value.asText());
-                case "flags_value" -> regexp.setFlags(regexpFlags(value.asInt()));
-                case "max_determinized_states" -> regexp.setMaxDeterminizedStates(value.asInt());
-                case "case_insensitive" -> regexp.setCaseInsensitive(value.asBoolean());
-                default -> QueryParameters.requireBoostOrName("regexp", key, value, query);
-            }
-        });
-        return query.setRegexp(regexp.setValue(value(clause, "value"))).build();
-    }
-
     /** The names of the flags that Lucene's bits stand for. */
     static String regexpFlags(int bits) {
         List<String> names = List.of("INTERSECTION", "COMPLEMENT", "EMPTY", "ANYSTRING", "AUTOMATON", "INTERVAL");
@@ -264,30 +270,5 @@ final class TermLevelQueries {
                 .mapToObj(names::get)
                 .collect(Collectors.joining("|"));
         return set.isEmpty() ? "NONE" : (bits & 0xff) == 0xff ? "ALL" : set;
-    }
-
-    static Query fuzzy(Json body, QueryContext context) {
-        Query.Builder query = Query.newBuilder();
-        FieldClause clause = FieldClause.parse("fuzzy", body, query);
-        FuzzyQuery.Builder fuzzy =
-                FuzzyQuery.newBuilder().setField(clause.field()).setFuzziness(QueryParameters.FUZZINESS_AUTO);
-        clause.parameters().forEach((key, value) -> {
-            switch (key) {
-                case "value", "term" -> {}
-                case "rewrite" -> fuzzy.setRewrite(QueryParameters.rewrite(value));
-                case "fuzziness" -> fuzzy.setFuzziness(QueryParameters.fuzziness(value));
-                case "prefix_length" -> fuzzy.setPrefixLength(value.asInt());
-                case "max_expansions" -> fuzzy.setMaxExpansions(value.asInt());
-                case "transpositions" -> fuzzy.setTranspositions(value.asBoolean());
-                default -> QueryParameters.requireBoostOrName("fuzzy", key, value, query);
-            }
-        });
-        String key = clause.parameters().containsKey("term") ? "term" : "value";
-        return query.setFuzzy(fuzzy.setValue(clause.required(key).asValue())).build();
-    }
-
-    private static String value(FieldClause clause, String alternative) {
-        String key = clause.parameters().containsKey(alternative) ? alternative : "value";
-        return clause.required(key).asText();
     }
 }

@@ -1,17 +1,24 @@
 package io.diagon.dsl.query;
 
-import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
+import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
+import static io.diagon.dsl.declaration.MemberType.FLOAT;
+import static io.diagon.dsl.declaration.MemberType.INTEGER;
+import static io.diagon.dsl.declaration.QueryParameters.FROM_ONE;
+import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
+
 import io.diagon.dsl.SpaceTypes;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.Place;
+import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.index.SemanticFields;
 import io.diagon.protocol.mapping.SemanticMapping;
 import io.diagon.protocol.query.KnnQuery;
 import io.diagon.protocol.query.KnnScore;
 import io.diagon.protocol.query.NestedQuery;
 import io.diagon.protocol.query.Query;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -24,54 +31,118 @@ final class VectorQueries {
     private static final int MAX_K = 10_000;
     private static final int DEFAULT_NEURAL_K = 10;
 
+    private static final String NEEDS_LIMIT = "[<type>] requires exactly one of k, distance or score to be set";
+
+    private static final Members<KnnQuery.Builder> SHARED = new Members<KnnQuery.Builder>()
+            .optional(
+                    "k",
+                    INTEGER.unless(
+                            k -> k.asInt() <= 0 || k.asInt() > MAX_K,
+                            ILLEGAL_ARGUMENT,
+                            "[<type>] requires k to be in the range (0, " + MAX_K + "]"),
+                    KnnQuery.Builder::setK)
+            .optional(
+                    "max_distance",
+                    FLOAT.like()
+                            .unless(
+                                    value -> !Float.isFinite(value.asFloat()),
+                                    ILLEGAL_ARGUMENT,
+                                    "[<type>] requires max_distance to be finite"),
+                    KnnQuery.Builder::setMaxDistance)
+            .optional(
+                    "min_score",
+                    FLOAT.like()
+                            .unless(
+                                    value -> !(value.asFloat() > 0),
+                                    ILLEGAL_ARGUMENT,
+                                    "[<type>] requires minScore to be greater than 0"),
+                    KnnQuery.Builder::setMinScore)
+            .optional("filter", CompoundQueries.QUERY, KnnQuery.Builder::setFilter)
+            .object(
+                    "method_parameters",
+                    new Members<KnnQuery.Builder>().optional("ef_search", FROM_ONE, KnnQuery.Builder::setEfSearch))
+            .optional(
+                    "rescore",
+                    MemberType.json("boolean or object", "true", "{'oversample_factor': 2}"),
+                    (knn, value) -> readRescore(value, knn))
+            .optional("expand_nested_docs", BOOLEAN, KnnQuery.Builder::setExpandNestedDocs)
+            .optional("ignore_unmapped", BOOLEAN, KnnQuery.Builder::setIgnoreUnmapped)
+            .then(VectorQueries::complete);
+
+    static final List<QueryType> TYPES = List.of(
+            QueryType.onField(
+                    "knn",
+                    "{'vector': {'vector': [1, 2], 'k': 3}}",
+                    "",
+                    VectorQueries::start,
+                    SHARED.required(
+                                    "vector",
+                                    MemberType.json("numbers"),
+                                    (knn, vector) -> readVector(vector, knn::addVector))
+                            .check(
+                                    knn -> knn.getLimitCase() != KnnQuery.LimitCase.LIMIT_NOT_SET,
+                                    ILLEGAL_ARGUMENT,
+                                    NEEDS_LIMIT)),
+            QueryType.onField(
+                    "neural",
+                    "{'plot': {'query_text': 'a new shoe'}}",
+                    "",
+                    VectorQueries::start,
+                    SHARED.deferred("query_text", MemberType.text("text"))
+                            .deferred("model_id", MemberType.json("name of a model"))
+                            .then(VectorQueries::embed)));
+
     private VectorQueries() {}
 
-    static Query knn(Json body, QueryContext context) {
-        String field = fieldOf("knn", body);
-        Json options = body.required(field);
-        Query.Builder query = read("knn", options.with("vector", null), context);
-        KnnQuery.Builder knn = query.getKnnBuilder().setField(field);
-        readVector(options.required("vector"), knn::addVector);
-        if (knn.getLimitCase() == KnnQuery.LimitCase.LIMIT_NOT_SET) {
-            throw needsOneLimit("knn", options);
-        }
-        return query.build();
+    private static KnnQuery.Builder start(Query.Builder query, String field) {
+        return query.getKnnBuilder().setField(field);
     }
 
-    /** Becomes a {@code knn} query with the embedding of the text. */
-    static Query neural(Json body, QueryContext context) {
-        String field = fieldOf("neural", body);
-        Json options = body.required(field);
-        Set<SemanticMapping> definitions = context.fields().semantic(field);
+    private static void complete(KnnQuery.Builder knn, Json options, Place place) {
+        long limits = Stream.of("k", "max_distance", "min_score")
+                .filter(options.members()::containsKey)
+                .count();
+        require(limits <= 1, options, place.describe(NEEDS_LIMIT));
+        require(
+                limits == 0 || knn.hasK() || options.find("rescore").isEmpty(),
+                options,
+                "[rescore] is not allowed together with [max_distance] or [min_score]");
+        knn.setIndexEfSearch(place.context().vectors().efSearch());
+    }
+
+    /** A {@code neural} query becomes a {@code knn} query with the embedding of the text. */
+    private static void embed(KnnQuery.Builder knn, Json options, Place place) {
+        String field = knn.getField();
+        Set<SemanticMapping> definitions = place.context().fields().semantic(field);
         if (definitions.size() > 1) {
             throw options.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+                    ILLEGAL_ARGUMENT,
                     "the indices have different models or chunking for the semantic field [" + field + "]");
         }
         SemanticMapping semantic = definitions.stream().findAny().orElse(null);
-        Query.Builder query = read("neural", options.with("query_text", null).with("model_id", null), context);
-        KnnQuery.Builder knn = query.getKnnBuilder().setField(field);
+
         if (knn.getLimitCase() == KnnQuery.LimitCase.LIMIT_NOT_SET) {
             knn.setK(DEFAULT_NEURAL_K);
         }
         String model = options.find("model_id").map(Json::asText).orElse(searchModel(semantic));
-        for (float value :
-                context.vectors().embed(model, options.required("query_text").asText())) {
+        for (float value : place.context()
+                .vectors()
+                .embed(model, options.required("query_text").asText())) {
             knn.addVector(value);
         }
         if (semantic == null) {
-            return query.build();
+            return;
         }
         String parent = field + SemanticFields.SUFFIX + (semantic.getChunking() ? "." + SemanticFields.CHUNKS : "");
         knn.setField(parent + "." + SemanticFields.EMBEDDING).setIgnoreUnmapped(true);
         if (semantic.getChunking()) {
-            query.setNested(NestedQuery.newBuilder()
-                    .setPath(parent)
-                    .setScoreMode(NestedQuery.ScoreMode.SCORE_MAX)
-                    .setIgnoreUnmapped(true)
-                    .setQuery(Query.newBuilder().setKnn(knn)));
+            place.query()
+                    .setNested(NestedQuery.newBuilder()
+                            .setPath(parent)
+                            .setScoreMode(NestedQuery.ScoreMode.SCORE_MAX)
+                            .setIgnoreUnmapped(true)
+                            .setQuery(Query.newBuilder().setKnn(knn)));
         }
-        return query.build();
     }
 
     private static String searchModel(@Nullable SemanticMapping semantic) {
@@ -89,84 +160,22 @@ final class VectorQueries {
         script.allowOnly("script", "lang", "source", "params");
         if (!script.required("source").asText().equals("knn_score")) {
             throw script.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+                    ILLEGAL_ARGUMENT,
                     "Unknown script name " + script.required("source").asText());
         }
         Json parameters = script.required("params");
         KnnScore.Builder score = KnnScore.newBuilder()
                 .setField(parameters.required("field").asText())
-                .setSpaceType(SpaceTypes.parse(parameters.required("space_type").asText(), ErrorCode.ILLEGAL_ARGUMENT));
+                .setSpaceType(SpaceTypes.parse(parameters.required("space_type").asText(), ILLEGAL_ARGUMENT));
         readVector(parameters.required("query_value"), score::addVector);
         return score.build();
     }
 
-    private static String fieldOf(String name, Json body) {
-        if (body.members().size() != 1
-                || !body.members().values().iterator().next().isObject()) {
-            throw body.error(
-                    ErrorCode.PARSING, "[" + name + "] requires exactly one field with an object of parameters");
-        }
-        return body.members().keySet().iterator().next();
-    }
-
     private static void readVector(Json vector, Consumer<Float> add) {
         if (vector.elements().isEmpty()) {
-            throw vector.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "[knn] field 'vector' requires to be non-null and non-empty");
+            throw vector.error(ILLEGAL_ARGUMENT, "[knn] field 'vector' requires to be non-null and non-empty");
         }
         vector.elements().forEach(value -> add.accept(value.asFloat()));
-    }
-
-    /** Reads the parameters that both queries have. */
-    private static Query.Builder read(String name, Json options, QueryContext context) {
-        if (Stream.of("k", "max_distance", "min_score")
-                        .filter(options.members()::containsKey)
-                        .count()
-                > 1) {
-            throw needsOneLimit(name, options);
-        }
-        Query.Builder query = Query.newBuilder();
-        KnnQuery.Builder knn =
-                query.getKnnBuilder().setIndexEfSearch(context.vectors().efSearch());
-        options.members().forEach((key, value) -> {
-            switch (key) {
-                case "k" -> {
-                    require(
-                            value.asInt() > 0 && value.asInt() <= MAX_K,
-                            value,
-                            "[" + name + "] requires k to be in the range (0, " + MAX_K + "]");
-                    knn.setK(value.asInt());
-                }
-                case "max_distance" -> {
-                    require(
-                            Float.isFinite(value.asFloat()),
-                            value,
-                            "[" + name + "] requires max_distance to be finite");
-                    knn.setMaxDistance(value.asFloat());
-                }
-                case "min_score" -> {
-                    require(value.asFloat() > 0, value, "[" + name + "] requires minScore to be greater than 0");
-                    knn.setMinScore(value.asFloat());
-                }
-                case "filter" -> knn.setFilter(QueryParser.parseNested(value, context));
-                case "method_parameters" -> {
-                    value.allowOnly(key, "ef_search");
-                    value.find("ef_search")
-                            .ifPresent(efSearch -> knn.setEfSearch(QueryParameters.positive(efSearch, "ef_search")));
-                }
-                case "rescore" -> {
-                    require(
-                            Stream.of("max_distance", "min_score").noneMatch(options.members()::containsKey),
-                            value,
-                            "[rescore] is not allowed together with [max_distance] or [min_score]");
-                    readRescore(value, knn);
-                }
-                case "expand_nested_docs" -> knn.setExpandNestedDocs(value.asBoolean());
-                case "ignore_unmapped" -> knn.setIgnoreUnmapped(value.asBoolean());
-                default -> QueryParameters.requireBoostOrName(name, key, value, query);
-            }
-        });
-        return query;
     }
 
     /** Scores are always exact, so only the factor has an effect. */
@@ -185,14 +194,9 @@ final class VectorQueries {
         });
     }
 
-    private static SearchException needsOneLimit(String name, Json options) {
-        return options.error(
-                ErrorCode.ILLEGAL_ARGUMENT, "[" + name + "] requires exactly one of k, distance or score to be set");
-    }
-
     private static void require(boolean isValid, Json at, String reason) {
         if (!isValid) {
-            throw at.error(ErrorCode.ILLEGAL_ARGUMENT, reason);
+            throw at.error(ILLEGAL_ARGUMENT, reason);
         }
     }
 }

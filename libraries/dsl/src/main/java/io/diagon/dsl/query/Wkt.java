@@ -2,181 +2,93 @@ package io.diagon.dsl.query;
 
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.protocol.query.Geometry;
+import java.io.IOException;
+import java.text.ParseException;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.opensearch.geometry.GeometryCollection;
+import org.opensearch.geometry.Line;
+import org.opensearch.geometry.MultiPoint;
+import org.opensearch.geometry.Point;
+import org.opensearch.geometry.Polygon;
+import org.opensearch.geometry.Rectangle;
+import org.opensearch.geometry.utils.WellKnownText;
 
-/** Parses shapes in well-known text, such as {@code POLYGON ((30 10, 40 40, 20 40, 30 10))}. */
+/** Reads well-known text, such as {@code POLYGON ((30 10, 40 40, 20 40, 30 10))}, with OpenSearch's library. */
 final class Wkt {
-    private static final Pattern TOKEN = Pattern.compile("\\s*([(),]|[^\\s(),]+)");
+    /** A shape takes ten times the memory of its text. */
+    private static final int MAX_POINTS = 333_333;
 
-    /** About 300,000 points. A shape takes ten times the memory of its text. */
-    private static final int MAX_TOKENS = 1_000_000;
+    /** The depth of the parentheses of a multipolygon. Only collections have more. */
+    private static final int DEEPEST_SHAPE = 3;
 
-    private final Json source;
-    private final boolean coerce;
-    private final Matcher tokens;
-    /** The next token; null: the text has ended. */
-    private @Nullable String ahead;
+    /** Queries accept two forms that the library lacks: parentheses around the points of a multipoint, and ENVELOPE. */
+    private static final Pattern INNER_POINT = Pattern.compile("(?<=[(,])\\s*+\\(([^(),]++)\\)");
 
-    private int count;
-
-    private Wkt(Json source, boolean coerce) {
-        this.source = source;
-        this.coerce = coerce;
-        this.tokens = TOKEN.matcher(source.text());
-        advance();
-    }
-
-    private void advance() {
-        if (++count > MAX_TOKENS) {
-            throw source.error(ErrorCode.ILLEGAL_ARGUMENT, "the WKT string has more than [" + MAX_TOKENS + "] tokens");
-        }
-        ahead = tokens.lookingAt() ? tokens.group(1) : null;
-        if (ahead != null) {
-            tokens.region(tokens.end(), tokens.regionEnd());
-        }
-    }
+    private Wkt() {}
 
     /** Returns null for an empty shape, such as {@code POINT EMPTY}. */
     static @Nullable Geometry parse(Json text, boolean coerce) {
-        Wkt wkt = new Wkt(text, coerce);
-        Geometry shape = wkt.tagged(0);
-        if (wkt.ahead != null) {
-            throw wkt.parsing("expected end of WKT string but found additional text: " + wkt.next("word"));
+        checkBounds(text);
+        String plain = INNER_POINT.matcher(text.text()).replaceAll(" $1").replaceAll("(?i)envelope", "BBOX");
+        try {
+            var shape = new WellKnownText(coerce, _ -> {}).fromWKT(plain);
+            return shape.isEmpty() ? null : convert(shape, text, 0).build();
+        } catch (IOException | ParseException malformed) {
+            throw text.error(ErrorCode.PARSING, String.valueOf(malformed.getMessage()));
+        } catch (IllegalArgumentException invalid) {
+            throw text.error(ErrorCode.ILLEGAL_ARGUMENT, String.valueOf(invalid.getMessage()));
         }
-        return shape;
     }
 
-    /** Reads the name of a type and its coordinates. */
-    private @Nullable Geometry tagged(int depth) {
-        ShapeParser.checkDepth(source, depth);
-        Geometry.Type type = ShapeParser.type(source, next("word"));
-        if (type == Geometry.Type.CIRCLE) {
-            throw source.error(ErrorCode.ILLEGAL_ARGUMENT, "Unknown geometry type: circle");
-        }
-        Geometry.Builder shape = Geometry.newBuilder().setType(type);
-        return read(shape, depth) ? shape.build() : null;
-    }
-
-    /** Returns false if the shape is empty. */
-    private boolean read(Geometry.Builder shape, int depth) {
-        String open = next("word");
-        if (open.equalsIgnoreCase("EMPTY")) {
-            return false;
-        }
-        if (!open.equals("(")) {
-            throw parsing("expected EMPTY or ( but found: " + open);
-        }
-        switch (shape.getType()) {
-            case POINT -> {
-                position(shape);
-                expect(")");
+    /** The library has no limits, and ignores comments and all text after the shape. */
+    private static void checkBounds(Json source) {
+        String text = source.text().strip();
+        for (int at = 0, depth = 0, points = 0; at < text.length(); at++) {
+            char next = text.charAt(at);
+            if (next == '(') {
+                ShapeParser.checkDepth(source, ++depth - DEEPEST_SHAPE);
+            } else if (next == '#' || (next == ')' && --depth <= 0 && at + 1 < text.length())) {
+                throw source.error(ErrorCode.PARSING, "expected end of WKT string but found additional text");
+            } else if (next == ',' && ++points >= MAX_POINTS) {
+                throw source.error(
+                        ErrorCode.ILLEGAL_ARGUMENT, "the WKT string has more than [" + MAX_POINTS + "] points");
             }
-            case ENVELOPE -> envelope(shape);
-            case MULTIPOINT, LINESTRING -> {
-                do {
-                    boolean hasParentheses = !isAtNumber() && next("number").equals("(");
-                    position(shape);
-                    if (hasParentheses) {
-                        expect(")");
-                    }
-                } while (hasNext());
-                if (shape.getType() == Geometry.Type.LINESTRING && shape.getCoordinatesCount() < 4) {
-                    throw source.error(
-                            ErrorCode.ILLEGAL_ARGUMENT,
-                            "invalid number of points in LineString (found [1] - must be >= 2)");
+        }
+    }
+
+    private static Geometry.Builder convert(org.opensearch.geometry.Geometry shape, Json source, int depth) {
+        Geometry.Type type = shape instanceof Line
+                ? Geometry.Type.LINESTRING
+                : ShapeParser.type(source, shape.type().name());
+        Geometry.Builder out = Geometry.newBuilder().setType(type);
+        switch (shape) {
+            case Point point -> out.addCoordinates(point.getX()).addCoordinates(point.getY());
+            case MultiPoint points ->
+                points.forEach(point -> out.addCoordinates(point.getX()).addCoordinates(point.getY()));
+            case Line line ->
+                IntStream.range(0, line.length())
+                        .forEach(i -> out.addCoordinates(line.getX(i)).addCoordinates(line.getY(i)));
+            case Rectangle box ->
+                out.addAllCoordinates(List.of(box.getMinX(), box.getMaxY(), box.getMaxX(), box.getMinY()));
+            case Polygon polygon -> {
+                for (int hole = -1; hole < polygon.getNumberOfHoles(); hole++) {
+                    out.addGeometries(convert(hole < 0 ? polygon.getPolygon() : polygon.getHole(hole), source, depth));
                 }
             }
-            case GEOMETRYCOLLECTION -> {
-                do {
-                    Geometry part = tagged(depth + 1);
-                    if (part != null) {
-                        shape.addGeometries(part);
+            case GeometryCollection<?> parts -> {
+                ShapeParser.checkDepth(source, type == Geometry.Type.GEOMETRYCOLLECTION ? depth + 1 : depth);
+                for (var part : parts) {
+                    if (!part.isEmpty()) {
+                        out.addGeometries(convert(part, source, depth + 1));
                     }
-                } while (hasNext());
+                }
             }
-            default -> {
-                Geometry.Type part = shape.getType() == Geometry.Type.MULTIPOLYGON
-                        ? Geometry.Type.POLYGON
-                        : Geometry.Type.LINESTRING;
-                do {
-                    Geometry.Builder one = Geometry.newBuilder().setType(part);
-                    if (read(one, depth)) {
-                        if (shape.getType() == Geometry.Type.POLYGON) {
-                            ShapeParser.closeRing(source, one, coerce, "4");
-                        }
-                        shape.addGeometries(one);
-                    }
-                } while (hasNext());
-            }
+            default -> throw new IllegalArgumentException("Unknown geometry type: " + ShapeParser.name(type));
         }
-        return true;
-    }
-
-    /** Reads {@code west, east, north, south)}. */
-    private void envelope(Geometry.Builder shape) {
-        double[] sides = new double[4];
-        for (int i = 0; i < 4; i++) {
-            sides[i] = number();
-            expect(i == 3 ? ")" : ",");
-        }
-        shape.addAllCoordinates(List.of(sides[0], sides[2], sides[1], sides[3]));
-        ShapeParser.checkEnvelope(source, shape);
-    }
-
-    /** Reads a longitude, a latitude, and maybe a height. */
-    private void position(Geometry.Builder shape) {
-        shape.addCoordinates(number()).addCoordinates(number());
-        if (isAtNumber()) {
-            number();
-        }
-    }
-
-    private double number() {
-        String word = next("number");
-        if ("(),".contains(word)) {
-            throw parsing("expected number but found: '" + word + "'");
-        }
-        try {
-            return Double.parseDouble(word);
-        } catch (NumberFormatException malformed) {
-            throw parsing("invalid number found: " + word);
-        }
-    }
-
-    private boolean isAtNumber() {
-        return ahead != null && !"(),".contains(ahead);
-    }
-
-    private boolean hasNext() {
-        String word = next("word");
-        if (!word.equals(",") && !word.equals(")")) {
-            throw parsing("expected , or ) but found: " + word);
-        }
-        return word.equals(",");
-    }
-
-    private void expect(String wanted) {
-        String word = next("word");
-        if (!word.equals(wanted)) {
-            throw parsing("expected " + wanted + " but found: " + ("(),".contains(word) ? "'" + word + "'" : word));
-        }
-    }
-
-    private String next(String wanted) {
-        String token = ahead;
-        if (token == null) {
-            throw parsing("expected " + wanted + " but found: END-OF-STREAM");
-        }
-        advance();
-        return token;
-    }
-
-    private SearchException parsing(String reason) {
-        return source.error(ErrorCode.PARSING, reason);
+        return out;
     }
 }

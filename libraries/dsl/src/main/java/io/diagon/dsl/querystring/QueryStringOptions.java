@@ -1,9 +1,24 @@
 package io.diagon.dsl.querystring;
 
-import io.diagon.dsl.QueryParameters;
-import io.diagon.dsl.TimeZones;
+import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
+import static io.diagon.dsl.declaration.MemberType.FLOAT;
+import static io.diagon.dsl.declaration.MemberType.TIME_ZONE;
+import static io.diagon.dsl.declaration.QueryParameters.ANALYZER;
+import static io.diagon.dsl.declaration.QueryParameters.BOOSTED_FIELD;
+import static io.diagon.dsl.declaration.QueryParameters.FIELD;
+import static io.diagon.dsl.declaration.QueryParameters.FROM_ONE;
+import static io.diagon.dsl.declaration.QueryParameters.FROM_ZERO;
+import static io.diagon.dsl.declaration.QueryParameters.FUZZINESS;
+import static io.diagon.dsl.declaration.QueryParameters.MATCH_TYPE;
+import static io.diagon.dsl.declaration.QueryParameters.MINIMUM;
+import static io.diagon.dsl.declaration.QueryParameters.OPERATOR;
+import static io.diagon.dsl.declaration.QueryParameters.REWRITE;
+import static io.diagon.error.ErrorCode.PARSING;
+
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.QueryParameters;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.TimeZone;
 import io.diagon.protocol.query.FieldAndBoost;
 import io.diagon.protocol.query.Fuzziness;
@@ -18,8 +33,61 @@ import org.jspecify.annotations.Nullable;
 
 /** The parameters of a {@code query_string} or {@code simple_query_string}. */
 final class QueryStringOptions {
+    /** Those of both types. */
+    static final Members<QueryStringOptions> SHARED = new Members<QueryStringOptions>()
+            .deferred("query", MemberType.text("text"))
+            .deferred("minimum_should_match", MemberType.json(MINIMUM.description(), "2"))
+            .optional(
+                    "fields",
+                    BOOSTED_FIELD
+                            .unless(Json::isNull, PARSING, "[query_string] field name in [fields] cannot be null")
+                            .list()
+                            .map(QueryParameters::distinct),
+                    (options, value) -> options.fields.addAll(value))
+            .optional("default_operator", OPERATOR, (options, value) -> options.operator = value)
+            .optional("analyzer", ANALYZER, (options, value) -> options.analyzer = value)
+            .optional("lenient", BOOLEAN.like("true"), (options, value) -> options.lenient = value)
+            .optional("fuzzy_prefix_length", FROM_ZERO, (options, value) -> options.fuzzy.setPrefixLength(value))
+            .optional("fuzzy_max_expansions", FROM_ONE, (options, value) -> options.fuzzy.setMaxExpansions(value))
+            .optional("fuzzy_transpositions", BOOLEAN, (options, value) -> options.fuzzy.setTranspositions(value))
+            .optional(
+                    "auto_generate_synonyms_phrase_query",
+                    BOOLEAN,
+                    (options, value) -> options.synonymsMatchAllWords = !value)
+            .optional(
+                    "quote_field_suffix",
+                    MemberType.text("text", ".exact"),
+                    (options, value) -> options.quoteFieldSuffix = value)
+            .optional("analyze_wildcard", BOOLEAN, (options, value) -> options.analyzesWildcards = value);
+
+    /** Those of {@code query_string}. */
+    static final Members<QueryStringOptions> FULL = SHARED.optional(
+                    "default_field", FIELD.like("'title'"), (options, value) -> options.defaultField = value)
+            .optional("type", MATCH_TYPE, (options, value) -> options.type = value)
+            .optional("quote_analyzer", ANALYZER, (options, value) -> options.quoteAnalyzer = value)
+            .optional("tie_breaker", FLOAT, (options, value) -> options.tieBreaker = value)
+            .optional("time_zone", TIME_ZONE, (options, value) -> options.timeZone = value)
+            .optional("fuzziness", FUZZINESS, (options, value) -> options.fuzziness = value)
+            .optional("phrase_slop", FROM_ZERO, (options, value) -> options.phraseSlop = value)
+            .optional("allow_leading_wildcard", BOOLEAN, (options, value) -> options.allowLeadingWildcard = value)
+            .optional("escape", BOOLEAN, (options, value) -> options.escapes = value)
+            .optional("enable_position_increments", BOOLEAN, (options, value) -> options.ignoresGaps = !value)
+            .optional("rewrite", REWRITE, (options, value) -> {
+                options.regexp.setRewrite(value);
+                options.wildcard.setRewrite(value);
+            })
+            .optional("fuzzy_rewrite", REWRITE, (options, value) -> options.fuzzy.setRewrite(value))
+            .optional(
+                    "max_determinized_states",
+                    FROM_ONE.like("1000"),
+                    (options, value) -> options.regexp.setMaxDeterminizedStates(value))
+            .then((options, _, place) ->
+                    options.lenientByDefault = place.context().lenientQueryStrings());
+
     private final boolean isSimple;
-    private final boolean lenientByDefault;
+    /** The setting {@code index.query_string.lenient}. */
+    private boolean lenientByDefault;
+
     private final List<FieldAndBoost> fields = new ArrayList<>();
     private Operator operator = Operator.OR;
     private MultiMatchQuery.Type type = MultiMatchQuery.Type.BEST_FIELDS;
@@ -41,64 +109,9 @@ final class QueryStringOptions {
     private int phraseSlop;
     private boolean allowLeadingWildcard = true;
 
-    /**
-     * @param isSimple whether the query is a {@code simple_query_string}
-     * @param lenientByDefault the setting {@code index.query_string.lenient}
-     */
-    QueryStringOptions(boolean isSimple, boolean lenientByDefault) {
+    /** @param isSimple whether the query is a {@code simple_query_string} */
+    QueryStringOptions(boolean isSimple) {
         this.isSimple = isSimple;
-        this.lenientByDefault = lenientByDefault;
-    }
-
-    /** Reads a parameter that both query types have. Returns false for any other parameter. */
-    boolean readSharedParameter(String key, Json value) {
-        switch (key) {
-            case "fields" ->
-                value.asList().forEach(field -> {
-                    if (field.isNull()) {
-                        throw field.error(ErrorCode.PARSING, "[query_string] field name in [fields] cannot be null");
-                    }
-                    QueryParameters.addField(field, fields);
-                });
-            case "default_operator" -> operator = QueryParameters.operator(value);
-            case "analyzer" -> analyzer = value.asText();
-            case "lenient" -> lenient = value.asBoolean();
-            case "fuzzy_prefix_length" -> fuzzy.setPrefixLength(QueryParameters.nonNegative(value, key));
-            case "fuzzy_max_expansions" -> fuzzy.setMaxExpansions(QueryParameters.positive(value, key));
-            case "fuzzy_transpositions" -> fuzzy.setTranspositions(value.asBoolean());
-            case "auto_generate_synonyms_phrase_query" -> synonymsMatchAllWords = !value.asBoolean();
-            case "quote_field_suffix" -> quoteFieldSuffix = value.asText();
-            case "analyze_wildcard" -> analyzesWildcards = value.asBoolean();
-            default -> {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Reads a parameter that only {@code query_string} has. Returns false for any other parameter. */
-    boolean readQueryStringParameter(String key, Json value) {
-        switch (key) {
-            case "default_field" -> defaultField = value.asText();
-            case "type" -> type = QueryParameters.multiMatchType(value);
-            case "quote_analyzer" -> quoteAnalyzer = value.asText();
-            case "tie_breaker" -> tieBreaker = value.asFloat();
-            case "time_zone" -> timeZone = TimeZones.parse(value);
-            case "fuzziness" -> fuzziness = QueryParameters.fuzziness(value);
-            case "phrase_slop" -> phraseSlop = QueryParameters.nonNegative(value, key);
-            case "allow_leading_wildcard" -> allowLeadingWildcard = value.asBoolean();
-            case "escape" -> escapes = value.asBoolean();
-            case "enable_position_increments" -> ignoresGaps = !value.asBoolean();
-            case "rewrite" ->
-                regexp.setRewrite(
-                        wildcard.setRewrite(QueryParameters.rewrite(value)).getRewrite());
-            case "fuzzy_rewrite" -> fuzzy.setRewrite(QueryParameters.rewrite(value));
-            case "max_determinized_states" -> regexp.setMaxDeterminizedStates(QueryParameters.positive(value, key));
-            default -> {
-                return false;
-            }
-        }
-        return true;
     }
 
     boolean isSimple() {

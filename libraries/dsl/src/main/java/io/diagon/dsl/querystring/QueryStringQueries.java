@@ -1,8 +1,14 @@
 package io.diagon.dsl.querystring;
 
+import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
+import static io.diagon.error.ErrorCode.PARSING;
+
 import io.diagon.dsl.Queries;
 import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Place;
+import io.diagon.dsl.declaration.QueryParameters;
+import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -10,6 +16,7 @@ import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.QueryStringQuery;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -22,32 +29,51 @@ public final class QueryStringQueries {
     /** A group takes three nested messages, and a protobuf reader accepts a hundred. */
     private static final int MAX_DEPTH = 25;
 
+    private static final String EXAMPLE = "{'query': 't1 nwe~1'}";
+
+    public static final QueryType QUERY_STRING = QueryType.of(
+            "query_string",
+            EXAMPLE,
+            _ -> new QueryStringOptions(false),
+            QueryStringOptions.FULL
+                    .needs("query", PARSING, "[query_string] must be provided with a [query]")
+                    .then(QueryStringQueries::queryString));
+
+    public static final QueryType SIMPLE_QUERY_STRING = QueryType.of(
+            "simple_query_string",
+            EXAMPLE,
+            _ -> new QueryStringOptions(true),
+            QueryStringOptions.SHARED
+                    .deferred(
+                            "flags",
+                            MemberType.of("flags", QueryStringQueries::features, "'NONE'", "'WHITESPACE'", "-1"))
+                    .needs("query", PARSING, "[simple_query_string] query text missing")
+                    .then(QueryStringQueries::simpleQueryString));
+
     private QueryStringQueries() {}
 
-    public static Query queryString(Json body, QueryContext context) {
-        Query.Builder boostAndName = Query.newBuilder();
-        QueryStringOptions options = new QueryStringOptions(false, context.lenientQueryStrings());
-        body.members().forEach((key, value) -> {
-            boolean known = key.equals("query")
-                    || key.equals("minimum_should_match")
-                    || options.readSharedParameter(key, value)
-                    || options.readQueryStringParameter(key, value)
-                    || QueryParameters.readBoostOrName(key, value, boostAndName);
-            if (!known) {
-                throw QueryParameters.unsupported("query_string", key, value);
-            }
-        });
-        Json text = body.members().get("query");
-        if (text == null) {
-            throw body.error(ErrorCode.PARSING, "[query_string] must be provided with a [query]");
-        }
+    private static void queryString(QueryStringOptions options, Json body, Place place) {
         if (options.hasFieldList() && options.defaultField() != null) {
             throw new SearchException(
                     ErrorCode.QUERY_SHARD,
                     "failed to create query: cannot use [fields] parameter in conjunction with [default_field]");
         }
-        return Queries.withBoostAndName(withMinimum(parse(text, options, context), body), boostAndName)
-                .build();
+        complete(parse(body.required("query"), options, place.context()), body, place);
+    }
+
+    private static void simpleQueryString(QueryStringOptions options, Json body, Place place) {
+        FieldQueries fields = new FieldQueries(
+                options, place.context().fields(), place.context().memory());
+        Set<SimpleQueryParser.Feature> features = body.find("flags")
+                .map(QueryStringQueries::features)
+                .orElseGet(() -> EnumSet.allOf(SimpleQueryParser.Feature.class));
+        complete(SimpleQueryParser.parse(body.required("query").asText(), options, fields, features), body, place);
+    }
+
+    private static void complete(Query parsed, Json body, Place place) {
+        place.query()
+                .mergeFrom(Queries.withBoostAndName(withMinimum(parsed, body), place.query())
+                        .build());
     }
 
     private static Query.Builder withMinimum(Query query, Json body) {
@@ -65,8 +91,7 @@ public final class QueryStringQueries {
 
     static void checkDepth(int groups) {
         if (groups > MAX_DEPTH) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "query string is nested deeper than [" + MAX_DEPTH + "]");
+            throw new SearchException(ILLEGAL_ARGUMENT, "query string is nested deeper than [" + MAX_DEPTH + "]");
         }
     }
 
@@ -75,54 +100,29 @@ public final class QueryStringQueries {
      * {@code lenient}.
      */
     public static Query parseUrl(String query, Map<String, String> parameters, QueryContext context) {
-        QueryStringOptions options = new QueryStringOptions(false, context.lenientQueryStrings());
-        parameters.forEach((name, value) -> {
-            switch (name) {
-                case "df" -> options.readQueryStringParameter("default_field", Json.scalar(Json.Kind.STRING, value));
-                case "default_operator", "analyzer", "lenient", "analyze_wildcard" ->
-                    options.readSharedParameter(name, Json.scalar(Json.Kind.STRING, value.isEmpty() ? "true" : value));
-                default -> {}
+        Json body = Json.scalar(Json.Kind.STRING, query).under("query");
+        for (String name : List.of("df", "default_operator", "analyzer", "lenient", "analyze_wildcard")) {
+            String value = parameters.get(name);
+            if (value != null) {
+                boolean isField = name.equals("df");
+                body = body.with(
+                        isField ? "default_field" : name,
+                        Json.scalar(Json.Kind.STRING, value.isEmpty() && !isField ? "true" : value));
             }
-        });
-        return parse(Json.scalar(Json.Kind.STRING, query), options, context);
+        }
+        return QUERY_STRING.parse(body, context);
     }
 
     private static Query parse(Json text, QueryStringOptions options, QueryContext context) {
         String query = text.asText();
         if (query.length() > MAX_LENGTH) {
-            throw text.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "Query string length exceeds max allowed length " + MAX_LENGTH);
+            throw text.error(ILLEGAL_ARGUMENT, "Query string length exceeds max allowed length " + MAX_LENGTH);
         }
         if (query.trim().isEmpty()) {
             return Queries.matchNone();
         }
         return new LuceneQueryParser(options, new FieldQueries(options, context.fields(), context.memory()))
                 .parseText(options.escapes() ? LuceneQueryParser.escape(query) : query);
-    }
-
-    public static Query simpleQueryString(Json body, QueryContext context) {
-        Query.Builder boostAndName = Query.newBuilder();
-        QueryStringOptions options = new QueryStringOptions(true, false);
-        EnumSet<SimpleQueryParser.Feature> features = EnumSet.allOf(SimpleQueryParser.Feature.class);
-        body.members().forEach((key, value) -> {
-            switch (key) {
-                case "query", "minimum_should_match" -> {}
-                case "flags" -> features.retainAll(features(value));
-                default -> {
-                    if (!options.readSharedParameter(key, value)
-                            && !QueryParameters.readBoostOrName(key, value, boostAndName)) {
-                        throw QueryParameters.unsupported("simple_query_string", key, value);
-                    }
-                }
-            }
-        });
-        Json text = body.members().get("query");
-        if (text == null) {
-            throw body.error(ErrorCode.PARSING, "[simple_query_string] query text missing");
-        }
-        Query query = SimpleQueryParser.parse(
-                text.asText(), options, new FieldQueries(options, context.fields(), context.memory()), features);
-        return Queries.withBoostAndName(withMinimum(query, body), boostAndName).build();
     }
 
     private static Set<SimpleQueryParser.Feature> features(Json value) {
@@ -145,8 +145,8 @@ public final class QueryStringQueries {
                     features.add(Arrays.stream(SimpleQueryParser.Feature.values())
                             .filter(feature -> feature.name().equals(name))
                             .findFirst()
-                            .orElseThrow(() -> value.error(
-                                    ErrorCode.ILLEGAL_ARGUMENT, "Unknown simple_query_string flag [" + name + "]")));
+                            .orElseThrow(() ->
+                                    value.error(ILLEGAL_ARGUMENT, "Unknown simple_query_string flag [" + name + "]")));
             }
         }
         return features;

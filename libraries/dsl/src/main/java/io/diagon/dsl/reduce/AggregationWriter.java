@@ -8,7 +8,6 @@ import io.diagon.dsl.aggregation.metric.TopHitsMetric;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
-import io.diagon.protocol.aggregation.TermsAggregation;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.search.FetchedHits;
 import io.diagon.protocol.search.InnerHits;
@@ -78,13 +77,13 @@ public final class AggregationWriter {
     }
 
     private static String typeKey(Aggregation aggregation, PartialAggregation partial) {
-        TermsAggregation terms = aggregation.getTerms();
-        if (terms.getMaxDocCount() > 0) {
+        TermsKind kind = TermsKind.of(aggregation.getTerms());
+        if (kind == TermsKind.RARE_TERMS) {
             String key = termsKey(partial);
             return partial.hasFormat() ? key.charAt(0) + "rareterms" : key;
         }
-        if (terms.hasSource() && !terms.hasGrid()) {
-            return (terms.hasSignificance() ? "sig" : "") + termsKey(partial);
+        if (aggregation.hasTerms() && (kind == TermsKind.TERMS || kind.isSignificant())) {
+            return (kind.isSignificant() ? "sig" : "") + termsKey(partial);
         }
         if (aggregation.hasSampler()) {
             return "sampler";
@@ -95,7 +94,7 @@ public final class AggregationWriter {
 
     /** Returns the name that error messages have for a result, such as {@code LongTerms}. */
     public static String className(Aggregation aggregation, PartialAggregation partial) {
-        if (aggregation.hasTerms() && !aggregation.getTerms().hasGrid()) {
+        if (aggregation.hasTerms() && !TermsKind.of(aggregation.getTerms()).isGrid()) {
             String prefix =
                     switch (termsKey(partial)) {
                         case "lterms" -> "Long";
@@ -122,22 +121,6 @@ public final class AggregationWriter {
         };
     }
 
-    private static String termsName(TermsAggregation terms) {
-        if (terms.hasSignificance()) {
-            return terms.getSignificantText() ? "significant_text" : "significant_terms";
-        }
-        if (terms.hasGrid()) {
-            return terms.getGrid().getTiles() ? "geotile_grid" : "geohash_grid";
-        }
-        if (terms.hasAdjacencyMatrix()) {
-            return "adjacency_matrix";
-        }
-        if (terms.getKeySourcesCount() > 0) {
-            return "multi_terms";
-        }
-        return terms.getMaxDocCount() > 0 ? "rare_terms" : "terms";
-    }
-
     /** Returns the name of the aggregation type in requests, such as {@code date_range}. */
     static String typeName(Aggregation aggregation) {
         String single = aggregation.getFilters().getSingleBucketType();
@@ -145,7 +128,7 @@ public final class AggregationWriter {
             return single;
         }
         if (aggregation.hasTerms()) {
-            return termsName(aggregation.getTerms());
+            return TermsKind.of(aggregation.getTerms()).name().toLowerCase(Locale.ROOT);
         }
         if (aggregation.getNested().getReverse()) {
             return "reverse_nested";

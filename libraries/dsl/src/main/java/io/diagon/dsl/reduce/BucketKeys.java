@@ -85,7 +85,7 @@ public final class BucketKeys {
     }
 
     public String term(TermsPartial.Bucket bucket) {
-        if (aggregation.getTerms().hasGrid()) {
+        if (TermsKind.of(aggregation.getTerms()).isGrid()) {
             return cell(aggregation.getTerms().getGrid(), bucket.getLongKey());
         }
         if (bucket.getCompositeKeyCount() > 0) {
@@ -129,8 +129,11 @@ public final class BucketKeys {
         return filters.getKeysCount() == 0 ? Integer.toString(position) : filters.getKeys(position);
     }
 
-    /** Returns the name of a cell: a geohash, or {@code zoom/x/y}. */
+    /** Returns the name of a cell: a geohash, an index of H3, or {@code zoom/x/y}. */
     static String cell(GeoGrid grid, long key) {
+        if (grid.getHexagons()) {
+            return Long.toHexString(key);
+        }
         if (grid.getTiles()) {
             long mask = (1L << TILE_BITS) - 1;
             return grid.getPrecision() + "/" + (key >>> TILE_BITS & mask) + "/" + (key & mask);

@@ -27,14 +27,12 @@ final class BucketWriter {
     void terms(Aggregation aggregation, PartialAggregation partial) {
         TermsPartial terms = partial.getTerms();
         BucketKeys keys = new BucketKeys(aggregation, partial);
-        boolean isSignificant = aggregation.getTerms().hasSignificance();
-        boolean isGrid = aggregation.getTerms().hasGrid();
+        boolean isSignificant = TermsKind.of(aggregation.getTerms()).isSignificant();
+        boolean isGrid = TermsKind.of(aggregation.getTerms()).isGrid();
         if (isSignificant) {
             json.writeNumberProperty("doc_count", terms.getDocCount());
             json.writeNumberProperty("bg_count", terms.getBackgroundDocCount());
-        } else if (!isGrid
-                && !aggregation.getTerms().hasAdjacencyMatrix()
-                && aggregation.getTerms().getMaxDocCount() == 0) {
+        } else if (TermsKind.of(aggregation.getTerms()).countsOthers()) {
             json.writeNumberProperty("doc_count_error_upper_bound", terms.getDocCountErrorUpperBound());
             json.writeNumberProperty("sum_other_doc_count", terms.getSumOtherDocCount());
         }

@@ -5,7 +5,6 @@ import io.diagon.dsl.aggregation.metric.Metrics;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
-import io.diagon.protocol.aggregation.TermsAggregation;
 import java.util.List;
 
 /**
@@ -26,15 +25,11 @@ public final class PartialReduce {
         Metric metric = Metrics.find(aggregation);
         boolean own =
                 switch (aggregation.getKindCase()) {
-                    case TERMS -> isPossible(aggregation.getTerms());
+                    case TERMS -> TermsKind.of(aggregation.getTerms()).mergesEarly();
                     case HISTOGRAM, DATE_HISTOGRAM, RANGE, FILTERS, NESTED -> true;
                     default -> metric != null && metric.mergesAgain();
                 };
         return own && aggregation.getSubAggregationsList().stream().allMatch(PartialReduce::isPossible);
-    }
-
-    private static boolean isPossible(TermsAggregation terms) {
-        return !terms.hasSignificance() && terms.getMaxDocCount() == 0 && terms.getKeySourcesCount() == 0;
     }
 
     /** @param shards for each shard, its partial results in the order of the request */

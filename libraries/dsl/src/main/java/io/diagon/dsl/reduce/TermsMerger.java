@@ -52,13 +52,13 @@ final class TermsMerger {
                 byKey.computeIfAbsent(key(bucket), key -> new Bucket(bucket)).add(bucket, error);
             }
         }
-        if (terms.getMaxDocCount() > 0) {
+        if (TermsKind.of(terms) == TermsKind.RARE_TERMS) {
             // A term can have few documents on one shard and many on another.
             Set<Long> frequent = new HashSet<>();
             partials.forEach(partial -> frequent.addAll(partial.getTerms().getFrequentHashesList()));
             byKey.values().removeIf(bucket -> frequent.contains(bucket.first.getKeyHash()));
         }
-        if (terms.hasSignificance()) {
+        if (TermsKind.of(terms).isSignificant()) {
             return keepSignificantBuckets(new ArrayList<>(byKey.values()), partials);
         }
         // The counts of a single shard are exact.
@@ -78,7 +78,7 @@ final class TermsMerger {
      */
     private TermsPartial.Builder keepTopBuckets(List<Bucket> buckets, long shardsOtherDocCount, long errors) {
         buckets.removeIf(bucket -> bucket.docCount < terms.getMinDocCount()
-                || terms.getMaxDocCount() > 0 && bucket.docCount > terms.getMaxDocCount());
+                || TermsKind.of(terms) == TermsKind.RARE_TERMS && bucket.docCount > terms.getMaxDocCount());
         boolean byMetric = terms.getOrderList().stream()
                 .anyMatch(order ->
                         !order.getPath().equals("_count") && !order.getPath().equals("_key"));

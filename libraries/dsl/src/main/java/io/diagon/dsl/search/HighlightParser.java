@@ -1,7 +1,7 @@
 package io.diagon.dsl.search;
 
 import io.diagon.dsl.QueryContext;
-import io.diagon.dsl.QueryParameters;
+import io.diagon.dsl.declaration.QueryParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;

@@ -79,37 +79,9 @@ final class SearchAfterParser {
             case LONG, INTEGER, SHORT, BYTE -> parsed.setLongValue(value.asLong());
             case BOOLEAN -> parsed.setLongValue(bool(value));
             case UNSIGNED_LONG -> parsed.setUnsignedLongValue(unsigned(value));
-            case KEYWORD, ICU_COLLATION_KEYWORD, TEXT, MATCH_ONLY_TEXT, WILDCARD, BINARY ->
-                parsed.setStringValue(ByteString.copyFromUtf8(value.asText()));
+            case KEYWORD, TEXT, BINARY -> parsed.setStringValue(ByteString.copyFromUtf8(value.asText()));
             // The shard converts the value, because it knows the formats of the field.
-            case DATE,
-                    DATE_NANOS,
-                    IP,
-                    VERSION,
-                    GEO_POINT,
-                    GEO_SHAPE,
-                    INTEGER_RANGE,
-                    LONG_RANGE,
-                    FLOAT_RANGE,
-                    DOUBLE_RANGE,
-                    DATE_RANGE,
-                    IP_RANGE,
-                    COMPLETION,
-                    FLAT_OBJECT,
-                    CONSTANT_KEYWORD,
-                    JOIN,
-                    TOKEN_COUNT,
-                    PERCOLATOR,
-                    SEARCH_AS_YOU_TYPE,
-                    RANK_FEATURE,
-                    RANK_FEATURES,
-                    KNN_VECTOR,
-                    SEMANTIC,
-                    OBJECT,
-                    NESTED,
-                    ALIAS,
-                    FIELD_TYPE_UNSPECIFIED,
-                    UNRECOGNIZED -> {
+            default -> {
                 return withJsonType(value, parsed);
             }
         }

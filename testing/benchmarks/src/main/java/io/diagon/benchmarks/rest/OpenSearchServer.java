@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** An OpenSearch cluster with the unchanged distribution. */
+/** An OpenSearch cluster with the unchanged distribution, and the field type {@code murmur3}. */
 public final class OpenSearchServer extends ProcessServer {
     /** Where {@code testing/benchmarks/opensearch/pom.xml} unpacks the distribution. */
     public static final Path DISTRIBUTION = Path.of("testing/benchmarks/opensearch/target/opensearch");

@@ -1,10 +1,10 @@
 package io.diagon.dsl.aggregation.metric;
 
-import static io.diagon.dsl.aggregation.type.MemberType.NUMBER;
+import static io.diagon.dsl.declaration.MemberType.NUMBER;
 
 import io.diagon.dsl.aggregation.type.Input;
-import io.diagon.dsl.aggregation.type.MemberType;
-import io.diagon.dsl.aggregation.type.Members;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.ExtendedStatsAggregation;

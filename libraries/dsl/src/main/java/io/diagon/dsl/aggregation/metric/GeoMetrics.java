@@ -1,6 +1,6 @@
 package io.diagon.dsl.aggregation.metric;
 
-import static io.diagon.dsl.aggregation.type.MemberType.BOOLEAN;
+import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
 
 import io.diagon.dsl.aggregation.type.Input;
 import io.diagon.protocol.aggregation.Aggregation;

@@ -1,12 +1,12 @@
 package io.diagon.dsl.aggregation.metric;
 
-import static io.diagon.dsl.aggregation.type.MemberType.COUNT;
-import static io.diagon.dsl.aggregation.type.MemberType.INTEGER;
+import static io.diagon.dsl.declaration.MemberType.COUNT;
+import static io.diagon.dsl.declaration.MemberType.INTEGER;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.aggregation.type.Input;
-import io.diagon.dsl.aggregation.type.MemberType;
-import io.diagon.dsl.aggregation.type.Members;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
 import io.diagon.protocol.aggregation.CardinalityAggregation;
 import io.diagon.protocol.aggregation.CardinalityPartial;
 import io.diagon.protocol.aggregation.PartialAggregation;

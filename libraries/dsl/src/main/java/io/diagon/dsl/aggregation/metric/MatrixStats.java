@@ -1,7 +1,7 @@
 package io.diagon.dsl.aggregation.metric;
 
-import io.diagon.dsl.aggregation.type.MemberType;
-import io.diagon.dsl.aggregation.type.Members;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.aggregation.MatrixStatsAggregation;
 import io.diagon.protocol.aggregation.MatrixStatsPartial;

@@ -1,7 +1,7 @@
 package io.diagon.dsl.aggregation.metric;
 
 import io.diagon.dsl.aggregation.type.AggregationType;
-import io.diagon.dsl.aggregation.type.Members;
+import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;

@@ -1,13 +1,13 @@
 package io.diagon.dsl.aggregation.metric;
 
-import static io.diagon.dsl.aggregation.type.MemberType.BOOLEAN;
-import static io.diagon.dsl.aggregation.type.MemberType.INTEGER;
-import static io.diagon.dsl.aggregation.type.MemberType.NUMBER;
+import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
+import static io.diagon.dsl.declaration.MemberType.INTEGER;
+import static io.diagon.dsl.declaration.MemberType.NUMBER;
 
 import io.diagon.dsl.aggregation.type.Input;
-import io.diagon.dsl.aggregation.type.MemberType;
-import io.diagon.dsl.aggregation.type.Members;
-import io.diagon.dsl.aggregation.type.Place;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;

@@ -1,9 +1,9 @@
 package io.diagon.dsl.aggregation.metric;
 
 import io.diagon.dsl.ScriptParser;
-import io.diagon.dsl.aggregation.type.MemberType;
-import io.diagon.dsl.aggregation.type.Members;
-import io.diagon.dsl.aggregation.type.Place;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.memory.MemoryAccount;

@@ -113,7 +113,7 @@ final class TDigest {
             return interpolate(digest.getMin(), digest.getMeans(0), (index - 1) / (firstWeight / 2 - 1));
         }
         if (lastWeight > 1 && totalWeight - index <= lastWeight / 2) {
-            double fromEnd = (totalWeight - index - 1) / (lastWeight / 2 - 1);
+            double fromEnd = (totalWeight - index - 1) / Math.max(lastWeight / 2 - 1, 0.5); // never 0 / 0
             return interpolate(digest.getMax(), digest.getMeans(count - 1), fromEnd);
         }
         return amongCentroids(index, firstWeight / 2);

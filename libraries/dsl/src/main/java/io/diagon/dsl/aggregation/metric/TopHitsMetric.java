@@ -1,13 +1,13 @@
 package io.diagon.dsl.aggregation.metric;
 
-import static io.diagon.dsl.aggregation.type.MemberType.COUNT;
+import static io.diagon.dsl.declaration.MemberType.COUNT;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.dsl.RequestParts;
 import io.diagon.dsl.SortKeyComparator;
 import io.diagon.dsl.aggregation.type.AggregationType;
-import io.diagon.dsl.aggregation.type.Place;
+import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;

@@ -1,8 +1,8 @@
 package io.diagon.dsl.aggregation.metric;
 
 import io.diagon.dsl.aggregation.type.Input;
-import io.diagon.dsl.aggregation.type.MemberType;
-import io.diagon.dsl.aggregation.type.Members;
+import io.diagon.dsl.declaration.MemberType;
+import io.diagon.dsl.declaration.Members;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.ValueSource;
 import io.diagon.protocol.aggregation.WeightedAverageAggregation;

@@ -1,5 +1,8 @@
 package io.diagon.dsl.aggregation.type;
 
+import io.diagon.dsl.declaration.Declaration;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.aggregation.Aggregation;
 import java.util.List;
@@ -10,12 +13,11 @@ import java.util.function.Function;
  * The request of one type of aggregation. The parser, the reference, the console and a comparison with OpenSearch all
  * read this declaration. Immutable.
  *
- * @param example the smallest valid body; single quotes become double ones.
- *     Its fields are those of {@code DeclaredAggregationsTest}
+ * @param example single quotes become double ones
  * @param parser reads a body into {@link Place#aggregation}
  */
-public record AggregationType(
-        String name, String example, List<Members.Member> members, BiConsumer<Json, Place> parser) {
+public record AggregationType(String name, String example, List<Members.Member> members, BiConsumer<Json, Place> parser)
+        implements Declaration {
     public AggregationType {
         example = example.replace('\'', '"');
     }

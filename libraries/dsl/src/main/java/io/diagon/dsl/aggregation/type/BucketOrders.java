@@ -1,5 +1,6 @@
 package io.diagon.dsl.aggregation.type;
 
+import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.BucketOrder;

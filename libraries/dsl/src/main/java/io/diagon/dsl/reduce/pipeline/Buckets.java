@@ -1,6 +1,7 @@
 package io.diagon.dsl.reduce.pipeline;
 
 import io.diagon.dsl.reduce.BucketKeys;
+import io.diagon.dsl.reduce.TermsKind;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.FiltersPartial;
 import io.diagon.protocol.aggregation.HistogramPartial;
@@ -75,7 +76,7 @@ public final class Buckets {
     }
 
     private Comparable<?> key(TermsPartial.Bucket bucket) {
-        if (aggregation.getTerms().hasGrid()) {
+        if (TermsKind.of(aggregation.getTerms()).isGrid()) {
             return keys.term(bucket);
         }
         return switch (bucket.getKeyCase()) {

@@ -4,20 +4,30 @@ import io.diagon.dsl.aggregation.AggregationParser;
 import io.diagon.dsl.aggregation.metric.Metric;
 import io.diagon.dsl.aggregation.metric.Metrics;
 import io.diagon.dsl.aggregation.type.AggregationType;
-import io.diagon.dsl.aggregation.type.Members;
+import io.diagon.dsl.declaration.Declaration;
+import io.diagon.dsl.declaration.Members;
+import io.diagon.dsl.declaration.QueryType;
+import io.diagon.dsl.query.QueryParser;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.UsesCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Sends each declared member and value of the aggregations to Diagon and to OpenSearch. */
+/** Sends each declared member and value of the queries and aggregations to Diagon and to OpenSearch. */
 @UsesCluster(dataNodes = 1)
-class DeclaredAggregationsTest {
+class DeclaredTypesTest {
     private static final SearchAnswers ANSWERS = new SearchAnswers(1e-6);
-    /** OpenSearch lacks it. */
-    private static final String ONLY_OURS = "string_stats";
+    /** OpenSearch lacks them, or has them in plugins. */
+    private static final Set<String> ONLY_OURS = Set.of("string_stats", "geohex_grid", "expr", "knn", "hybrid");
+
+    /** They need a model, a stored function, or a {@code span_near} around them. Their own tests send them. */
+    private static final Set<String> DEPENDENT = Set.of("neural", "udf", "span_gap");
 
     private static BothServers servers;
 
@@ -30,8 +40,11 @@ class DeclaredAggregationsTest {
                 {"settings": {"number_of_shards": 1, "number_of_replicas": 0}, "mappings": {"properties": {
                   "price": {"type": "double"}, "stock": {"type": "long"}, "tag": {"type": "keyword"},
                   "title": {"type": "text"}, "sold": {"type": "date"}, "place": {"type": "geo_point"},
-                  "address": {"type": "ip"}, "offers": {"type": "nested"},
+                  "address": {"type": "ip"}, "offers": {"type": "nested"}, "rank": {"type": "rank_feature"},
+                  "wish": {"type": "percolator"},
                   "kind": {"type": "join", "relations": {"product": "review"}}}}}""");
+        servers.diagon().put("/shop/_mapping", """
+                {"properties": {"vector": {"type": "knn_vector", "dimension": 2}}}""");
         StringBuilder bulk = new StringBuilder();
         for (int id = 0; id < 33; id++) {
             bulk.append("""
@@ -42,27 +55,43 @@ class DeclaredAggregationsTest {
         }
         servers.bulk("/shop", bulk + """
                 {"index": {"_id": "review", "routing": "1"}}
-                {"stock": 1, "kind": {"name": "review", "parent": "1"}}
+                {"stock": 1, "rank": 3, "wish": {"term": {"tag": "t1"}}, "kind": {"name": "review", "parent": "1"}}
                 """);
     }
 
     @Test
-    void eachMemberHasTheEffectThatItHasInOpenSearch() {
+    void eachMemberOfAnAggregationHasTheEffectThatItHasInOpenSearch() {
         for (AggregationType type : AggregationParser.types()) {
-            compare(type, placed(type, type.example()));
-            for (Members.Member member : type.members()) {
-                for (String value : member.type().examples()) {
-                    ObjectNode body = (ObjectNode) JsonMapper.shared().readTree(type.example());
-                    compare(
-                            type,
-                            placed(
-                                    type,
-                                    body.set(member.name(), JsonMapper.shared().readTree(value))
-                                            .toString()));
-                }
-            }
+            bodies(type).forEach(body -> compare(type, placed(type, body)));
         }
         report.verify("declared-members");
+    }
+
+    @Test
+    void eachMemberOfAQueryHasTheEffectThatItHasInOpenSearch() {
+        for (QueryType type : QueryParser.types()) {
+            for (String body : DEPENDENT.contains(type.name()) ? List.<String>of() : bodies(type)) {
+                String search =
+                        "{\"size\": 40, \"_source\": false, \"query\": {\"%s\": %s}}".formatted(type.name(), body);
+                compare(type, servers.send("POST", "/shop/_search", search));
+            }
+        }
+        report.verify("declared-queries");
+    }
+
+    /** The example of the type, alone and with each example of each member. */
+    private static List<String> bodies(Declaration type) {
+        List<String> bodies = new ArrayList<>(List.of(type.example()));
+        for (Members.Member member : type.members()) {
+            for (String value : member.type().examples()) {
+                JsonNode body = JsonMapper.shared().readTree(type.example());
+                ObjectNode members =
+                        (ObjectNode) (type.isOnField() ? body.iterator().next() : body);
+                members.set(member.name(), JsonMapper.shared().readTree(value));
+                bodies.add(body.toString());
+            }
+        }
+        return bodies;
     }
 
     /** With a size below the number of terms, the engine orders the buckets too. */
@@ -108,10 +137,10 @@ class DeclaredAggregationsTest {
                 {"size": 0, "query": {"bool": {"must_not": {"term": {"tag": "t3"}}}}, "aggs": {%s}}""".formatted(aggregations));
     }
 
-    private void compare(AggregationType type, BothServers.Answers answers) {
+    private void compare(Declaration type, BothServers.Answers answers) {
         if (answers.ours().status() != 200) {
             report.add("the example is refused", answers);
-        } else if (!type.name().equals(ONLY_OURS)) {
+        } else if (!ONLY_OURS.contains(type.name())) {
             report.add(ANSWERS.difference(answers.theirs(), answers.ours()), answers);
         }
     }

@@ -1,14 +1,13 @@
-package io.diagon.dsl;
+package io.diagon.dsl.declaration;
 
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.protocol.query.FieldAndBoost;
 import io.diagon.protocol.query.Fuzziness;
 import io.diagon.protocol.query.MultiMatchQuery;
 import io.diagon.protocol.query.Operator;
-import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.Rewrite;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -18,56 +17,47 @@ import java.util.regex.Pattern;
 public final class QueryParameters {
     public static final Fuzziness FUZZINESS_AUTO =
             Fuzziness.newBuilder().setAuto(true).setLow(3).setHigh(6).build();
+    public static final MemberType<String> FIELD = MemberType.text("field");
+    public static final MemberType<String> ANALYZER = MemberType.text("analyzer", "keyword");
+    public static final MemberType<Operator> OPERATOR = MemberType.constant(
+            Operator.values(),
+            "",
+            ErrorCode.ILLEGAL_ARGUMENT,
+            "operator needs to be either [and] or [or], but not [%s]");
+    public static final MemberType<String> MINIMUM =
+            MemberType.of("number or percentage", QueryParameters::minimumShouldMatch, "2", "'50%'", "'1<-25%'");
+    public static final MemberType<Fuzziness> FUZZINESS =
+            MemberType.of("edits", QueryParameters::fuzziness, "1", "'AUTO'", "'AUTO:1,9'");
+    public static final MemberType<Rewrite> REWRITE = MemberType.choice(
+            "method",
+            QueryParameters::rewrite,
+            "constant_score",
+            "constant_score_boolean",
+            "scoring_boolean",
+            "top_terms_2",
+            "top_terms_boost_2",
+            "top_terms_blended_freqs_2");
+    public static final MemberType<MultiMatchQuery.Type> MATCH_TYPE = MemberType.choice(
+            "choice",
+            QueryParameters::multiMatchType,
+            "best_fields",
+            "most_fields",
+            "cross_fields",
+            "phrase",
+            "phrase_prefix",
+            "bool_prefix");
+    public static final MemberType<FieldAndBoost> BOOSTED_FIELD =
+            MemberType.choice("field", QueryParameters::fieldAndBoost, "title^2");
+    public static final MemberType<Integer> FROM_ZERO =
+            new MemberType<>("integer from 0", List.of("2"), (value, place) -> nonNegative(value, place.key()));
+    public static final MemberType<Integer> FROM_ONE =
+            new MemberType<>("integer from 1", List.of("2"), (value, place) -> positive(value, place.key()));
+
     private static final Pattern AUTO_BOUNDS = Pattern.compile("AUTO:(\\d{1,6}),(\\d{1,6})");
 
     private static final Pattern TOP_TERMS = Pattern.compile("(top_terms(?:_boost|_blended_freqs)?)_(\\d{1,9})");
 
     private QueryParameters() {}
-
-    /** Reads {@code boost} and {@code _name}, which every query has. Returns false for any other parameter. */
-    public static boolean readBoostOrName(String key, Json value, Query.Builder query) {
-        switch (key) {
-            case "boost" -> query.setBoost(boost(value));
-            case "_name" -> query.setName(value.asText());
-            default -> {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Reads {@code boost} and {@code _name}, and rejects any other parameter. */
-    public static void requireBoostOrName(String queryType, String key, Json value, Query.Builder query) {
-        if (!readBoostOrName(key, value, query)) {
-            throw unsupported(queryType, key, value);
-        }
-    }
-
-    private static float boost(Json value) {
-        float boost = value.asFloat();
-        if (!(boost >= 0) || Float.isInfinite(boost)) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "negative [boost] are not allowed in [boost: " + boost
-                            + "], use a value between 0 and 1 to deboost");
-        }
-        return boost;
-    }
-
-    public static SearchException unsupported(String queryType, String key, Json value) {
-        return value.error(ErrorCode.PARSING, "[" + queryType + "] query does not support [" + key + "]");
-    }
-
-    public static Operator operator(Json value) {
-        return switch (value.asText().toLowerCase(Locale.ROOT)) {
-            case "or" -> Operator.OR;
-            case "and" -> Operator.AND;
-            default ->
-                throw value.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "operator needs to be either [and] or [or], but not [" + value.asText() + "]");
-        };
-    }
 
     /** Checks an expression such as "2", "-1", "75%" or "2<-25% 9<-3". The shards compute the minimum from it. */
     public static String minimumShouldMatch(Json value) {
@@ -117,17 +107,15 @@ public final class QueryParameters {
                 : length < fuzziness.getLow() ? 0 : length < fuzziness.getHigh() ? 1 : 2;
     }
 
-    /** Adds a field with an optional boost. It replaces an earlier one with the same name. */
-    public static void addField(Json value, List<FieldAndBoost> fields) {
-        FieldAndBoost field = fieldAndBoost(value);
-        if (fields.size() <= Queries.MAX_CLAUSES) { // longer lists only stay valid if most of their fields are unmapped
-            fields.removeIf(earlier -> earlier.getField().equals(field.getField()));
-        }
-        fields.add(field);
+    /** A field replaces an earlier one with the same name. */
+    public static List<FieldAndBoost> distinct(List<FieldAndBoost> fields) {
+        LinkedHashMap<String, FieldAndBoost> byName = new LinkedHashMap<>();
+        fields.forEach(field -> byName.putLast(field.getField(), field));
+        return List.copyOf(byName.values());
     }
 
     /** Reads a field with an optional boost, such as {@code title^2}. */
-    public static FieldAndBoost fieldAndBoost(Json value) {
+    private static FieldAndBoost fieldAndBoost(Json value) {
         String text = value.asText();
         int caret = text.lastIndexOf('^');
         if (caret < 0) {
@@ -144,7 +132,7 @@ public final class QueryParameters {
         }
     }
 
-    public static MultiMatchQuery.Type multiMatchType(Json value) {
+    private static MultiMatchQuery.Type multiMatchType(Json value) {
         return switch (value.asText().toLowerCase(Locale.ROOT)) {
             case "best_fields", "boolean" -> MultiMatchQuery.Type.BEST_FIELDS;
             case "most_fields" -> MultiMatchQuery.Type.MOST_FIELDS;
@@ -175,7 +163,7 @@ public final class QueryParameters {
         return number;
     }
 
-    public static Rewrite rewrite(Json value) {
+    private static Rewrite rewrite(Json value) {
         Rewrite.Builder rewrite = Rewrite.newBuilder();
         Matcher top = TOP_TERMS.matcher(value.asText());
         if (top.matches()) {

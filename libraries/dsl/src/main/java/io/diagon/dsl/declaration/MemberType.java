@@ -1,12 +1,15 @@
-package io.diagon.dsl.aggregation.type;
+package io.diagon.dsl.declaration;
 
 import io.diagon.dsl.TimeZones;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.TimeZone;
 import io.diagon.protocol.script.Script;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -22,6 +25,7 @@ import java.util.stream.Stream;
 public record MemberType<T>(String description, List<String> examples, BiFunction<Json, Place, T> reader) {
     public static final MemberType<Boolean> BOOLEAN = of("boolean", Json::asBoolean, "true", "false");
     public static final MemberType<Double> NUMBER = of("number", Json::asDouble, "2.5");
+    public static final MemberType<Float> FLOAT = of("number", Json::asFloat, "0.5");
     public static final MemberType<Integer> INTEGER = of("integer", Json::asInt, "1");
     public static final MemberType<Integer> POSITIVE =
             of("integer from 1", Json::asInt, "2").where(number -> number > 0, "greater than 0");
@@ -66,6 +70,53 @@ public record MemberType<T>(String description, List<String> examples, BiFunctio
     public static MemberType<String> oneOf(String... words) {
         return choice("choice", value -> value.asText().toLowerCase(Locale.ROOT), words)
                 .where(List.of(words)::contains, "one of " + List.of(words));
+    }
+
+    /**
+     * A constant of a protobuf enum, by its name in any case.
+     *
+     * @param prefix of the constants, which requests leave out
+     * @param reason of the error, with {@code %s} for the value
+     */
+    public static <E extends Enum<E>> MemberType<E> constant(
+            E[] constants, String prefix, ErrorCode code, String reason) {
+        Map<String, E> byName = new LinkedHashMap<>();
+        Stream.of(constants)
+                .filter(each -> !each.name().equals("UNRECOGNIZED"))
+                .forEach(each ->
+                        byName.put(each.name().substring(prefix.length()).toLowerCase(Locale.ROOT), each));
+        Function<Json, E> reader =
+                value -> Optional.ofNullable(byName.get(value.asText().toLowerCase(Locale.ROOT)))
+                        .orElseThrow(() -> value.error(code, reason.formatted(value.asText())));
+        return choice("choice", reader, byName.keySet().toArray(String[]::new));
+    }
+
+    /** One value, or an array of values. Its example has all examples of this type. */
+    public MemberType<List<T>> list() {
+        return new MemberType<>(
+                description + ", or an array",
+                examples.isEmpty() ? examples : List.of(examples.toString()),
+                (json, place) -> json.asList().stream()
+                        .map(each -> reader.apply(each, place))
+                        .toList());
+    }
+
+    /**
+     * Refuses some values before it reads them.
+     *
+     * @param reason see {@link Place#describe}; it may also have {@code <value>} and its {@code <token>}
+     */
+    public MemberType<T> unless(Predicate<Json> isInvalid, ErrorCode code, String reason) {
+        return new MemberType<>(description, examples, (json, place) -> {
+            if (isInvalid.test(json)) {
+                throw json.error(
+                        code,
+                        place.describe(reason)
+                                .replace("<token>", json.kind().token())
+                                .replace("<value>", json.text()));
+            }
+            return reader.apply(json, place);
+        });
     }
 
     /** The same type with other examples. */

@@ -1,4 +1,4 @@
-package io.diagon.dsl.aggregation.type;
+package io.diagon.dsl.declaration;
 
 import io.diagon.dsl.json.ClosestName;
 import io.diagon.dsl.json.Json;
@@ -6,9 +6,12 @@ import io.diagon.error.ErrorCode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members of a JSON object, and how they fill a builder. A member is read, rejected, or declared to have no effect.
@@ -29,15 +32,20 @@ public final class Members<B> {
 
     private final Map<String, Entry<B>> entries;
     private final List<Step<B>> lastSteps;
+    private final @Nullable Step<B> otherNames;
+    private final List<String> requiredNames;
 
     /** An object without members. */
     public Members() {
-        this(Map.of(), List.of());
+        this(Map.of(), List.of(), null);
     }
 
-    private Members(Map<String, Entry<B>> entries, List<Step<B>> lastSteps) {
+    private Members(Map<String, Entry<B>> entries, List<Step<B>> lastSteps, @Nullable Step<B> otherNames) {
         this.entries = entries;
         this.lastSteps = lastSteps;
+        this.otherNames = otherNames;
+        this.requiredNames =
+                all().stream().filter(Member::isRequired).map(Member::name).toList();
     }
 
     /** Adds a member, or replaces the one with this name. */
@@ -77,7 +85,43 @@ public final class Members<B> {
 
     /** Adds a step that gets the whole object, after all members and earlier steps. */
     public Members<B> then(Step<B> step) {
-        return with(new Members<>(Map.of(), List.of(step)));
+        return with(new Members<>(Map.of(), List.of(step), null));
+    }
+
+    /** Adds a step that refuses an invalid builder. {@link Place#describe} completes the reason. */
+    public Members<B> check(Predicate<B> isValid, ErrorCode code, String reason) {
+        return then((builder, object, place) -> {
+            if (!isValid.test(builder)) {
+                throw object.error(code, place.describe(reason));
+            }
+        });
+    }
+
+    /** Like {@link #check}, for a required member whose error is not the usual one. */
+    public Members<B> needs(String name, ErrorCode code, String reason) {
+        return then((_, object, place) -> {
+            if (object.find(name).isEmpty()) {
+                throw object.error(code, place.enter(name).describe(reason));
+            }
+        });
+    }
+
+    /** Adds another name for a member. */
+    public Members<B> alias(String name, String original) {
+        Entry<B> entry = Objects.requireNonNull(entries.get(original));
+        return add(new Member(name, MemberType.json("the same as `" + original + "`"), false, ""), entry.step);
+    }
+
+    /** Reads all members that are not declared, such as one that has the name of a field. */
+    public Members<B> others(Step<B> step) {
+        return new Members<>(entries, lastSteps, step);
+    }
+
+    /** Sets the error for members that are not declared. {@link Place#describe} completes it. */
+    public Members<B> refusing(String reason) {
+        return others((_, value, place) -> {
+            throw value.error(ErrorCode.PARSING, place.describe(reason));
+        });
     }
 
     /** Adds the members and the steps of the others. */
@@ -86,14 +130,15 @@ public final class Members<B> {
         all.putAll(others.entries);
         return new Members<>(
                 all,
-                Stream.concat(lastSteps.stream(), others.lastSteps.stream()).toList());
+                Stream.concat(lastSteps.stream(), others.lastSteps.stream()).toList(),
+                others.otherNames == null ? otherNames : others.otherNames);
     }
 
     /** Rejects these members again. */
     public Members<B> without(String... names) {
         Map<String, Entry<B>> rest = new LinkedHashMap<>(entries);
         List.of(names).forEach(rest::remove);
-        return new Members<>(rest, lastSteps);
+        return new Members<>(rest, lastSteps, otherNames);
     }
 
     /** The same members, for a builder that contains this one. */
@@ -102,7 +147,13 @@ public final class Members<B> {
                 step -> (builder, value, place) -> step.run(part.apply(builder), value, place);
         Map<String, Entry<O>> all = new LinkedHashMap<>();
         entries.forEach((name, entry) -> all.put(name, new Entry<>(entry.member, outer.apply(entry.step))));
-        return new Members<>(all, lastSteps.stream().map(outer).toList());
+        return new Members<>(
+                all, lastSteps.stream().map(outer).toList(), otherNames == null ? null : outer.apply(otherNames));
+    }
+
+    /** Whether a member with this name is declared. */
+    public boolean has(String name) {
+        return entries.containsKey(name);
     }
 
     /** In the order of their declarations. */
@@ -114,22 +165,19 @@ public final class Members<B> {
     public void read(B builder, Json object, Place place) {
         object.asObject(place.key()).forEach((name, value) -> {
             Entry<B> entry = entries.get(name);
-            if (entry == null) {
+            Step<B> step = entry == null ? otherNames : entry.step;
+            if (step == null) {
                 String hint = ClosestName.hint(name, entries.keySet());
                 throw value.error(ErrorCode.PARSING, "[" + place.key() + "] unknown field [" + name + "]" + hint);
             }
-            entry.step.run(builder, value, place.enter(name));
+            step.run(builder, value, place.enter(name));
         });
-        for (Entry<B> entry : entries.values()) {
-            if (entry.member.isRequired) {
-                var _ = object.required(entry.member.name);
-            }
-        }
+        requiredNames.forEach(object::required);
         lastSteps.forEach(step -> step.run(builder, object, place));
     }
 
     private Members<B> add(Member member, Step<B> step) {
-        return with(new Members<>(Map.of(member.name, new Entry<>(member, step)), List.of()));
+        return with(new Members<>(Map.of(member.name, new Entry<>(member, step)), List.of(), null));
     }
 
     private static <B, T> Step<B> setting(MemberType<T> type, BiConsumer<B, T> setter) {
