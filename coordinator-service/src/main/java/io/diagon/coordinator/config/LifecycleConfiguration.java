@@ -11,6 +11,7 @@ import io.diagon.coordinator.api.snapshot.RepositoryClient;
 import io.diagon.coordinator.api.snapshot.Restores;
 import io.diagon.coordinator.api.snapshot.SnapshotCommands;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
+import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.NodeClient;
@@ -24,6 +25,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -59,8 +61,16 @@ class LifecycleConfiguration {
     }
 
     @Bean
-    Restores restores(IndexCommands commands, RepositoryClient repositories, @Nullable SecurityStore security) {
-        return new Restores(commands, repositories, security);
+    Restores restores(
+            IndexCommands commands,
+            RepositoryClient repositories,
+            @Nullable SecurityStore security,
+            ObjectProvider<ResourceType.Owner> owners) {
+        return new Restores(
+                commands,
+                repositories,
+                security,
+                () -> owners.stream().flatMap(owner -> owner.resourceTypes().stream()));
     }
 
     @Bean

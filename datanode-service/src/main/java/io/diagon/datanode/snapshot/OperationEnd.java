@@ -10,6 +10,7 @@ import io.diagon.datanode.repository.UploadSweep;
 import io.diagon.datanode.repository.UploadedIndices;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.GlobalState;
 import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.RepositoryOperation;
@@ -141,16 +142,9 @@ final class OperationEnd {
                 .forEach(index -> metadata.addIndices(state.indexByUuid(index.getUuid()).orElseThrow().toBuilder()
                         .clearUploads()));
         if (creation.getSnapshot().getIncludeGlobalState()) {
-            metadata.getGlobalBuilder()
-                    .putAllPersistentSettings(state.persistentSettings())
-                    .addAllTemplates(state.templates().values())
-                    .addAllStoredCode(state.storedCode().values())
-                    .addAllPolicies(state.policies().values().stream()
-                            .map(policy -> policy.toBuilder()
-                                    .clearCreation()
-                                    .clearDeletion()
-                                    .build())
-                            .toList());
+            GlobalState.Builder global =
+                    metadata.getGlobalBuilder().putAllPersistentSettings(state.persistentSettings());
+            state.objects().all().forEach(object -> object.addTo(global));
         }
         return metadata.build();
     }

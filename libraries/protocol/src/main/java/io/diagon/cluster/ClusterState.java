@@ -29,7 +29,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.TreePMap;
 
 /**
  * The cluster state: nodes, indices, routing, cluster settings, templates and the code of users. Immutable. States are
@@ -40,8 +39,6 @@ import org.pcollections.TreePMap;
  * @param featureLevel see {@link FeatureLevels}; no state with a newer level than its own exists in this process
  * @param nodes by id
  * @param table the indices and their routing
- * @param templates by kind and name
- * @param storedCode by kind and id
  * @param secret coordinators encrypt scroll and point in time ids with it; empty if the leader has an older version
  */
 public record ClusterState(
@@ -57,10 +54,8 @@ public record ClusterState(
         IndexTable table,
         SortedMap<String, String> persistentSettings,
         SortedMap<String, String> transientSettings,
-        SortedMap<TemplateKey, IndexTemplate> templates,
-        SortedMap<CodeKey, StoredCode> storedCode,
+        StoredObjects objects,
         SnapshotState snapshots,
-        TreePMap<PolicyKey, Policy> policies,
         ByteString secret,
         StateHistory history) {
 
@@ -72,8 +67,6 @@ public record ClusterState(
         nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
         persistentSettings = Collections.unmodifiableSortedMap(new TreeMap<>(persistentSettings));
         transientSettings = Collections.unmodifiableSortedMap(new TreeMap<>(transientSettings));
-        templates = Collections.unmodifiableSortedMap(new TreeMap<>(templates));
-        storedCode = Collections.unmodifiableSortedMap(new TreeMap<>(storedCode));
     }
 
     public static ClusterState of(ClusterStateMessage message) {
@@ -90,17 +83,16 @@ public record ClusterState(
                 IndexTable.of(message.getIndicesList(), message.getRoutingList()),
                 new TreeMap<>(message.getPersistentSettingsMap()),
                 new TreeMap<>(message.getTransientSettingsMap()),
-                keyed(message.getTemplatesList(), TemplateKey::of),
-                keyed(message.getStoredCodeList(), CodeKey::of),
+                StoredObjects.of(message),
                 message.getSnapshots(),
-                TreePMap.from(keyed(message.getPoliciesList(), PolicyKey::of)),
                 message.getSecret(),
                 StateHistory.NONE);
     }
 
     public ClusterStateMessage toMessage() {
-        return ClusterStateMessage.newBuilder()
-                .setClusterName(clusterName)
+        ClusterStateMessage.Builder message = ClusterStateMessage.newBuilder();
+        objects.all().forEach(object -> object.addTo(message));
+        return message.setClusterName(clusterName)
                 .setClusterUuid(clusterUuid)
                 .setAdoptedUuid(adoptedUuid)
                 .setLineage(lineage)
@@ -113,10 +105,7 @@ public record ClusterState(
                 .addAllRouting(table.routing().values())
                 .putAllPersistentSettings(persistentSettings)
                 .putAllTransientSettings(transientSettings)
-                .addAllTemplates(templates.values())
-                .addAllStoredCode(storedCode.values())
                 .setSnapshots(snapshots)
-                .addAllPolicies(policies.values())
                 .setSecret(secret)
                 .build();
     }
@@ -139,10 +128,8 @@ public record ClusterState(
                 IndexTable.of(kept, routing),
                 persistentSettings,
                 transientSettings,
-                templates,
-                storedCode,
+                objects,
                 snapshots,
-                policies,
                 secret,
                 StateHistory.NONE);
     }
@@ -223,46 +210,29 @@ public record ClusterState(
         return update.getChangesCount() == 0 ? Optional.empty() : Optional.of(next);
     }
 
-    public record PolicyKey(Policy.Kind kind, String name) implements Comparable<PolicyKey> {
-        static PolicyKey of(Policy policy) {
-            return new PolicyKey(policy.getKind(), policy.getName());
-        }
-
-        @Override
-        public int compareTo(PolicyKey other) {
-            return kind == other.kind ? name.compareTo(other.name) : kind.compareTo(other.kind);
-        }
-    }
-
     public @Nullable Policy policy(Policy.Kind kind, String name) {
-        return policies.get(new PolicyKey(kind, name));
+        return objects.value(StoredObject.kindOf(kind), name, Policy.class);
     }
 
     /** In the order of their names. */
     public List<Policy> policies(Policy.Kind kind) {
-        return policies.values().stream()
-                .filter(policy -> policy.getKind() == kind)
-                .toList();
-    }
-
-    /** Templates of different kinds can have the same name. */
-    public record TemplateKey(IndexTemplate.Kind kind, String name) implements Comparable<TemplateKey> {
-        static TemplateKey of(IndexTemplate template) {
-            return new TemplateKey(template.getKind(), template.getName());
-        }
-
-        @Override
-        public int compareTo(TemplateKey other) {
-            int byKind = kind.compareTo(other.kind);
-            return byKind == 0 ? name.compareTo(other.name) : byKind;
-        }
+        return objects.values(StoredObject.kindOf(kind), Policy.class);
     }
 
     /** The templates of this kind, by name. */
     public List<IndexTemplate> templates(IndexTemplate.Kind kind) {
-        return templates.values().stream()
-                .filter(template -> template.getKind() == kind)
-                .toList();
+        return objects.values(StoredObject.kindOf(kind), IndexTemplate.class);
+    }
+
+    /** Those of all kinds. */
+    public Stream<IndexTemplate> templates() {
+        return Stream.of(IndexTemplate.Kind.COMPOSABLE, IndexTemplate.Kind.COMPONENT, IndexTemplate.Kind.LEGACY)
+                .flatMap(kind -> templates(kind).stream());
+    }
+
+    /** Returns null if there is none. */
+    public @Nullable IndexTemplate template(IndexTemplate.Kind kind, String name) {
+        return objects.value(StoredObject.kindOf(kind), name, IndexTemplate.class);
     }
 
     /**
@@ -356,14 +326,12 @@ public record ClusterState(
     }
 
     public @Nullable StoredCode code(StoredCode.Kind kind, String id) {
-        return storedCode.get(new CodeKey(kind, id));
+        return objects.value(StoredObject.kindOf(kind), id, StoredCode.class);
     }
 
     /** In the order of the ids. */
     public List<StoredCode> code(StoredCode.Kind kind) {
-        return storedCode.values().stream()
-                .filter(code -> code.getKind() == kind)
-                .toList();
+        return objects.values(StoredObject.kindOf(kind), StoredCode.class);
     }
 
     /** @param patterns of ids; none: all */
@@ -372,16 +340,5 @@ public record ClusterState(
                 .filter(code -> patterns.isEmpty()
                         || patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, code.getId())))
                 .toList();
-    }
-
-    public record CodeKey(StoredCode.Kind kind, String id) implements Comparable<CodeKey> {
-        static CodeKey of(StoredCode code) {
-            return new CodeKey(code.getKind(), code.getId());
-        }
-
-        @Override
-        public int compareTo(CodeKey other) {
-            return kind == other.kind ? id.compareTo(other.id) : kind.compareTo(other.kind);
-        }
     }
 }

@@ -2,18 +2,12 @@ package io.diagon.cluster;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.diagon.cluster.ClusterState.CodeKey;
-import io.diagon.cluster.ClusterState.PolicyKey;
-import io.diagon.cluster.ClusterState.TemplateKey;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.Lineage;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.StateChange;
-import io.diagon.protocol.cluster.StoredCode;
-import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.record.RecordBatch;
 import io.diagon.protocol.snapshot.SnapshotState;
@@ -23,7 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.pcollections.TreePMap;
 
 /** Applies committed records to a cluster state. All nodes derive every new state this way. */
 public final class ClusterStateBuilder {
@@ -43,11 +36,9 @@ public final class ClusterStateBuilder {
     private IndexTable table;
     private final Set<String> changedIndices = new HashSet<>();
     private SnapshotState snapshots;
-    private TreePMap<PolicyKey, Policy> policies;
+    private StoredObjects objects;
     private SortedMap<String, String> persistentSettings;
     private SortedMap<String, String> transientSettings;
-    private final SortedMap<TemplateKey, IndexTemplate> templates;
-    private final SortedMap<CodeKey, StoredCode> storedCode;
 
     private ClusterStateBuilder(ClusterState state) {
 
@@ -62,11 +53,9 @@ public final class ClusterStateBuilder {
         nodes = new TreeMap<>(state.nodes());
         table = state.table();
         snapshots = state.snapshots();
-        policies = state.policies();
+        objects = state.objects();
         persistentSettings = state.persistentSettings();
         transientSettings = state.transientSettings();
-        templates = new TreeMap<>(state.templates());
-        storedCode = new TreeMap<>(state.storedCode());
     }
 
     /** The state after the records. Its version is one higher. */
@@ -117,10 +106,8 @@ public final class ClusterStateBuilder {
                 builder.table,
                 builder.persistentSettings,
                 builder.transientSettings,
-                builder.templates,
-                builder.storedCode,
+                builder.objects,
                 builder.snapshots,
-                builder.policies,
                 builder.secret,
                 state.history().with(new StateHistory.Entry(change, builder.changedIndices)));
     }
@@ -149,24 +136,14 @@ public final class ClusterStateBuilder {
             case INDEX_REMOVED -> remove(record.getIndexRemoved());
             case ROUTING_PUT -> change(record.getRoutingPut().getIndexUuid(), table.with(record.getRoutingPut()));
             case SNAPSHOTS_PUT -> snapshots = record.getSnapshotsPut();
-            case POLICY_PUT -> {
-                Policy policy = record.getPolicyPut();
-                policies = policy.getDefinition().isEmpty()
-                        ? policies.minus(PolicyKey.of(policy))
-                        : policies.plus(PolicyKey.of(policy), policy);
-            }
+
             case SETTINGS_PUT -> {
                 persistentSettings = new TreeMap<>(record.getSettingsPut().getPersistentMap());
                 transientSettings = new TreeMap<>(record.getSettingsPut().getTransientMap());
             }
             case MASTER_ELECTED -> masterNodeId = record.getMasterElected();
-            case TEMPLATE_PUT -> templates.put(TemplateKey.of(record.getTemplatePut()), record.getTemplatePut());
-            case TEMPLATE_REMOVED -> templates.remove(TemplateKey.of(record.getTemplateRemoved()));
-            case CODE_PUT -> storedCode.put(CodeKey.of(record.getCodePut()), record.getCodePut());
-            case CODE_REMOVED ->
-                storedCode.remove(new CodeKey(
-                        record.getCodeRemoved().getKind(),
-                        record.getCodeRemoved().getId()));
+            case TEMPLATE_PUT, TEMPLATE_REMOVED, CODE_PUT, CODE_REMOVED, POLICY_PUT, RESOURCE_PUT ->
+                objects = objects.after(record);
             case SECURITY_CHANGED -> {} // only the version changes, which wakes the coordinators
             case KIND_NOT_SET ->
                 throw new SearchException(

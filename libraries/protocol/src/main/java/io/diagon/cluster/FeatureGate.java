@@ -67,6 +67,10 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.WriteOperation.definition", 2),
             Map.entry("diagon.v1.WriteResult.definition", 2),
             Map.entry("diagon.v1.DeleteIndexCommand.managed_revision", 2),
+            Map.entry("diagon.v1.ClusterStateMessage.resources", 2),
+            Map.entry("diagon.v1.GlobalState.resources", 2),
+            Map.entry("diagon.v1.ClusterCommand.put_resource", 2),
+            Map.entry("diagon.v1.ClusterRecord.resource_put", 2),
             Map.entry("diagon.v1.FieldType.MURMUR3", 2),
             Map.entry("diagon.v1.GeoGrid.hexagons", 2),
             // They never leave the process of a data node.

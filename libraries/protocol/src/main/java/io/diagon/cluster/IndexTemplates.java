@@ -1,6 +1,5 @@
 package io.diagon.cluster;
 
-import io.diagon.cluster.ClusterState.TemplateKey;
 import io.diagon.index.FieldTypes;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexDefinition;
@@ -60,7 +59,7 @@ public final class IndexTemplates {
     /** Merges the component templates of a composable template and its own definition. */
     public static IndexDefinition compose(ClusterState state, IndexTemplate template) {
         Stream<IndexDefinition> components = template.getComposedOfList().stream()
-                .map(name -> state.templates().get(new TemplateKey(Kind.COMPONENT, name)))
+                .map(name -> state.template(Kind.COMPONENT, name))
                 .map(component -> component == null ? IndexDefinition.getDefaultInstance() : component.getDefinition());
         return merge(
                 Stream.concat(components, Stream.of(template.getDefinition())).toList());

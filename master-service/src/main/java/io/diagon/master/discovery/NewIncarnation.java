@@ -5,6 +5,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
+import io.diagon.cluster.StoredObject;
 import io.diagon.cluster.Uploads;
 import io.diagon.master.allocation.RoutingChanges;
 import io.diagon.master.index.IndexCreation;
@@ -127,24 +128,7 @@ final class NewIncarnation {
         RecordBatch.Builder batch = RecordBatch.newBuilder();
         state.nodes().keySet().forEach(id -> batch.addRecordsBuilder().setNodeRemoved(id));
         state.allIndices().forEach(index -> batch.addRecords(Decision.remove(index)));
-        state.templates()
-                .keySet()
-                .forEach(key -> batch.addRecordsBuilder()
-                        .getTemplateRemovedBuilder()
-                        .setKind(key.kind())
-                        .setName(key.name()));
-        state.storedCode()
-                .keySet()
-                .forEach(key -> batch.addRecordsBuilder()
-                        .getCodeRemovedBuilder()
-                        .setKind(key.kind())
-                        .setId(key.id()));
-        state.policies()
-                .keySet()
-                .forEach(key -> batch.addRecordsBuilder()
-                        .getPolicyPutBuilder()
-                        .setKind(key.kind())
-                        .setName(key.name()));
+        state.objects().all().map(StoredObject::removalRecord).forEach(batch::addRecords);
         batch.addRecordsBuilder().setSnapshotsPut(SnapshotState.getDefaultInstance());
         batch.addRecordsBuilder().getSettingsPutBuilder().clear();
         batch.addRecordsBuilder().setFeatureLevelRaised(Math.max(state.featureLevel(), earlier.featureLevel()));
@@ -195,13 +179,10 @@ final class NewIncarnation {
         RecordBatch.Builder batch = RecordBatch.newBuilder();
         absent(earlier.nodes(), state.nodes()).forEach(node -> batch.addRecords(Decision.put(node)));
 
-        absent(earlier.templates(), state.templates())
-                .forEach(template -> batch.addRecordsBuilder().setTemplatePut(template));
-        absent(earlier.storedCode(), state.storedCode())
-                .forEach(code ->
-                        batch.addRecordsBuilder().setCodePut(code.toBuilder().setStateVersion(state.version())));
-        absent(earlier.policies(), state.policies())
-                .forEach(policy -> batch.addRecordsBuilder().setPolicyPut(policy));
+        earlier.objects()
+                .all()
+                .filter(object -> state.objects().replacedBy(object).isEmpty())
+                .forEach(object -> batch.addRecords(object.putRecord(object.revision(), state.version())));
         batch.addRecordsBuilder().setSnapshotsPut(repositories(state));
         batch.addRecordsBuilder()
                 .getSettingsPutBuilder()

@@ -8,8 +8,10 @@ import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.ChangeIndexStateCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.ManageIndexCommand;
 import io.diagon.protocol.cluster.PutMappingCommand;
 import io.diagon.protocol.cluster.UpdateIndexSettingsCommand;
+import io.diagon.protocol.lifecycle.ManagedIndex;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.record.ClusterRecord;
@@ -182,5 +184,15 @@ public final class IndexChanges {
 
     static IndexMetadata find(ClusterState state, String uuid) {
         return state.indexByUuid(uuid).orElseThrow(() -> SearchException.noSuchIndex(uuid));
+    }
+
+    /** Stores the progress of an index in its policy, if the command has the stored revision. */
+    public static Decision manage(ClusterState state, ManageIndexCommand command) {
+        IndexMetadata index = InPlaceSplit.listed(state, find(state, command.getIndexUuid()));
+        ManagedIndex managed = command.getManaged();
+        StoredObjectChanges.checkRevision(index.getName(), index.getManaged().getRevision(), managed.getRevision());
+        return Decision.of(Decision.put(index.toBuilder()
+                .setManaged(managed.toBuilder().setRevision(managed.getRevision() + 1))
+                .build()));
     }
 }

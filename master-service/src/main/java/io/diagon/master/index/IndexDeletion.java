@@ -25,7 +25,7 @@ public final class IndexDeletion {
         command.getIndexUuidsList().forEach(uuid -> state.indexByUuid(uuid).ifPresent(indices::add));
         indices.forEach(index -> DataStreamChanges.checkNotWriteIndex(state, index));
         if (command.hasManagedRevision()) {
-            indices.forEach(index -> PolicyChanges.checkRevision(
+            indices.forEach(index -> StoredObjectChanges.checkRevision(
                     index.getName(), index.getManaged().getRevision(), command.getManagedRevision()));
         }
         List<Decision.Decider> steps = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.diagon.master.index;
 
 import com.google.protobuf.MessageLite;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.StoredObject;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.allocation.AllocationSettings;
@@ -9,13 +10,11 @@ import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.NodeRole;
-import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Rejects changes that would make the cluster state too large: {@code cluster.max_state_size} and
@@ -100,7 +98,8 @@ public final class StateLimits {
                     "this action would add [" + added.openCopies + "] total shards, but this cluster currently has ["
                             + total.openCopies + "]/[" + maxCopies + "] maximum shards open");
         }
-        long bytes = total.bytes + definitionBytes(state);
+        long bytes =
+                total.bytes + state.objects().all().mapToLong(StateLimits::heap).sum();
         long maxBytes = settings.get(ClusterSettings.MAX_STATE_SIZE).of(heapBytes);
         if (added.bytes > 0 && bytes + added.bytes > maxBytes) {
             throw exceeded(
@@ -135,19 +134,22 @@ public final class StateLimits {
             switch (record.getKindCase()) {
                 case INDEX_PUT -> after.put(record.getIndexPut().getUuid(), Size.of(record.getIndexPut()));
                 case INDEX_REMOVED -> after.put(record.getIndexRemoved(), Size.NONE);
-                case TEMPLATE_PUT -> definitions += heap(record.getTemplatePut());
+
                 case SNAPSHOTS_PUT -> {
                     if (record.getSnapshotsPut().getRepositoriesCount() > MAX_REPOSITORIES) {
                         throw exceeded("a cluster may have at most [" + MAX_REPOSITORIES + "] repositories");
                     }
                 }
-                case CODE_PUT -> definitions += heap(record.getCodePut());
-                case POLICY_PUT -> {
-                    Policy policy = record.getPolicyPut();
-                    Policy old = state.policy(policy.getKind(), policy.getName());
-                    definitions += heap(policy) - (old == null ? 0 : heap(old));
+                default -> {
+                    StoredObject object = StoredObject.changedBy(record);
+                    if (object != null && !object.isRemovedBy(record)) {
+                        definitions += heap(object)
+                                - state.objects()
+                                        .replacedBy(object)
+                                        .map(StateLimits::heap)
+                                        .orElse(0L);
+                    }
                 }
-                default -> {}
             }
         }
         Size added = new Size(definitions, 0);
@@ -157,20 +159,10 @@ public final class StateLimits {
         return added;
     }
 
-    private static long definitionBytes(ClusterState state) {
-        return Stream.<Collection<? extends MessageLite>>of(
-                        state.templates().values(),
-                        state.storedCode().values(),
-                        state.policies().values())
-                .flatMap(Collection::stream)
-                .mapToLong(StateLimits::heap)
-                .sum();
-    }
-
-    private static long heap(MessageLite definition) {
+    private static long heap(StoredObject object) {
         return heap(
-                definition,
-                definition instanceof IndexTemplate template
+                object.value(),
+                object.value() instanceof IndexTemplate template
                         ? template.getDefinition().getMapping()
                         : IndexMapping.getDefaultInstance());
     }

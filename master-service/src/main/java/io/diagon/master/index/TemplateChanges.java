@@ -1,8 +1,8 @@
 package io.diagon.master.index;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.ClusterState.TemplateKey;
 import io.diagon.cluster.IndexTemplates;
+import io.diagon.cluster.StoredObject;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
@@ -13,7 +13,6 @@ import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.IndexTemplate.Kind;
 import io.diagon.protocol.cluster.PutTemplateCommand;
 import io.diagon.protocol.mapping.IndexMapping;
-import io.diagon.protocol.record.ClusterRecord;
 import java.util.List;
 import java.util.Locale;
 
@@ -23,7 +22,7 @@ public final class TemplateChanges {
 
     public static Decision put(ClusterState state, PutTemplateCommand command) {
         IndexTemplate template = command.getTemplate();
-        IndexTemplate known = state.templates().get(new TemplateKey(template.getKind(), template.getName()));
+        IndexTemplate known = state.template(template.getKind(), template.getName());
         if (known != null && command.getCreate()) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
@@ -37,8 +36,7 @@ public final class TemplateChanges {
         IndexDefinition complete = IndexTemplates.compose(state, template);
         var _ = MappingMerge.merge(
                 IndexMapping.getDefaultInstance(), complete.getMapping(), false, complete.getSettingsMap());
-        Decision decision =
-                Decision.of(ClusterRecord.newBuilder().setTemplatePut(template).build());
+        Decision decision = StoredObjectChanges.put(state, StoredObject.of(template));
         DataStreamChanges.checkTemplates(state, decision.applyTo(state));
         return template.equals(known) ? Decision.NOTHING : decision;
     }
@@ -88,7 +86,7 @@ public final class TemplateChanges {
 
     private static void checkComponents(ClusterState state, IndexTemplate template) {
         List<String> missing = template.getComposedOfList().stream()
-                .filter(name -> !state.templates().containsKey(new TemplateKey(Kind.COMPONENT, name)))
+                .filter(name -> state.template(Kind.COMPONENT, name) == null)
                 .toList();
         if (!missing.isEmpty()) {
             throw new SearchException(
@@ -128,11 +126,7 @@ public final class TemplateChanges {
         if (command.getKind() == Kind.COMPONENT) {
             checkUnused(state, removed.stream().map(IndexTemplate::getName).toList());
         }
-        Decision decision = new Decision(removed.stream()
-                .map(template ->
-                        IndexTemplate.newBuilder().setKind(template.getKind()).setName(template.getName()))
-                .map(key -> ClusterRecord.newBuilder().setTemplateRemoved(key).build())
-                .toList());
+        Decision decision = StoredObjectChanges.remove(removed);
         DataStreamChanges.checkTemplates(state, decision.applyTo(state));
         return decision;
     }

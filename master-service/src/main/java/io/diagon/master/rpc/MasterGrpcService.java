@@ -2,6 +2,7 @@ package io.diagon.master.rpc;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Incarnations;
+import io.diagon.cluster.StoredObject;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
@@ -19,12 +20,11 @@ import io.diagon.master.index.InPlaceSplit;
 import io.diagon.master.index.IndexChanges;
 import io.diagon.master.index.IndexCreation;
 import io.diagon.master.index.IndexDeletion;
-import io.diagon.master.index.PolicyChanges;
 import io.diagon.master.index.Resize;
 import io.diagon.master.index.Rollover;
 import io.diagon.master.index.ScanChanges;
 import io.diagon.master.index.StateLimits;
-import io.diagon.master.index.StoredCodeChanges;
+import io.diagon.master.index.StoredObjectChanges;
 import io.diagon.master.index.TemplateChanges;
 import io.diagon.master.index.UploadChanges;
 import io.diagon.master.leader.LeaderDuties;
@@ -269,8 +269,11 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                         .toList();
                 yield state -> Restore.decide(state, command.getRestore(), uuids, now);
             }
-            case PUT_POLICY -> state -> PolicyChanges.put(state, command.getPutPolicy());
-            case MANAGE_INDEX -> state -> PolicyChanges.manage(state, command.getManageIndex());
+            case PUT_POLICY ->
+                state -> StoredObjectChanges.compareAndPut(state, StoredObject.of(command.getPutPolicy()));
+            case PUT_RESOURCE ->
+                state -> StoredObjectChanges.compareAndPut(state, StoredObject.of(command.getPutResource()));
+            case MANAGE_INDEX -> state -> IndexChanges.manage(state, command.getManageIndex());
             case DELETE_INDEX -> state -> IndexDeletion.delete(state, command.getDeleteIndex());
             case PUT_MAPPING -> state -> IndexChanges.putMapping(state, command.getPutMapping());
             case UPDATE_INDEX_SETTINGS ->
@@ -293,8 +296,8 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                 requireSecurity();
                 yield _ -> SecurityChanges.decide(raft.stateMachine().security(), command.getChangeSecurity());
             }
-            case PUT_CODE -> state -> StoredCodeChanges.put(state, command.getPutCode());
-            case DELETE_CODE -> state -> StoredCodeChanges.delete(state, command.getDeleteCode());
+            case PUT_CODE -> state -> StoredObjectChanges.put(state, StoredObject.of(command.getPutCode()));
+            case DELETE_CODE -> state -> StoredObjectChanges.deleteCode(state, command.getDeleteCode());
             case RAISE_FEATURE_LEVEL -> upgrade.raise(command.getRaiseFeatureLevel());
             case AWAIT_PENDING_TASKS -> _ -> Decision.NOTHING;
             case REROUTE, KIND_NOT_SET ->

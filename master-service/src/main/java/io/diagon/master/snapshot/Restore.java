@@ -3,14 +3,14 @@ package io.diagon.master.snapshot;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.Snapshots;
+import io.diagon.cluster.StoredObject;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.index.ClusterSettingsChange;
 import io.diagon.master.index.IndexCreation;
 import io.diagon.master.index.IndexDeletion;
 import io.diagon.master.index.MappingRules;
-import io.diagon.master.index.PolicyChanges;
-import io.diagon.master.index.StoredCodeChanges;
+import io.diagon.master.index.StoredObjectChanges;
 import io.diagon.master.index.TemplateChanges;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.GlobalState;
@@ -109,28 +109,25 @@ public final class Restore {
                 UpdateClusterSettingsCommand.newBuilder()
                         .putAllPersistent(ClusterSettings.portable(global.getPersistentSettingsMap()))
                         .build()));
-        // Composable templates need their components.
-        global.getTemplatesList().stream()
-                .sorted(Comparator.comparing(template -> template.getKind() != IndexTemplate.Kind.COMPONENT))
-                .forEach(template -> steps.add(state -> TemplateChanges.put(
-                        state,
-                        PutTemplateCommand.newBuilder().setTemplate(template).build())));
-        global.getStoredCodeList().forEach(code -> steps.add(state -> StoredCodeChanges.put(state, code)));
-        global.getPoliciesList()
-                .forEach(policy -> steps.add(state -> {
-                    Policy known = state.policy(policy.getKind(), policy.getName());
-                    // Its templates apply to the indices that are created from now on, as after any other change.
-                    return PolicyChanges.put(
-                            state,
-                            policy.toBuilder()
-                                    .setUpdatedMillis(
-                                            policy.getKind() == Policy.Kind.INDEX
-                                                    ? nowMillis
-                                                    : policy.getUpdatedMillis())
-                                    .setRevision(known == null ? 0 : known.getRevision())
-                                    .build());
-                }));
+        // The kind of the component templates sorts first, and composable templates need them.
+        StoredObject.allOf(global)
+                .sorted(Comparator.comparing(StoredObject::kind))
+                .forEach(object -> steps.add(state -> put(state, object, nowMillis)));
         return steps;
+    }
+
+    private static Decision put(ClusterState state, StoredObject object, long nowMillis) {
+        if (object.value() instanceof IndexTemplate template) {
+            return TemplateChanges.put(
+                    state, PutTemplateCommand.newBuilder().setTemplate(template).build());
+        }
+        // The templates of a policy apply to the indices that are created from now on, as after any other change.
+        return StoredObjectChanges.put(
+                state,
+                object.value() instanceof Policy policy && policy.getKind() == Policy.Kind.INDEX
+                        ? StoredObject.of(
+                                policy.toBuilder().setUpdatedMillis(nowMillis).build())
+                        : object);
     }
 
     private static SearchException refused(IndexMetadata index, String reason) {

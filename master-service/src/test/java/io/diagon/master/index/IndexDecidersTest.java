@@ -85,7 +85,7 @@ class IndexDecidersTest {
                 .build();
         ManageIndexCommand removal =
                 ManageIndexCommand.newBuilder().setIndexUuid("uuid-films").build();
-        ClusterState removed = apply(state, PolicyChanges.manage(state, removal));
+        ClusterState removed = apply(state, IndexChanges.manage(state, removal));
 
         assertThat(IndexDeletion.delete(state, byPolicy).records()).hasSize(1);
         assertThatThrownBy(() -> IndexDeletion.delete(removed, byPolicy)).hasMessageContaining("version conflict");

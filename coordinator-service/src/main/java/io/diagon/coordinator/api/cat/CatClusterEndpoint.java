@@ -233,7 +233,8 @@ final class CatClusterEndpoint implements RestEndpoint {
     private RestResponse templates(RestRequest request) {
         String pattern = request.variable("name", "*");
         CatTable table = new CatTable(TEMPLATES);
-        watcher.current().templates().values().stream()
+        watcher.current()
+                .templates()
                 .filter(template -> template.getKind() != IndexTemplate.Kind.COMPONENT)
                 .filter(template -> Wildcards.matches(pattern, template.getName()))
                 .forEach(template -> table.add(List.of(

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
@@ -27,7 +28,7 @@ import tools.jackson.core.JsonGenerator;
 
 /** {@code _index_template}, {@code _component_template} and {@code _template}. */
 @Component
-final class TemplateEndpoint implements RestEndpoint {
+final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
     private static final Parameter<Long> ORDER = Parameter.number("order");
     private static final Parameter<Boolean> CREATE = Parameter.flag("create");
     private static final Parameter<Boolean> FLAT_SETTINGS = Parameter.flag("flat_settings");
@@ -43,6 +44,14 @@ final class TemplateEndpoint implements RestEndpoint {
 
     TemplateEndpoint(IndexCommands commands) {
         this.commands = commands;
+    }
+
+    @Override
+    public List<ResourceType> resourceTypes() {
+        return List.of(
+                ResourceType.of(Kind.COMPOSABLE, Action.PUT_INDEX_TEMPLATE),
+                ResourceType.of(Kind.COMPONENT, Action.PUT_COMPONENT_TEMPLATE),
+                ResourceType.of(Kind.LEGACY, Action.PUT_TEMPLATE));
     }
 
     @Override

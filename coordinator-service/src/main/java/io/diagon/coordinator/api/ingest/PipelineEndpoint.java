@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.ingest;
 
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.search.pipeline.SearchPipelines;
 import io.diagon.coordinator.http.Parameter;
@@ -22,7 +23,7 @@ import org.springframework.stereotype.Component;
 
 /** {@code _ingest/pipeline}, {@code _search/pipeline}, and the patterns of {@code grok} processors. */
 @Component
-final class PipelineEndpoint implements RestEndpoint {
+final class PipelineEndpoint implements RestEndpoint, ResourceType.Owner {
     private static final Parameter<Boolean> SORTED = Parameter.flag("s");
 
     private final IndexCommands commands;
@@ -33,6 +34,13 @@ final class PipelineEndpoint implements RestEndpoint {
         this.commands = commands;
         this.ingest = ingest;
         this.search = search;
+    }
+
+    @Override
+    public List<ResourceType> resourceTypes() {
+        return List.of(
+                ResourceType.of(StoredCode.Kind.INGEST_PIPELINE, Action.PUT_INGEST_PIPELINE),
+                ResourceType.of(StoredCode.Kind.SEARCH_PIPELINE, Action.PUT_SEARCH_PIPELINE));
     }
 
     @Override

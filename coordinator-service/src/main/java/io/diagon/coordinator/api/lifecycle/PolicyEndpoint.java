@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -25,7 +26,7 @@ import tools.jackson.core.JsonGenerator;
  * OpenSearch stores policies in an index.
  */
 @Component
-final class PolicyEndpoint implements RestEndpoint {
+final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
     private static final Parameter<Long> IF_SEQ_NO = Parameter.number("if_seq_no");
 
     private static final String ISM = "/_plugins/_ism/policies";
@@ -41,6 +42,13 @@ final class PolicyEndpoint implements RestEndpoint {
 
     PolicyEndpoint(Policies policies) {
         this.policies = policies;
+    }
+
+    @Override
+    public List<ResourceType> resourceTypes() {
+        return List.of(
+                ResourceType.of(Policy.Kind.INDEX, Action.PUT_INDEX_POLICY),
+                ResourceType.of(Policy.Kind.SNAPSHOT, Action.PUT_SNAPSHOT_POLICY));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.script;
 
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -38,7 +39,7 @@ import org.springframework.stereotype.Component;
 
 /** Stored scripts, and the lists of languages and contexts. */
 @Component
-final class ScriptEndpoint implements RestEndpoint {
+final class ScriptEndpoint implements RestEndpoint, ResourceType.Owner {
     private static final Parameter<String> CONTEXT = Parameter.text("context");
 
     private static final SortedMap<String, Script.Context> CONTEXTS =
@@ -51,6 +52,11 @@ final class ScriptEndpoint implements RestEndpoint {
     ScriptEndpoint(IndexCommands commands, ScriptThreads threads) {
         this.commands = commands;
         this.threads = threads;
+    }
+
+    @Override
+    public List<ResourceType> resourceTypes() {
+        return List.of(ResourceType.of(StoredCode.Kind.SCRIPT, Action.PUT_SCRIPT));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.script;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -33,7 +34,7 @@ import tools.jackson.core.JsonGenerator;
 
 /** {@code _udf}: stores, lists and tries WASM functions. */
 @Component
-final class UdfEndpoint implements RestEndpoint {
+final class UdfEndpoint implements RestEndpoint, ResourceType.Owner {
     private static final Parameter<Boolean> INCLUDE_WASM = Parameter.flag("include_wasm");
 
     private static final Parameter<String> FUNCTION = Parameter.text("function");
@@ -47,6 +48,11 @@ final class UdfEndpoint implements RestEndpoint {
     UdfEndpoint(IndexCommands commands, ScriptThreads threads) {
         this.commands = commands;
         this.threads = threads;
+    }
+
+    @Override
+    public List<ResourceType> resourceTypes() {
+        return List.of(ResourceType.of(StoredCode.Kind.UDF, Action.PUT_UDF));
     }
 
     @Override

@@ -1,14 +1,15 @@
 package io.diagon.coordinator.api.snapshot;
 
+import io.diagon.cluster.StoredObject;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
+import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.GlobalState;
-import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.repository.SnapshotMetadata;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,27 +39,10 @@ final class NamedResources {
             "actiongroups",
             Action.MANAGE_ACTION_GROUPS);
 
-    private static final Map<String, Action> GLOBAL = Map.of(
-            "cluster_settings",
-            Action.PUT_CLUSTER_SETTINGS,
-            "templates",
-            Action.PUT_TEMPLATE,
-            "index_templates",
-            Action.PUT_INDEX_TEMPLATE,
-            "component_templates",
-            Action.PUT_COMPONENT_TEMPLATE,
-            "ingest_pipelines",
-            Action.PUT_INGEST_PIPELINE,
-            "search_pipelines",
-            Action.PUT_SEARCH_PIPELINE,
-            "scripts",
-            Action.PUT_SCRIPT,
-            "functions",
-            Action.PUT_UDF,
-            "ism_policies",
-            Action.PUT_INDEX_POLICY,
-            "sm_policies",
-            Action.PUT_SNAPSHOT_POLICY);
+    private static final ResourceType SETTINGS =
+            new ResourceType("cluster_settings", Action.PUT_CLUSTER_SETTINGS, false);
+
+    private final Map<String, ResourceType> types;
 
     private final Access access;
     /** Patterns of names, by kind. */
@@ -65,15 +50,18 @@ final class NamedResources {
     /** Kinds and names that the request gives without a wildcard, and that were not found yet. */
     private final Set<List<String>> missing = new HashSet<>();
 
-    private NamedResources(Json body, Access access) {
+    /** Fails if the user may not change a kind that the request asks for. */
+    NamedResources(Stream<ResourceType> declared, Json body, Access access) {
+        this.types = Stream.concat(declared, Stream.of(SETTINGS))
+                .collect(Collectors.toMap(ResourceType::kind, type -> type));
         this.access = access;
         if (body.flag("include_global_state", false)) {
-            GLOBAL.keySet().forEach(kind -> patterns.put(kind, List.of("*")));
+            types.keySet().forEach(kind -> patterns.put(kind, List.of("*")));
         }
         body.find("resources").ifPresent(resources -> {
             resources.allowOnly(
                     "resources",
-                    Stream.concat(GLOBAL.keySet().stream(), SECURITY.keySet().stream())
+                    Stream.concat(types.keySet().stream(), SECURITY.keySet().stream())
                             .toArray(String[]::new));
             resources.members().forEach((kind, names) -> {
                 patterns.put(kind, names.asTexts());
@@ -83,46 +71,26 @@ final class NamedResources {
             });
         });
         patterns.keySet()
-                .forEach(kind -> access.require(Objects.requireNonNull(GLOBAL.getOrDefault(kind, SECURITY.get(kind)))));
+                .forEach(kind -> access.require(
+                        types.containsKey(kind)
+                                ? types.get(kind).writtenWith()
+                                : Objects.requireNonNull(SECURITY.get(kind))));
     }
 
     /**
      * The selected part of the metadata, without indices. Fails if a resource is missing, or if the user may not change
      * it.
      */
-    static SnapshotMetadata select(SnapshotMetadata all, Json body, Access access) {
-        return new NamedResources(body, access).select(all);
-    }
-
-    private SnapshotMetadata select(SnapshotMetadata all) {
+    SnapshotMetadata select(SnapshotMetadata all) {
         SnapshotMetadata.Builder selected = SnapshotMetadata.newBuilder();
         GlobalState.Builder global = selected.getGlobalBuilder();
         all.getGlobal().getPersistentSettingsMap().entrySet().stream()
-                .filter(setting -> takes("cluster_settings", setting.getKey()))
+                .filter(setting -> takes(SETTINGS.kind(), setting.getKey()))
                 .forEach(setting -> global.putPersistentSettings(setting.getKey(), setting.getValue()));
-        all.getGlobal().getTemplatesList().stream()
-                .filter(template -> takes(
-                        switch (template.getKind()) {
-                            case COMPOSABLE -> "index_templates";
-                            case COMPONENT -> "component_templates";
-                            case LEGACY, UNRECOGNIZED -> "templates";
-                        },
-                        template.getName()))
-                .forEach(global::addTemplates);
-        all.getGlobal().getStoredCodeList().stream()
-                .filter(code -> takes(
-                        switch (code.getKind()) {
-                            case INGEST_PIPELINE -> "ingest_pipelines";
-                            case SEARCH_PIPELINE -> "search_pipelines";
-                            case UDF -> "functions";
-                            case SCRIPT, UNRECOGNIZED -> "scripts";
-                        },
-                        code.getId()))
-                .forEach(global::addStoredCode);
-        all.getGlobal().getPoliciesList().stream()
-                .filter(policy ->
-                        takes(policy.getKind() == Policy.Kind.INDEX ? "ism_policies" : "sm_policies", policy.getName()))
-                .forEach(global::addPolicies);
+        List<StoredObject> objects = StoredObject.allOf(all.getGlobal())
+                .filter(object -> types.containsKey(object.kind()) && takes(object.kind(), object.name()))
+                .toList();
+        objects.forEach(object -> object.addTo(global));
         all.getSecurityList().stream()
                 .filter(resource ->
                         SECURITY.containsKey(resource.getKind()) && takes(resource.getKind(), resource.getName()))
@@ -130,7 +98,9 @@ final class NamedResources {
         if (!missing.isEmpty()) {
             throw new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "the snapshot does not have " + missing);
         }
-        if (global.getPoliciesCount() > 0) {
+        if (objects.stream()
+                .anyMatch(object ->
+                        Objects.requireNonNull(types.get(object.kind())).actsOnIndices())) {
             access.requireEverywhere(Action.SEARCH, Action.DELETE_INDEX, Action.PUT_SETTINGS, Action.CHANGE_ALIASES);
         }
         return selected.build();

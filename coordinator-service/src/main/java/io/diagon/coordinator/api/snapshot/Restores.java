@@ -8,6 +8,7 @@ import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
+import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.IndexNames;
 import io.diagon.coordinator.core.index.IndexResolver;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +58,15 @@ public final class Restores {
     private final IndexCommands commands;
     private final RepositoryClient repositories;
     private final @Nullable SecurityStore security;
+    private final Supplier<Stream<ResourceType>> types;
 
     /** @param security null without security */
-    public Restores(IndexCommands commands, RepositoryClient repositories, @Nullable SecurityStore security) {
+    public Restores(
+            IndexCommands commands,
+            RepositoryClient repositories,
+            @Nullable SecurityStore security,
+            Supplier<Stream<ResourceType>> types) {
+        this.types = types;
         this.commands = commands;
         this.repositories = repositories;
         this.security = security;
@@ -85,7 +93,7 @@ public final class Restores {
                 "resources");
         Snapshot snapshot = repositories.readable(repository, name);
         SnapshotMetadata metadata = repositories.metadata(repository, snapshot);
-        SnapshotMetadata named = NamedResources.select(metadata, body, access);
+        SnapshotMetadata named = new NamedResources(types.get(), body, access).select(metadata);
         RestoreCommand.Builder command =
                 RestoreCommand.newBuilder().setGlobal(withoutPresentSnapshotPolicies(named.getGlobal(), body));
         Map<String, Snapshot.Index> entries =

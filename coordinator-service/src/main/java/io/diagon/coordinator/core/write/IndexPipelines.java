@@ -38,7 +38,7 @@ final class IndexPipelines {
      */
     static boolean areUsed(ClusterState state, Stream<IndexMetadata> indices) {
         return indices.anyMatch(index -> isUsed(index.getSettingsMap()))
-                || state.templates().values().stream()
+                || state.templates()
                         .anyMatch(template -> isUsed(template.getDefinition().getSettingsMap()));
     }
 

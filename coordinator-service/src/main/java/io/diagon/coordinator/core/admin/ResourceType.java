@@ -1,0 +1,27 @@
+package io.diagon.coordinator.core.admin;
+
+import com.google.protobuf.ProtocolMessageEnum;
+import io.diagon.cluster.StoredObject;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.protocol.lifecycle.Policy;
+import java.util.List;
+
+/**
+ * A kind of {@link StoredObject}. The masters, snapshots and new incarnations handle all kinds alike. A restore takes
+ * those that a feature declares.
+ *
+ * @param writtenWith a restore needs this permission
+ * @param actsOnIndices its jobs run for no user, so a restore also needs the permissions on all indices
+ */
+public record ResourceType(String kind, Action writtenWith, boolean actsOnIndices) {
+    /** An endpoint that stores objects. */
+    public interface Owner {
+        /** The kinds that it stores. */
+        List<ResourceType> resourceTypes();
+    }
+
+    /** @param released see {@link StoredObject#kindOf} */
+    public static ResourceType of(ProtocolMessageEnum released, Action writtenWith) {
+        return new ResourceType(StoredObject.kindOf(released), writtenWith, released instanceof Policy.Kind);
+    }
+}
