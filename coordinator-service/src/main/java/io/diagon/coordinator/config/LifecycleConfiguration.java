@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.coordinator.api.lifecycle.IndexAction;
 import io.diagon.coordinator.api.lifecycle.ManagedIndices;
 import io.diagon.coordinator.api.lifecycle.Policies;
-import io.diagon.coordinator.api.lifecycle.PolicyScheduler;
+import io.diagon.coordinator.api.lifecycle.PolicyJobs;
 import io.diagon.coordinator.api.lifecycle.Rollovers;
 import io.diagon.coordinator.api.lifecycle.SnapshotPolicy;
 import io.diagon.coordinator.api.snapshot.RepositoryClient;
@@ -17,13 +17,20 @@ import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.jobs.Jobs;
 import io.diagon.dsl.json.Json;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.snapshot.Repository;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -90,8 +97,9 @@ class LifecycleConfiguration {
             ShardBroadcast broadcast,
             Rollovers rollovers,
             RepositoryClient repositories,
-            SnapshotCommands snapshots) {
-        return new IndexAction.Clients(commands, stats, broadcast, rollovers, repositories, snapshots);
+            SnapshotCommands snapshots,
+            InstantSource clock) {
+        return new IndexAction.Clients(commands, stats, broadcast, rollovers, repositories, snapshots, clock);
     }
 
     @Bean
@@ -99,9 +107,22 @@ class LifecycleConfiguration {
         return new ManagedIndices(cluster);
     }
 
+    @Bean
+    InstantSource clock() {
+        return InstantSource.system();
+    }
+
+    @Bean
+    AutoCloseable jobTimer(Jobs jobs) {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+                Thread.ofVirtual().name("jobs").factory());
+        var _ = timer.scheduleWithFixedDelay(jobs::tick, 1, 1, TimeUnit.SECONDS);
+        return timer::shutdownNow;
+    }
+
     /** Invalid properties stop the start. */
     @Bean
-    PolicyScheduler policyScheduler(
+    Jobs jobs(
             IndexAction.Clients cluster,
             ManagedIndices indices,
             Policies policies,
@@ -112,8 +133,13 @@ class LifecycleConfiguration {
         Optional<Repository> repository = json(properties.repository()).map(body -> RepositoryClient.parse(name, body));
         Optional<Json> policy = json(properties.policy());
         policy.ifPresent(body -> SnapshotPolicy.parse(name, body));
-        PolicyScheduler scheduler = new PolicyScheduler(cluster, indices, registration.id(), meters);
-        scheduler.start(() -> {
+        Jobs jobs = new Jobs(cluster.commands()::state, registration.id(), cluster.clock(), Thread::startVirtualThread);
+        PolicyJobs.schedule(jobs, cluster, indices, meters);
+        AtomicBoolean isConfigured = new AtomicBoolean();
+        jobs.scheduleLocally("configuration", Duration.ofSeconds(5), state -> {
+            if (isConfigured.get() || state.oldestNode(NodeRole.DATA).isEmpty()) {
+                return;
+            }
             policy.ifPresent(
                     body -> { // first, so that a repository which never works raises the alert about old snapshots
                         Policy known = cluster.commands().state().policy(Policy.Kind.SNAPSHOT, name);
@@ -123,8 +149,9 @@ class LifecycleConfiguration {
                         }
                     });
             repository.ifPresent(definition -> cluster.repositories().put(definition, true, Duration.ofSeconds(30)));
+            isConfigured.set(true);
         });
-        return scheduler;
+        return jobs;
     }
 
     private static Optional<Json> json(String text) {

@@ -6,6 +6,7 @@ import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.protocol.cluster.IndexMetadata;
+import java.time.InstantSource;
 
 /**
  * An action of an {@link IndexPolicy}. It runs again until it is done, also on another coordinator, so a repetition
@@ -23,5 +24,6 @@ public interface IndexAction {
             ShardBroadcast broadcast,
             Rollovers rollovers,
             RepositoryClient repositories,
-            SnapshotCommands snapshots) {}
+            SnapshotCommands snapshots,
+            InstantSource clock) {}
 }

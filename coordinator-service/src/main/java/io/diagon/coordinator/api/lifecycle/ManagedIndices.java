@@ -109,7 +109,10 @@ public final class ManagedIndices {
                                 index,
                                 isHidden || !match.equals(matches.getFirst())
                                         ? ManagedIndex.newBuilder()
-                                        : begin(match.policy(), "", System.currentTimeMillis())));
+                                        : begin(
+                                                match.policy(),
+                                                "",
+                                                cluster.clock().millis())));
             }
         }
     }
@@ -177,7 +180,7 @@ public final class ManagedIndices {
                     .setMessage("The policy is malformed. Remove it from the index, and store it again");
         }
         IndexPolicy.State state = policy.state(managed.getState());
-        long now = System.currentTimeMillis();
+        long now = cluster.clock().millis();
         if (managed.getAction() < state.actions().size()) {
             return act(index, state.actions().get(managed.getAction()), now);
         }
@@ -232,7 +235,7 @@ public final class ManagedIndices {
         try {
             return step.action().run(index, cluster)
                     ? next.setAction(next.getAction() + 1)
-                            .setActionMillis(System.currentTimeMillis())
+                            .setActionMillis(cluster.clock().millis())
                             .clearRetries()
                             .clearRetryMillis()
                             .setMessage("Successfully completed " + step.name() + " [index=" + index.getName() + "]")

@@ -34,9 +34,9 @@ final class SnapshotJobs {
     }
 
     /** Runs the jobs that are due, one after the other. */
-    void run(Policy policy) {
-        run(policy.getName(), SnapshotPolicy::creation, Policy::getCreation, Policy.Builder::setCreation, this::create);
-        run(policy.getName(), SnapshotPolicy::deletion, Policy::getDeletion, Policy.Builder::setDeletion, this::delete);
+    void run(String name) {
+        run(name, SnapshotPolicy::creation, Policy::getCreation, Policy.Builder::setCreation, this::create);
+        run(name, SnapshotPolicy::deletion, Policy::getDeletion, Policy.Builder::setDeletion, this::delete);
     }
 
     /** Returns the message for the explain API. */
@@ -63,7 +63,7 @@ final class SnapshotJobs {
         }
         PolicyRun.Builder run = read.apply(policy).toBuilder();
         if (run.getStatus() != PolicyRun.Status.IN_PROGRESS) {
-            long now = System.currentTimeMillis();
+            long now = cluster.clock().millis();
             if (!parsed.isEnabled() || job.nextMillis(policy, run.build()) > now) {
                 return;
             }
@@ -76,12 +76,12 @@ final class SnapshotJobs {
         try {
             run.setMessage(work.run(policy, parsed, run.build()));
             run.setStatus(
-                            System.currentTimeMillis() - run.getStartMillis() > job.limitMillis()
+                            cluster.clock().millis() - run.getStartMillis() > job.limitMillis()
                                     ? PolicyRun.Status.TIME_LIMIT_EXCEEDED
                                     : PolicyRun.Status.SUCCESS)
                     .setSuccessMillis(run.getStartMillis());
         } catch (SearchException failure) {
-            long took = System.currentTimeMillis() - run.getStartMillis();
+            long took = cluster.clock().millis() - run.getStartMillis();
             if (failure.code().retryable() && took < Math.min(RETRY_TIME.toMillis(), job.limitMillis())) {
                 return;
             }
@@ -91,7 +91,7 @@ final class SnapshotJobs {
         }
         Policy newest = cluster.commands().state().policy(Policy.Kind.SNAPSHOT, name);
         if (newest != null && read.apply(newest).getStartMillis() == run.getStartMillis()) {
-            store(newest, write, run.setEndMillis(System.currentTimeMillis()));
+            store(newest, write, run.setEndMillis(cluster.clock().millis()));
         }
     }
 
@@ -129,7 +129,7 @@ final class SnapshotJobs {
         List<Snapshot> own = cluster.repositories().snapshots(parsed.repository()).stream()
                 .filter(snapshot -> SnapshotPolicy.hasMade(policy, snapshot))
                 .toList();
-        List<Snapshot> expired = parsed.retention().expired(own, System.currentTimeMillis()).stream()
+        List<Snapshot> expired = parsed.retention().expired(own, cluster.clock().millis()).stream()
                 .filter(snapshot -> !searched.contains(snapshot.getUuid()))
                 .toList();
         if (!expired.isEmpty()) {
@@ -144,11 +144,11 @@ final class SnapshotJobs {
 
     private void awaitEnd(String id, SnapshotPolicy.Job job, PolicyRun run) {
         long left = Math.min(
-                job.limitMillis() - (System.currentTimeMillis() - run.getStartMillis()),
+                job.limitMillis() - (cluster.clock().millis() - run.getStartMillis()),
                 Duration.ofDays(30).toMillis());
         // Without a result the operation may have ended long ago, while another coordinator ran the job.
         if (cluster.snapshots().await(id, Duration.ofMillis(left + 1)).isEmpty()
-                && System.currentTimeMillis() - run.getStartMillis() > job.limitMillis()) {
+                && cluster.clock().millis() - run.getStartMillis() > job.limitMillis()) {
             throw new SearchException(
                     ErrorCode.SNAPSHOT, "Time limit " + HumanReadable.duration(job.limitMillis()) + " exceeded.");
         }

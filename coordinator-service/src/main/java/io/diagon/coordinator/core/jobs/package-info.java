@@ -1,0 +1,5 @@
+/** Periodic work of the cluster, such as that of policies. */
+@NullMarked
+package io.diagon.coordinator.core.jobs;
+
+import org.jspecify.annotations.NullMarked;
