@@ -1,6 +1,6 @@
 package io.diagon.coordinator.http;
 
-import io.diagon.coordinator.core.cluster.BlockingRequiredException;
+import io.diagon.error.Attempt;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the response to one request. A short response is sent at once with its length; a long one is sent in chunks.
  * Writing blocks while two chunks wait for the client. So on an event loop, a long response fails with
- * {@link BlockingRequiredException} before anything is sent.
+ * {@link Attempt.Abandoned} before anything is sent.
  */
 final class HttpResponseStream extends OutputStream {
     private static final int FIRST_BYTES = 4 << 10;
@@ -107,7 +107,7 @@ final class HttpResponseStream extends OutputStream {
     }
 
     private void sendPart() throws IOException {
-        BlockingRequiredException.checkThread();
+        Attempt.requireVirtualThread();
         ChannelFuture before = lastPart;
         if (before == null) {
             chooseEncoding();

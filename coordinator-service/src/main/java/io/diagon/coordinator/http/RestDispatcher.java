@@ -2,10 +2,10 @@ package io.diagon.coordinator.http;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Access;
-import io.diagon.coordinator.core.cluster.BlockingRequiredException;
 import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.dsl.format.DateMathNames;
+import io.diagon.error.Attempt;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
@@ -170,22 +170,13 @@ final class RestDispatcher {
             inContext(() -> {
                 RestResponse response;
                 try {
-                    decoder.decode(body);
-                    ByteString content = bodyOrSource(target.parameters(), body);
-                    response = route.handler()
-                            .handle(new RestRequest(
-                                    target.method(),
-                                    target.path(),
-                                    new ParameterValues(target.parameters()),
-                                    content,
-                                    body.memory(),
-                                    target.access()));
-                } catch (BlockingRequiredException blocking) {
-                    if (!Thread.currentThread().isVirtual()) {
+                    Attempt<RestResponse> attempt = Attempt.of(() -> call(route, decoder, target));
+                    if (attempt.needs(Attempt.Threads.WORKERS)
+                            && !Thread.currentThread().isVirtual()) {
                         Thread.startVirtualThread(() -> handle(route, decoder, target));
                         return;
                     }
-                    response = onFailure(blocking); // it came from another thread, and would come again
+                    response = attempt.get();
                 } catch (RuntimeException | Error failure) {
                     response = onFailure(failure);
                 }
@@ -270,6 +261,19 @@ final class RestDispatcher {
             }
         }
 
+        private RestResponse call(RestRoute route, BodyDecoder decoder, Target target) {
+            decoder.decode(body);
+            ByteString content = bodyOrSource(target.parameters(), body);
+            return route.handler()
+                    .handle(new RestRequest(
+                            target.method(),
+                            target.path(),
+                            new ParameterValues(target.parameters()),
+                            content,
+                            body.memory(),
+                            target.access()));
+        }
+
         private RestResponse onFailure(Throwable failure) {
             cause = failure;
             return RestErrors.response(failure);
@@ -282,7 +286,7 @@ final class RestDispatcher {
                     login.answered(response.status());
                 }
                 write(response);
-            } catch (BlockingRequiredException tooLong) {
+            } catch (Attempt.Abandoned tooLong) {
                 out.reset();
                 Thread.startVirtualThread(() -> inContext(() -> respond(response)));
                 return;
@@ -305,7 +309,7 @@ final class RestDispatcher {
             try {
                 ResponseWriter.write(response, query, out);
             } catch (RuntimeException | Error failure) {
-                if (out.hasStarted() || failure instanceof BlockingRequiredException) {
+                if (out.hasStarted() || failure instanceof Attempt.Abandoned) {
                     throw failure;
                 }
                 out.reset();

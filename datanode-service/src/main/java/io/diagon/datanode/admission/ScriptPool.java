@@ -2,8 +2,6 @@ package io.diagon.datanode.admission;
 
 import com.google.protobuf.ByteString;
 import io.diagon.engine.NativeScripts;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.script.Scripts;
 import io.diagon.script.sandbox.Sandbox;
@@ -13,17 +11,10 @@ import java.util.function.Supplier;
 
 /**
  * Threads for the code of users, and the node's compiled scripts. Slow scripts only delay each other, because all other
- * work has other pools.
+ * work has other pools. A search moves here when it meets a script. The node can not know that before: it does not
+ * parse requests, and a percolator finds scripts in documents.
  */
 public record ScriptPool(WorkerPool threads, Scripts scripts) {
-
-    /**
-     * Whether a search or fetch has met a script, and must start again in this pool. The node can not know that before:
-     * it does not parse requests, and a percolator finds scripts in documents.
-     */
-    public static boolean isRequiredBy(Throwable failure) {
-        return failure instanceof SearchException known && known.code() == ErrorCode.SCRIPT_HOST_REQUIRED;
-    }
 
     /** Makes a call of the engine that runs scripts. The caller is a thread of this pool. */
     public ByteString host(ShardId shard, BooleanSupplier isOverdue, Supplier<ByteString> call) {

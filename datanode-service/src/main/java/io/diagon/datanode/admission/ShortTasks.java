@@ -1,11 +1,9 @@
 package io.diagon.datanode.admission;
 
 import io.diagon.engine.NativeTexts;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
+import io.diagon.error.Attempt;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Knows which kinds of tasks are short, from the moving average of their times. Short tasks run on the event loop that
@@ -42,20 +40,13 @@ public final class ShortTasks {
         return isOf(kind, entry) && (entry & MAX_MICROS) * count < LIMIT_MICROS;
     }
 
-    /**
-     * Runs a task on the calling event loop. Returns null if it needs Lucene's analyzers or the disk; the next tasks of
-     * its kind then go to a pool.
-     */
-    public <T> @Nullable T tryOnEventLoop(long kind, Supplier<T> task) {
-        try {
-            return NativeTexts.onEventLoop(task);
-        } catch (SearchException failure) {
-            if (failure.code() != ErrorCode.WORKER_THREAD_REQUIRED) {
-                throw failure;
-            }
+    /** Runs a task on the calling event loop. If it needs Lucene or the disk, the next ones of its kind go to a pool. */
+    public <T> Attempt<T> tryOnEventLoop(long kind, Supplier<T> task) {
+        Attempt<T> attempt = Attempt.of(() -> NativeTexts.onEventLoop(task));
+        if (attempt.needs(Attempt.Threads.WORKERS)) {
             entries.set(index(kind), kind & ~MAX_MICROS | REFUSED_MICROS);
-            return null;
         }
+        return attempt;
     }
 
     public void record(long kind, long nanos) {

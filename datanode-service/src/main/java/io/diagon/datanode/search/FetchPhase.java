@@ -10,7 +10,8 @@ import io.diagon.datanode.shard.ShardMaintenance;
 import io.diagon.datanode.shard.ShardObserver;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.SlowLog;
-import io.diagon.error.ErrorCode;
+import io.diagon.error.Attempt;
+import io.diagon.error.Attempt.Threads;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.node.NodeFetchRequest;
@@ -23,10 +24,11 @@ import io.diagon.tracing.Trace;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /**
  * Loads the documents of the top hits from the reader that found them. Also collects the term statistics that a search
@@ -73,37 +75,29 @@ public final class FetchPhase {
                         shortTasks.record(kind, System.nanoTime() - start);
                         return documents;
                     };
-                    CompletableFuture<ShardResult> first =
-                            isShort ? tryOnEventLoop(fetch.getTarget(), kind, work) : null;
-                    return (first != null ? first : answer(fetch.getTarget(), threads(fetch.getTarget()), work))
-                            .thenCompose(result -> result.getFailure().getCode()
-                                            != ErrorCode.SCRIPT_HOST_REQUIRED.number()
-                                    ? CompletableFuture.completedFuture(result)
-                                    : answer(
-                                            fetch.getTarget(),
-                                            scripts.threads()::execute,
-                                            shard -> scripts.host(shard.id(), isOverdue, () -> work.apply(shard))));
+                    ShardTarget target = fetch.getTarget();
+                    Supplier<ByteString> plain = () -> read(target, work);
+                    Supplier<ByteString> scripted =
+                            () -> read(target, shard -> scripts.host(shard.id(), isOverdue, () -> work.apply(shard)));
+                    CompletableFuture<Attempt<ByteString>> first = run(
+                            Runnable::run,
+                            () -> isShort
+                                    ? shortTasks.tryOnEventLoop(kind, plain)
+                                    : new Attempt.Again<>(Threads.WORKERS));
+                    return answer(
+                            target,
+                            first.thenCompose(last -> last.needs(Threads.WORKERS)
+                                            ? run(threads(target), () -> Attempt.of(plain))
+                                            : first)
+                                    .thenCompose(last -> last.needs(Threads.SCRIPTS)
+                                            ? run(scripts.threads()::execute, scripted)
+                                            : CompletableFuture.completedFuture(last.get())));
                 })
                 .toList();
     }
 
     private Executor threads(ShardTarget target) {
         return pool.orRemote(readers.mayWait(target, shards))::execute;
-    }
-
-    /** Returns null if the fetch has to run in the pool. */
-    private @Nullable CompletableFuture<ShardResult> tryOnEventLoop(
-            ShardTarget target, long kind, Function<IndexShard, ByteString> work) {
-        try {
-            ByteString documents = shortTasks.tryOnEventLoop(kind, () -> read(target, work));
-            return documents == null
-                    ? null
-                    : CompletableFuture.completedFuture(
-                            result(target).setResponse(documents).build());
-        } catch (Throwable failure) {
-            return CompletableFuture.completedFuture(
-                    result(target).setFailure(GrpcFailures.toFailure(failure)).build());
-        }
     }
 
     private ByteString read(ShardTarget target, Function<IndexShard, ByteString> work) {
@@ -116,17 +110,17 @@ public final class FetchPhase {
         }
     }
 
-    private static ShardResult.Builder result(ShardTarget target) {
-        return ShardResult.newBuilder().setOrdinal(target.getOrdinal());
-    }
-
     public List<CompletableFuture<ShardResult>> statistics(NodeStatisticsRequest request) {
         return request.getTargetsList().stream()
-                .map(target -> answer(target, threads(target), shard -> {
-                    try (ReaderLeases.Lease lease = readers.use(shard, target.getReaderId(), 0)) {
-                        return lease.searcher().statistics(request.getShardSearchRequest());
-                    }
-                }))
+                .map(target -> answer(
+                        target,
+                        run(
+                                threads(target),
+                                () -> read(target, shard -> {
+                                    try (ReaderLeases.Lease lease = readers.use(shard, target.getReaderId(), 0)) {
+                                        return lease.searcher().statistics(request.getShardSearchRequest());
+                                    }
+                                }))))
                 .toList();
     }
 
@@ -152,22 +146,21 @@ public final class FetchPhase {
         }
     }
 
-    private CompletableFuture<ShardResult> answer(
-            ShardTarget target, Executor executor, Function<IndexShard, ByteString> work) {
-        ShardResult.Builder result = result(target);
-        CompletableFuture<ShardResult> answered = new CompletableFuture<>();
+    private static <T> CompletableFuture<T> run(Executor threads, Supplier<T> work) {
         try {
-            executor.execute(() -> {
-                try {
-                    result.setResponse(read(target, work));
-                } catch (Throwable failure) {
-                    result.setFailure(GrpcFailures.toFailure(failure));
-                }
-                answered.complete(result.build());
-            });
+            return CompletableFuture.supplyAsync(work, threads);
         } catch (SearchException refused) {
-            answered.complete(result.setFailure(refused.toFailure()).build());
+            return CompletableFuture.failedFuture(refused);
         }
-        return answered;
+    }
+
+    /** The result never fails. */
+    private static CompletableFuture<ShardResult> answer(ShardTarget target, CompletableFuture<ByteString> work) {
+        return work.handle((response, failure) -> {
+            ShardResult.Builder result = ShardResult.newBuilder().setOrdinal(target.getOrdinal());
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            return (cause == null ? result.setResponse(response) : result.setFailure(GrpcFailures.toFailure(cause)))
+                    .build();
+        });
     }
 }

@@ -15,6 +15,8 @@ import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.SlowLog;
 import io.diagon.engine.Cancellation;
 import io.diagon.engine.SearchUsage;
+import io.diagon.error.Attempt;
+import io.diagon.error.Attempt.Threads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
@@ -29,7 +31,6 @@ import io.diagon.settings.BackpressureSettings;
 import io.diagon.tracing.Trace;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,6 +59,8 @@ public final class QueryPhase {
      * fill the queue.
      */
     private static final int MAX_TASKS = 64;
+
+    private static final Attempt<ShardResult> IN_POOL = new Attempt.Again<>(Threads.WORKERS);
 
     private final ShardRegistry shards;
     private final WorkerPool pool;
@@ -246,7 +249,7 @@ public final class QueryPhase {
             search = started;
             running.add(started);
             try {
-                answer(() -> Objects.requireNonNull(search(0)));
+                attempt(() -> search(0));
             } finally {
                 running.remove(started);
                 backpressure.onHeapUsed(started.heapBytes());
@@ -264,16 +267,13 @@ public final class QueryPhase {
                 return false;
             }
             try {
-                ShardResult found = search(count);
-                if (found == null) {
+                Attempt<ShardResult> found = search(count);
+                if (found instanceof Attempt.Again) {
+                    hasScripts = found.needs(Threads.SCRIPTS);
                     return false;
                 }
-                answer(() -> found);
+                attempt(() -> found);
             } catch (Throwable e) {
-                if (ScriptPool.isRequiredBy(e)) {
-                    hasScripts = true;
-                    return false;
-                }
                 answer(() -> failed(e));
             }
             return true;
@@ -281,16 +281,21 @@ public final class QueryPhase {
 
         /** Completes the result with the first answer. Later answers are not computed. */
         void answer(Supplier<ShardResult> answer) {
+            attempt(() -> new Attempt.Done<>(answer.get()));
+        }
+
+        private void attempt(Supplier<Attempt<ShardResult>> work) {
             if (claimed.compareAndSet(false, true)) {
                 try {
-                    result.complete(answer.get());
-                } catch (Throwable e) {
-                    if (!hasScripts && ScriptPool.isRequiredBy(e)) {
+                    Attempt<ShardResult> attempt = work.get();
+                    if (!hasScripts && attempt.needs(Threads.SCRIPTS)) {
                         hasScripts = true;
                         claimed.set(false);
                         enqueue();
                         return;
                     }
+                    result.complete(attempt.get());
+                } catch (Throwable e) {
                     result.complete(hasScripts && shared.expired(System.nanoTime()) ? timedOut() : failed(e));
                 }
                 QuerySpans.end(trace, result.join());
@@ -301,24 +306,23 @@ public final class QueryPhase {
         /**
          * @param onCaller searches that run one after the other on the event loop that received them; 0: this is a
          *     thread of the pool
-         * @return null if the search is too long for the event loop
          */
-        private @Nullable ShardResult search(int onCaller) {
+        private Attempt<ShardResult> search(int onCaller) {
             long started = System.nanoTime();
             if (shared.cancellation.cancelled()) {
                 throw new SearchException(ErrorCode.TASK_CANCELLED, "task was cancelled");
             }
             if (shared.expired(started)) {
-                return timedOut();
+                return new Attempt.Done<>(timedOut());
             }
             IndexShard shard = readers.shard(target, shards);
             if (onCaller > 0 && target.getReaderId().isEmpty() && shard.remote().isSuspended()) {
-                return null;
+                return IN_POOL;
             }
             if (shared.request.getCanMatch()
                     && target.getReaderId().isEmpty()
                     && !shard.remote().mayMatch(shared.request.getShardSearchRequest())) {
-                return result().setResponse(ByteString.EMPTY).build();
+                return new Attempt.Done<>(result().setResponse(ByteString.EMPTY).build());
             }
             counter(shard).begin(1);
             try (ReaderLeases.Lease lease =
@@ -326,7 +330,7 @@ public final class QueryPhase {
                 // The first search on a reader prepares data for all others, so it may take longer.
                 long kind = ShortTasks.kind(shared.request.getShape(), lease.generation());
                 if (onCaller > 0 && !shortTasks.areShort(kind, onCaller)) {
-                    return null;
+                    return IN_POOL;
                 }
                 ShardResult.Builder answer = result().setReaderGeneration(lease.generation());
                 ByteString request = shared.request.getShardSearchRequest();
@@ -334,23 +338,23 @@ public final class QueryPhase {
                 if (cached != null) {
                     count(shard, System.nanoTime() - started);
                     trace.tag("diagon.request_cache", "hit");
-                    return answer.setResponse(cached).build();
+                    return new Attempt.Done<>(answer.setResponse(cached).build());
                 }
                 long limitMillis = shared.limitMillis(started);
                 if (onCaller > 0) {
                     limitMillis = limitMillis == 0 ? CALLER_MILLIS : Math.min(limitMillis, CALLER_MILLIS);
                 }
                 long limit = limitMillis;
-                ByteString response = onCaller > 0
-                        ? shortTasks.tryOnEventLoop(kind, () -> searchEngine(lease, limit))
-                        : searchEngine(lease, limit);
-                if (response == null) {
-                    return null;
+                Supplier<ByteString> call = () -> searchEngine(lease, limit);
+                Attempt<ByteString> attempt = onCaller > 0 ? shortTasks.tryOnEventLoop(kind, call) : Attempt.of(call);
+                if (attempt instanceof Attempt.Again<ByteString>(Threads on)) {
+                    return new Attempt.Again<>(on);
                 }
+                ByteString response = attempt.get();
                 long took = System.nanoTime() - started;
                 shortTasks.record(kind, took);
                 if (onCaller > 0 && took >= TimeUnit.MILLISECONDS.toNanos(CALLER_MILLIS)) {
-                    return null; // the engine may have stopped before it had all hits
+                    return IN_POOL; // the engine may have stopped before it had all hits
                 }
                 shared.memory.add(response.size(), "<query_results>");
                 if (shared.cached && !hasScripts) { // scripts may read the clock, and stored ones may change
@@ -362,15 +366,13 @@ public final class QueryPhase {
                 observer.queried(started - shared.arrivalNanos, took);
                 SearchUsage usage = lease.searcher().lastUsage();
                 QuerySpans.add(trace, shared.arrivalNanos, started, usage);
-                return answer.setResponse(response)
+                return new Attempt.Done<>(answer.setResponse(response)
                         .setTookNanos(took)
                         .setCpuNanos(usage.cpuNanos())
                         .setAllocatedBytes(usage.allocatedBytes())
-                        .build();
+                        .build());
             } catch (SearchException e) {
-                if (e.code() != ErrorCode.SCRIPT_HOST_REQUIRED) {
-                    shard.counters().queryFailed.increment();
-                }
+                shard.counters().queryFailed.increment();
                 ShardMaintenance.failIfFatal(shard, e);
                 throw e;
             } finally {

@@ -9,6 +9,7 @@ import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardCounters;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardState;
+import io.diagon.error.Attempt;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.node.NodeGetRequest.ShardGet;
@@ -91,10 +92,10 @@ public final class ShardReader {
         }
         long start = System.nanoTime();
         GetRequest request = get.getRequest();
-        GetResponse response = mayWait
-                ? read(shard, request, memory)
+        Attempt<GetResponse> attempt = mayWait
+                ? new Attempt.Done<>(read(shard, request, memory))
                 : shortTasks.tryOnEventLoop(kind(get), () -> read(shard, request, memory));
-        if (response == null) {
+        if (!(attempt instanceof Attempt.Done<GetResponse>(GetResponse response))) {
             return false;
         }
         if (response.getDocumentsCount() == 1) {

@@ -2,6 +2,7 @@ package io.diagon.datanode.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.error.Attempt;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +29,7 @@ class ShortTasksTest {
         assertThat(tasks.<String>tryOnEventLoop(kind, () -> {
                     throw new SearchException(ErrorCode.WORKER_THREAD_REQUIRED, "");
                 }))
-                .isNull();
+                .isEqualTo(new Attempt.Again<>(Attempt.Threads.WORKERS));
         for (int i = 0; i < 100; i++) {
             assertThat(i < 30 && tasks.areShort(kind, 1)).isFalse();
             tasks.record(kind, SHORT);

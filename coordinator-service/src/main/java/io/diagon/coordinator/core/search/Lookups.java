@@ -3,11 +3,11 @@ package io.diagon.coordinator.core.search;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
-import io.diagon.coordinator.core.cluster.BlockingRequiredException;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.dsl.IndexedDocuments;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
+import io.diagon.error.Attempt;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
@@ -47,7 +47,7 @@ record Lookups(
     }
 
     private GetResponse.Document get(Reference wanted) {
-        BlockingRequiredException.checkThread();
+        Attempt.requireVirtualThread();
         GetRequest.Document.Builder document =
                 GetRequest.Document.newBuilder().setId(wanted.id()).setSource(true);
         if (wanted.version() != null) {
@@ -63,7 +63,7 @@ record Lookups(
 
     @Override
     public List<ByteString> search(String indices, Json query) {
-        BlockingRequiredException.checkThread();
+        Attempt.requireVirtualThread();
         int depth = DEPTH.orElse(0) + 1;
         if (depth > MAX_DEPTH) {
             throw query.error(ErrorCode.ILLEGAL_ARGUMENT, "lookups are nested deeper than [" + MAX_DEPTH + "] levels");

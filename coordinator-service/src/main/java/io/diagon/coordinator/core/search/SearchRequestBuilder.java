@@ -3,7 +3,6 @@ package io.diagon.coordinator.core.search;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
-import io.diagon.coordinator.core.cluster.BlockingRequiredException;
 import io.diagon.coordinator.core.cluster.Cancellation;
 import io.diagon.coordinator.core.embedding.Embeddings;
 import io.diagon.coordinator.core.index.IndexResolver;
@@ -15,6 +14,7 @@ import io.diagon.dsl.VectorContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.dsl.search.SearchBodyParser;
+import io.diagon.error.Attempt;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
@@ -107,7 +107,7 @@ final class SearchRequestBuilder {
         return new VectorContext() {
             @Override
             public float[] embed(String model, String text) {
-                return embeddings.ofQuery(model, text, BlockingRequiredException::checkThread);
+                return embeddings.ofQuery(model, text, Attempt::requireVirtualThread);
             }
 
             @Override

@@ -74,7 +74,7 @@ public final class Searches {
      * Returns a search that has not started, for callers that check its indices or adjust its body first.
      *
      * @param indices an index expression; empty: all indices
-     * @throws BlockingRequiredException on an event loop, if the search has a pipeline or its query needs a document or
+     * @throws Attempt.Abandoned on an event loop, if the search has a pipeline or its query needs a document or
      *     an embedding
      */
     public SearchRequest prepare(Caller caller, String indices, SearchSource source, SearchOptions options) {

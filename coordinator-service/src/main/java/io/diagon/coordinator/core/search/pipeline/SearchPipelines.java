@@ -2,7 +2,6 @@ package io.diagon.coordinator.core.search.pipeline;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
-import io.diagon.coordinator.core.cluster.BlockingRequiredException;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.core.search.PipelineChoice;
 import io.diagon.coordinator.core.search.PipelineRunner;
@@ -10,6 +9,7 @@ import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.SearchSteps;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
+import io.diagon.error.Attempt;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.pipeline.ProcessorOptions;
@@ -61,7 +61,7 @@ public final class SearchPipelines implements PipelineRunner {
         if (definition == null) {
             return SearchSteps.NONE;
         }
-        BlockingRequiredException.checkThread();
+        Attempt.requireVirtualThread();
         SearchSteps steps = start(definition, body, context);
         return choice.changesHits() ? steps : SearchSteps.NONE;
     }
