@@ -12,6 +12,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.github.resilience4j</groupId>
+      <artifactId>resilience4j-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.diagon</groupId>
       <artifactId>diagon-protocol</artifactId>
     </dependency>

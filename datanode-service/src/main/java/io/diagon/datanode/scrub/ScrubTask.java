@@ -3,8 +3,10 @@ package io.diagon.datanode.scrub;
 import io.diagon.cluster.ShardKey;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.github.resilience4j.core.IntervalFunction;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,11 +14,12 @@ import org.slf4j.LoggerFactory;
 /** One kind of work of one copy. It runs once at a time, and each repetition waits twice as long. Thread-safe. */
 final class ScrubTask {
     private static final Logger LOG = LoggerFactory.getLogger(ScrubTask.class);
-    private static final long FIRST_DELAY_NANOS = Duration.ofMillis(500).toNanos();
-    private static final long MAX_DELAY_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final IntervalFunction BACKOFF =
+            IntervalFunction.ofExponentialBackoff(Duration.ofMillis(500), 2, Duration.ofMinutes(1));
 
     private boolean isRunning;
     private @Nullable Object lastCause;
+    private int runs;
     private long delayNanos;
     private long endNanos;
 
@@ -28,7 +31,8 @@ final class ScrubTask {
         }
         isRunning = true;
         lastCause = cause;
-        delayNanos = isRepeated ? Math.min(2 * delayNanos, MAX_DELAY_NANOS) : FIRST_DELAY_NANOS;
+        runs = isRepeated ? runs + 1 : 1;
+        delayNanos = TimeUnit.MILLISECONDS.toNanos(BACKOFF.apply(runs));
         threads.execute(() -> {
             try {
                 work.run();

@@ -1,17 +1,22 @@
 package io.diagon.client;
 
+import io.github.resilience4j.core.IntervalFunction;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** The pauses between the attempts of one request. They double from 0.1 s to 5 s. Not thread-safe. */
+/**
+ * The pauses between the attempts of one request. A cancellation ends them, unlike those of Resilience4j's
+ * {@code Retry}. Not thread-safe.
+ */
 public final class Backoff {
     private static final Duration STEP = Duration.ofMillis(100);
-    private static final int MAX_STEPS = 50;
+    private static final IntervalFunction BACKOFF =
+            IntervalFunction.ofExponentialBackoff(STEP, 2, Duration.ofSeconds(5));
 
     private final Duration limit;
     private final BooleanSupplier isCancelled;
     private long deadline;
-    private int steps;
+    private int attempts;
 
     /** @param limit counts from the first failure */
     public Backoff(Duration limit, BooleanSupplier isCancelled) {
@@ -26,10 +31,10 @@ public final class Backoff {
 
     /** Waits, and returns whether another attempt may follow. */
     public boolean pause() {
-        if (steps == 0) {
+        if (attempts++ == 0) {
             deadline = System.nanoTime() + limit.toNanos();
         }
-        steps = Math.clamp(2L * steps, 1, MAX_STEPS);
+        long steps = BACKOFF.apply(attempts) / STEP.toMillis();
         try {
             for (int step = 0; step < steps; step++) {
                 if (System.nanoTime() - deadline >= 0 || isCancelled.getAsBoolean()) {

@@ -7,6 +7,8 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
+import io.github.resilience4j.core.IntervalFunction;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -92,9 +94,8 @@ final class AllocationDeciders {
      * does not stay without it after a full disk or a network fault.
      */
     private static final class MaxRetryDecider extends AllocationDecider {
-        private static final long FIRST_BACKOFF_MILLIS = 250;
-        /** Limits the backoff to about four minutes. */
-        private static final int MAX_DOUBLINGS = 10;
+        private static final IntervalFunction BACKOFF =
+                IntervalFunction.ofExponentialBackoff(Duration.ofMillis(250), 2, Duration.ofSeconds(256));
 
         MaxRetryDecider() {
             super("max_retry");
@@ -116,7 +117,7 @@ final class AllocationDeciders {
                 return yes();
             }
             int maxRetries = IndexSettings.MAX_RETRIES.in(index.metadata().getSettingsMap());
-            long backoffMillis = FIRST_BACKOFF_MILLIS << Math.min(failures, MAX_DOUBLINGS);
+            long backoffMillis = BACKOFF.apply(failures + 1);
             boolean isDue = round.nowMillis() >= copy.getUnassignedMillis() + backoffMillis;
             if (failures >= maxRetries
                     && isDue

@@ -2,6 +2,9 @@ package io.diagon.coordinator.core.search;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.cluster.Node;
+import io.github.resilience4j.core.IntervalFunction;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks which copies of one shard have been asked, and decides what to do after a failure. */
@@ -20,10 +23,9 @@ final class ShardAttempts {
     /** So many refreshes take 10 seconds, which is enough for a promotion, or for the start of an idle shard. */
     private static final int FAILOVER_REFRESHES = 17;
 
-    private static final int MAX_DOUBLINGS = 4;
-
     /** The back-off before the second refresh. It doubles with each further one. */
-    private static final long FIRST_BACKOFF_NANOS = 50_000_000;
+    private static final IntervalFunction BACKOFF =
+            IntervalFunction.ofExponentialBackoff(Duration.ofMillis(50), 2, Duration.ofMillis(800));
 
     private PlannedShard shard;
     /** How many of the shard's copies have been asked, in their order. */
@@ -99,7 +101,7 @@ final class ShardAttempts {
 
     /** How long to wait before the next refresh. */
     long backoffNanos() {
-        return refreshes == 0 ? 0 : FIRST_BACKOFF_NANOS << Math.min(refreshes - 1, MAX_DOUBLINGS);
+        return refreshes == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(BACKOFF.apply(refreshes));
     }
 
     void onRefreshed(PlannedShard refreshed) {

@@ -28,6 +28,7 @@ import io.diagon.protocol.write.WriteResult;
 import io.diagon.script.Scripts;
 import io.diagon.settings.ActiveShardCount;
 import io.diagon.settings.IndexSettings;
+import io.github.resilience4j.core.IntervalFunction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -53,9 +55,9 @@ public final class BulkExecutor {
      * The first wait for a new cluster state before a retry. It doubles each time, because the new primary may need a
      * moment to learn of its promotion.
      */
-    private static final Duration FIRST_BACKOFF = Duration.ofMillis(10);
+    private static final IntervalFunction BACKOFF =
+            IntervalFunction.ofExponentialBackoff(Duration.ofMillis(10), 2, Duration.ofMillis(500));
 
-    private static final Duration MAX_BACKOFF = Duration.ofMillis(500);
     private static final Duration STATE_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration MISSED_STATE_PAUSE = Duration.ofSeconds(30);
 
@@ -145,8 +147,7 @@ public final class BulkExecutor {
     /** @param end when retries stop, as {@link System#nanoTime} */
     private void send(List<RoutedItem> items, BulkItemResponse[] responses, BulkOptions options, long end) {
         List<RoutedItem> pending = items;
-        Duration backoff = FIRST_BACKOFF;
-        while (!pending.isEmpty()) {
+        for (int round = 1; !pending.isEmpty(); round++) {
             ClusterState state = watcher.current();
             Duration timeout = Duration.ofNanos(Math.max(0, end - System.nanoTime()));
             BulkAttempt attempt = new BulkAttempt(client, crashes, state, options, timeout, responses);
@@ -163,10 +164,10 @@ public final class BulkExecutor {
             pending = withoutBlocked(toRetry, responses);
             if (!pending.isEmpty()) {
                 if (!watcher.await(
-                        next -> next.newerThan(state), Duration.ofNanos(Math.min(remaining, backoff.toNanos())))) {
+                        next -> next.newerThan(state),
+                        Duration.ofNanos(Math.min(remaining, TimeUnit.MILLISECONDS.toNanos(BACKOFF.apply(round)))))) {
                     watcher.refresh();
                 }
-                backoff = backoff.compareTo(MAX_BACKOFF) < 0 ? backoff.multipliedBy(2) : MAX_BACKOFF;
             }
         }
     }
