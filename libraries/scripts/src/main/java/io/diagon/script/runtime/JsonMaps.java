@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -69,7 +70,7 @@ public final class JsonMaps {
             if (parser.nextToken() == null) {
                 throw new SearchException(ErrorCode.PARSE, "request body or source parameter is required");
             }
-            return value(parser, charges);
+            return new Reader(parser, charges, UnaryOperator.identity(), true).value();
         } catch (JacksonException malformed) {
             throw SearchException.causedBy(
                     new SearchException(ErrorCode.JSON_PARSE, malformed.getOriginalMessage()),
@@ -89,35 +90,47 @@ public final class JsonMaps {
         return (List<@Nullable Object>) list;
     }
 
-    private static @Nullable Object value(JsonParser parser, MemoryAccount charges) {
-        charges.add(parser.currentToken().isNumeric() ? VALUE_BYTES / 2 : VALUE_BYTES, LABEL);
-        return switch (parser.currentToken()) {
-            case START_OBJECT -> {
-                Map<String, @Nullable Object> map = new LinkedHashMap<>();
-                while (parser.nextToken() != JsonToken.END_OBJECT) {
-                    String name = parser.currentName();
-                    parser.nextToken();
-                    charges.add(VALUE_BYTES, LABEL);
-                    if (map.put(name, value(parser, charges)) != null) {
-                        throw new SearchException(ErrorCode.PARSE, "Duplicate field '" + name + "'");
+    /**
+     * Reads the value at the current token, of a document whose bytes are charged already. The last of equal names wins.
+     *
+     * @param integers converts each whole number
+     */
+    public static @Nullable Object readStored(JsonParser parser, UnaryOperator<Number> integers) {
+        return new Reader(parser, (_, _) -> {}, integers, false).value();
+    }
+
+    private record Reader(JsonParser parser, MemoryAccount charges, UnaryOperator<Number> integers, boolean isStrict) {
+        @Nullable
+        Object value() {
+            charges.add(parser.currentToken().isNumeric() ? VALUE_BYTES / 2 : VALUE_BYTES, LABEL);
+            return switch (parser.currentToken()) {
+                case START_OBJECT -> {
+                    Map<String, @Nullable Object> map = new LinkedHashMap<>();
+                    while (parser.nextToken() != JsonToken.END_OBJECT) {
+                        String name = parser.currentName();
+                        parser.nextToken();
+                        charges.add(VALUE_BYTES, LABEL);
+                        if (map.put(name, value()) != null && isStrict) {
+                            throw new SearchException(ErrorCode.PARSE, "Duplicate field '" + name + "'");
+                        }
                     }
+                    yield map;
                 }
-                yield map;
-            }
-            case START_ARRAY -> {
-                List<@Nullable Object> list = new ArrayList<>();
-                while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    list.add(value(parser, charges));
+                case START_ARRAY -> {
+                    List<@Nullable Object> list = new ArrayList<>();
+                    while (parser.nextToken() != JsonToken.END_ARRAY) {
+                        list.add(value());
+                    }
+                    yield list;
                 }
-                yield list;
-            }
-            case VALUE_STRING -> parser.getString();
-            case VALUE_NUMBER_INT -> parser.getNumberValue();
-            case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
-            case VALUE_TRUE -> true;
-            case VALUE_FALSE -> false;
-            default -> null;
-        };
+                case VALUE_STRING -> parser.getString();
+                case VALUE_NUMBER_INT -> integers.apply(parser.getNumberValue());
+                case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
+                case VALUE_TRUE -> true;
+                case VALUE_FALSE -> false;
+                default -> null;
+            };
+        }
     }
 
     public static ByteString write(@Nullable Object value) {

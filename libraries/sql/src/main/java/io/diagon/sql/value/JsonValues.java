@@ -2,13 +2,13 @@ package io.diagon.sql.value;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.DocumentJson;
+import io.diagon.script.runtime.JsonMaps;
+import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 
 /** Reads documents as values. */
@@ -18,37 +18,12 @@ public final class JsonValues {
     /** Returns maps and lists. A whole number is a long, or a double if it is too large for that. */
     public static @Nullable Object parse(ByteString source) {
         try (JsonParser json = DocumentJson.FACTORY.createParser(ObjectReadContext.empty(), source.toByteArray())) {
-            return json.nextToken() == null ? Map.of() : read(json);
+            return json.nextToken() == null ? Map.of() : JsonMaps.readStored(json, JsonValues::wholeNumber);
         }
     }
 
-    /** The parser limits the depth. */
-    private static @Nullable Object read(JsonParser json) {
-        return switch (json.currentToken()) {
-            case START_OBJECT -> {
-                Map<String, @Nullable Object> object = new LinkedHashMap<>();
-                for (String name = json.nextName(); name != null; name = json.nextName()) {
-                    json.nextToken();
-                    object.put(name, read(json));
-                }
-                yield object;
-            }
-            case START_ARRAY -> {
-                List<@Nullable Object> array = new ArrayList<>();
-                while (json.nextToken() != JsonToken.END_ARRAY) {
-                    array.add(read(json));
-                }
-                yield array;
-            }
-            case VALUE_NUMBER_INT ->
-                json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
-                        ? (Object) json.getDoubleValue()
-                        : (Object) json.getLongValue();
-            case VALUE_NUMBER_FLOAT -> json.getDoubleValue();
-            case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
-            case VALUE_NULL -> null;
-            default -> json.getString();
-        };
+    private static Number wholeNumber(Number number) {
+        return number instanceof BigInteger ? (Number) number.doubleValue() : (Number) number.longValue();
     }
 
     /**
