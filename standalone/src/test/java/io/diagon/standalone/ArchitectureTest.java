@@ -15,7 +15,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.diagon.coordinator.CoordinatorApplication;
-import io.diagon.coordinator.core.search.SearchRequest;
+import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.http.RestEndpoint;
 import java.util.Map;
 import java.util.Set;
@@ -104,16 +104,16 @@ class ArchitectureTest {
         }
     }
 
-    /** Everything else that starts a search is private to the package. */
     @Test
     void featuresGetTheirSearchRequestsFromSearches() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.diagon.coordinator.core.search")
+                .resideOutsideOfPackage("io.diagon.coordinator.core.search..")
                 .should()
                 .callConstructorWhere(DescribedPredicate.describe(
                         "of SearchRequest", call -> call.getTargetOwner().isEquivalentTo(SearchRequest.class)))
                 .check(ALL);
+        assertIndependent(API, "io.diagon.coordinator.core.search.phase");
     }
 
     @Test

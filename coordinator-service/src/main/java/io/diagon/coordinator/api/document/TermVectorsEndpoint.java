@@ -1,9 +1,9 @@
 package io.diagon.coordinator.api.document;
 
 import io.diagon.coordinator.core.access.Action;
-import io.diagon.coordinator.core.search.DocumentReader;
-import io.diagon.coordinator.core.search.DocumentReader.GetItem;
-import io.diagon.coordinator.core.search.DocumentReader.GetResult;
+import io.diagon.coordinator.core.search.fanout.DocumentReader;
+import io.diagon.coordinator.core.search.fanout.DocumentReader.GetItem;
+import io.diagon.coordinator.core.search.fanout.DocumentReader.GetResult;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;

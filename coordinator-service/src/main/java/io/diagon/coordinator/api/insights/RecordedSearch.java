@@ -2,8 +2,8 @@ package io.diagon.coordinator.api.insights;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.cluster.RequestCost;
-import io.diagon.coordinator.core.search.SearchRequest;
-import io.diagon.coordinator.core.search.SearchResponse;
+import io.diagon.coordinator.core.search.model.SearchRequest;
+import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.error.RequestShape;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.tracing.Trace;

@@ -1,9 +1,9 @@
 package io.diagon.coordinator.api.insights;
 
 import io.diagon.coordinator.core.cluster.RequestCost;
-import io.diagon.coordinator.core.search.SearchRequest;
-import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.core.search.model.SearchRequest;
+import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;

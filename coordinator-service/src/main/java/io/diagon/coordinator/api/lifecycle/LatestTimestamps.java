@@ -1,11 +1,11 @@
 package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.coordinator.core.index.IndexOptions;
-import io.diagon.coordinator.core.search.Caller;
-import io.diagon.coordinator.core.search.PipelineChoice;
-import io.diagon.coordinator.core.search.SearchOptions;
-import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.core.search.model.Caller;
+import io.diagon.coordinator.core.search.model.PipelineChoice;
+import io.diagon.coordinator.core.search.model.SearchOptions;
+import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;

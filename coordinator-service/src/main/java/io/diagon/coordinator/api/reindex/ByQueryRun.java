@@ -1,7 +1,7 @@
 package io.diagon.coordinator.api.reindex;
 
-import io.diagon.coordinator.core.search.SearchPhaseException;
-import io.diagon.coordinator.core.search.ShardFailure;
+import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
+import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.core.write.BulkExecutor;

@@ -1,9 +1,9 @@
 package io.diagon.coordinator.api.reindex;
 
 import io.diagon.coordinator.core.index.IndexOptions;
-import io.diagon.coordinator.core.search.PipelineChoice;
-import io.diagon.coordinator.core.search.SearchOptions;
-import io.diagon.coordinator.core.search.SearchSource;
+import io.diagon.coordinator.core.search.model.PipelineChoice;
+import io.diagon.coordinator.core.search.model.SearchOptions;
+import io.diagon.coordinator.core.search.model.SearchSource;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;

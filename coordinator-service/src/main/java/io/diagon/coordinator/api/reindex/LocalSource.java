@@ -1,12 +1,12 @@
 package io.diagon.coordinator.api.reindex;
 
 import io.diagon.cluster.ShardKey;
-import io.diagon.coordinator.core.search.Caller;
-import io.diagon.coordinator.core.search.ScrollPage;
-import io.diagon.coordinator.core.search.SearchOptions;
-import io.diagon.coordinator.core.search.SearchRequest;
-import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.core.search.model.Caller;
+import io.diagon.coordinator.core.search.model.ScrollPage;
+import io.diagon.coordinator.core.search.model.SearchOptions;
+import io.diagon.coordinator.core.search.model.SearchRequest;
+import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.dsl.Queries;
 import io.diagon.error.ErrorCode;

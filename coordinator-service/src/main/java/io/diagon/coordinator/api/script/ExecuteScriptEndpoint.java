@@ -1,14 +1,14 @@
 package io.diagon.coordinator.api.script;
 
 import io.diagon.coordinator.core.access.Action;
-import io.diagon.coordinator.core.search.Caller;
-import io.diagon.coordinator.core.search.PipelineChoice;
-import io.diagon.coordinator.core.search.SearchOptions;
-import io.diagon.coordinator.core.search.SearchPhaseException;
-import io.diagon.coordinator.core.search.SearchRequest;
-import io.diagon.coordinator.core.search.SearchResponse;
-import io.diagon.coordinator.core.search.SearchSource;
 import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
+import io.diagon.coordinator.core.search.model.Caller;
+import io.diagon.coordinator.core.search.model.PipelineChoice;
+import io.diagon.coordinator.core.search.model.SearchOptions;
+import io.diagon.coordinator.core.search.model.SearchRequest;
+import io.diagon.coordinator.core.search.model.SearchResponse;
+import io.diagon.coordinator.core.search.model.SearchSource;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;

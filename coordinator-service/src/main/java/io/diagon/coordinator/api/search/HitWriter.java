@@ -1,10 +1,10 @@
 package io.diagon.coordinator.api.search;
 
 import com.google.protobuf.ByteString;
-import io.diagon.coordinator.core.search.SearchHits.SearchHit;
-import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.SourceFiltering;
-import io.diagon.coordinator.core.search.Suggestion;
+import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
+import io.diagon.coordinator.core.search.model.SearchResponse;
+import io.diagon.coordinator.core.search.model.Suggestion;
 import io.diagon.dsl.format.FieldValueWriter;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.dsl.json.RawJson;

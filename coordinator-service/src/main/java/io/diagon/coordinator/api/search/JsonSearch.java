@@ -1,6 +1,6 @@
 package io.diagon.coordinator.api.search;
 
-import io.diagon.coordinator.core.search.SearchSource;
+import io.diagon.coordinator.core.search.model.SearchSource;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;

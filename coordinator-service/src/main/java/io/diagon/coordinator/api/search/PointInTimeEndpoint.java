@@ -1,12 +1,12 @@
 package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.access.Action;
-import io.diagon.coordinator.core.search.Caller;
 import io.diagon.coordinator.core.search.PointsInTime;
 import io.diagon.coordinator.core.search.SearchContexts;
 import io.diagon.coordinator.core.search.SearchContexts.Kind;
-import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
+import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;

@@ -1,7 +1,7 @@
 package io.diagon.coordinator.api.search;
 
-import io.diagon.coordinator.core.search.QueryPhase.ShardQueryResult;
-import io.diagon.coordinator.core.search.ShardProfile;
+import io.diagon.coordinator.core.search.model.ShardProfile;
+import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.query.Query;

@@ -1,11 +1,11 @@
 package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.access.Action;
-import io.diagon.coordinator.core.search.Caller;
-import io.diagon.coordinator.core.search.SearchHits.SearchHit;
-import io.diagon.coordinator.core.search.SearchPhaseException;
-import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
+import io.diagon.coordinator.core.search.model.Caller;
+import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
+import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestErrors;

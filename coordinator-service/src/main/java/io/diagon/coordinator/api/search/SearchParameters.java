@@ -1,9 +1,9 @@
 package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.index.IndexOptions;
-import io.diagon.coordinator.core.search.FanOutOptions;
-import io.diagon.coordinator.core.search.PipelineChoice;
-import io.diagon.coordinator.core.search.SearchOptions;
+import io.diagon.coordinator.core.search.fanout.FanOutOptions;
+import io.diagon.coordinator.core.search.model.PipelineChoice;
+import io.diagon.coordinator.core.search.model.SearchOptions;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;

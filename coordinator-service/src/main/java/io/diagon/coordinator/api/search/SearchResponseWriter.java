@@ -1,8 +1,8 @@
 package io.diagon.coordinator.api.search;
 
-import io.diagon.coordinator.core.search.SearchPlan;
-import io.diagon.coordinator.core.search.SearchResponse;
-import io.diagon.coordinator.core.search.ShardFailure;
+import io.diagon.coordinator.core.search.fanout.ShardFailure;
+import io.diagon.coordinator.core.search.model.SearchPlan;
+import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.dsl.reduce.AggregationWriter;
 import io.diagon.protocol.search.InnerHits;
 import io.diagon.protocol.search.SearchBody;

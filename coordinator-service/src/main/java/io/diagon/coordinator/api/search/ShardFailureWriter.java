@@ -1,7 +1,7 @@
 package io.diagon.coordinator.api.search;
 
-import io.diagon.coordinator.core.search.SearchPhaseException;
-import io.diagon.coordinator.core.search.ShardFailure;
+import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
+import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.error.ErrorCode;

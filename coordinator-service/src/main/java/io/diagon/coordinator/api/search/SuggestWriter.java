@@ -1,6 +1,6 @@
 package io.diagon.coordinator.api.search;
 
-import io.diagon.coordinator.core.search.Suggested;
+import io.diagon.coordinator.core.search.model.Suggested;
 import io.diagon.protocol.search.CompletionSuggester;
 import io.diagon.protocol.search.Corrections;
 import io.diagon.protocol.search.PhraseSuggester;

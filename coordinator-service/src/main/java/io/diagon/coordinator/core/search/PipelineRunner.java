@@ -1,6 +1,8 @@
 package io.diagon.coordinator.core.search;
 
 import io.diagon.coordinator.core.index.ResolvedIndex;
+import io.diagon.coordinator.core.search.model.PipelineChoice;
+import io.diagon.coordinator.core.search.model.SearchSteps;
 import io.diagon.dsl.QueryContext;
 import io.diagon.protocol.search.SearchBody;
 import java.util.List;

@@ -1,7 +1,12 @@
 package io.diagon.coordinator.core.search;
 
 import com.google.protobuf.ByteString;
-import io.diagon.coordinator.core.search.SearchHits.SearchHit;
+import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
+import io.diagon.coordinator.core.search.model.ScrollPage;
+import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
+import io.diagon.coordinator.core.search.model.SearchRequest;
+import io.diagon.coordinator.core.search.model.SearchResponse;
+import io.diagon.coordinator.core.search.phase.SearchPhases;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;

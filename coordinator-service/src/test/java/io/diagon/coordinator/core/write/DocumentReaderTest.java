@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.coordinator.core.access.Access;
-import io.diagon.coordinator.core.search.DocumentReader;
-import io.diagon.coordinator.core.search.DocumentReader.GetItem;
-import io.diagon.coordinator.core.search.DocumentReader.GetResult;
-import io.diagon.coordinator.core.search.DocumentReader.ReadOptions;
+import io.diagon.coordinator.core.search.fanout.DocumentReader;
+import io.diagon.coordinator.core.search.fanout.DocumentReader.GetItem;
+import io.diagon.coordinator.core.search.fanout.DocumentReader.GetResult;
+import io.diagon.coordinator.core.search.fanout.DocumentReader.ReadOptions;
 import io.diagon.coordinator.core.write.FakeWriteNode.Behaviour;
 import io.diagon.error.ErrorCode;
 import io.diagon.memory.RequestBreaker;

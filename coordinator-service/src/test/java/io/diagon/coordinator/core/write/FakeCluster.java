@@ -11,7 +11,7 @@ import io.diagon.coordinator.core.cluster.ReplicaSelector;
 import io.diagon.coordinator.core.cluster.TestClient;
 import io.diagon.coordinator.core.embedding.EmbeddingSettings;
 import io.diagon.coordinator.core.embedding.Embeddings;
-import io.diagon.coordinator.core.search.DocumentReader;
+import io.diagon.coordinator.core.search.fanout.DocumentReader;
 import io.diagon.dsl.IndexedDocuments;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.ingest.processors.ProcessorFiles;

@@ -1,9 +1,9 @@
 package io.diagon.coordinator.core.search.pipeline;
 
 import com.google.protobuf.ByteString;
-import io.diagon.coordinator.core.search.SearchHits.SearchHit;
-import io.diagon.coordinator.core.search.SearchRequest;
 import io.diagon.coordinator.core.search.SourceFiltering;
+import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
+import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.dsl.format.FieldValueWriter;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.protocol.search.FetchedDocument;

@@ -1,8 +1,0 @@
-package io.diagon.coordinator.core.search;
-
-/**
- * The first page of a scroll.
- *
- * @param scrollId returns the other pages
- */
-public record ScrollPage(SearchResponse response, String scrollId) {}

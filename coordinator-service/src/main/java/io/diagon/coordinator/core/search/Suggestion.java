@@ -1,6 +1,0 @@
-package io.diagon.coordinator.core.search;
-
-import io.diagon.protocol.search.Suggestions;
-
-/** A suggested text, with the document that has it. */
-public record Suggestion(String index, Suggestions.Option option) {}

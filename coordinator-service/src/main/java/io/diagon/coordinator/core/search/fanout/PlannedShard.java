@@ -1,0 +1,53 @@
+package io.diagon.coordinator.core.search.fanout;
+
+import io.diagon.coordinator.core.search.model.SearchPlan;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.node.ShardTarget;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * A shard that a request goes to.
+ *
+ * @param ordinal position among all shards of the request; breaks ties between equal hits
+ * @param copies the nodes to try, in this order; empty: no copy is available
+ * @param awaitsFailover whether the shard soon starts on another node if these copies are lost. A node may have
+ *     thousands of such shards, so their retries use the known cluster state and ask no master.
+ * @param readerId the reader of a point in time; empty: the current reader
+ * @param variant index into {@link SearchPlan#requests}
+ */
+public record PlannedShard(
+        int ordinal, ShardId id, List<Node> copies, boolean awaitsFailover, String readerId, int variant) {
+    /** The shards that one call requests from one node. All of them get the same request. */
+    public record NodeGroup(Node node, int variant, List<PlannedShard> shards) {
+        public List<ShardTarget> targets() {
+            return shards.stream().map(PlannedShard::target).toList();
+        }
+
+        Map<Integer, PlannedShard> byOrdinal() {
+            return shards.stream().collect(Collectors.toMap(PlannedShard::ordinal, shard -> shard));
+        }
+    }
+
+    public ShardTarget target() {
+        return ShardTarget.newBuilder()
+                .setShard(id)
+                .setOrdinal(ordinal)
+                .setReaderId(readerId)
+                .build();
+    }
+
+    List<Node> copiesAfter(Node node) {
+        return copies.subList(copies.indexOf(node) + 1, copies.size());
+    }
+
+    public PlannedShard withOrdinal(int other) {
+        return new PlannedShard(other, id, copies, awaitsFailover, readerId, variant);
+    }
+
+    public PlannedShard withCopies(List<Node> other, boolean awaits) {
+        return new PlannedShard(ordinal, id, other, awaits, readerId, variant);
+    }
+}

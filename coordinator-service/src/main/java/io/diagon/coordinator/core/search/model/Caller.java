@@ -1,0 +1,42 @@
+package io.diagon.coordinator.core.search.model;
+
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.memory.RequestMemory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The request that a search runs for.
+ *
+ * @param memory accounts for the memory of the search; the task of the search ends when it is closed
+ * @param nanoTime when the request arrived, as {@link System#nanoTime}
+ * @param source the body of the request, for the list of tasks
+ * @param parent the task that the search is a part of; null: none
+ * @param isTask whether the caller is listed as a task in place of its searches
+ */
+public record Caller(
+        Access access,
+        RequestMemory memory,
+        long nanoTime,
+        ByteString source,
+        @Nullable Task parent,
+        boolean isTask) {
+    /** A request that arrives now. Each of its searches becomes a task. */
+    public static Caller of(Access access, RequestMemory memory, ByteString source) {
+        return new Caller(access, memory, System.nanoTime(), source, null, false);
+    }
+
+    /** A long operation that is a task itself, and that checks for its cancellation between its searches. */
+    public static Caller ofTask(Access access, RequestMemory memory) {
+        return new Caller(access, memory, System.nanoTime(), ByteString.EMPTY, null, true);
+    }
+
+    public Caller withParent(Task task) {
+        return new Caller(access, memory, nanoTime, source, task, isTask);
+    }
+
+    Caller withMemory(RequestMemory other) {
+        return new Caller(access, other, nanoTime, source, parent, isTask);
+    }
+}

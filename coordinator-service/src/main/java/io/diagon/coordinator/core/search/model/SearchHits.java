@@ -1,0 +1,70 @@
+package io.diagon.coordinator.core.search.model;
+
+import io.diagon.protocol.search.FetchedDocument;
+import io.diagon.protocol.search.SortKey;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requested page of hits.
+ *
+ * @param total number of matching documents that were counted
+ * @param totalIsLowerBound whether more documents may match
+ * @param maxScore NaN: unknown
+ */
+public record SearchHits(List<SearchHit> hits, long total, boolean totalIsLowerBound, float maxScore) {
+    /**
+     * A hit on the page.
+     *
+     * @param position among the hits of its shard
+     * @param score NaN: not computed
+     * @param decoder decodes the document while the response is written, because decoded field values take many times
+     *     the memory of their encoding; null: not fetched yet
+     * @param group the results of the search's {@code GroupSearches}
+     */
+    public record SearchHit(
+            ShardQueryResult shardResult,
+            int position,
+            float score,
+            @Nullable SortKey sortKey,
+            @Nullable Supplier<FetchedDocument> decoder,
+            List<SearchResponse> group) {
+        public int doc() {
+            return shardResult.response().getTopHits().getDocs(position);
+        }
+
+        public FetchedDocument document() {
+            return Objects.requireNonNull(decoder).get();
+        }
+
+        public SearchHit with(Supplier<FetchedDocument> document) {
+            return new SearchHit(shardResult, position, score, sortKey, document, group);
+        }
+
+        /** @param document its source is filtered already */
+        public SearchHit edited(FetchedDocument document) {
+            return with(new Edited(document));
+        }
+
+        public boolean isEdited() {
+            return decoder instanceof Edited;
+        }
+
+        private record Edited(FetchedDocument document) implements Supplier<FetchedDocument> {
+            @Override
+            public FetchedDocument get() {
+                return document;
+            }
+        }
+
+        public SearchHit withGroup(List<SearchResponse> responses) {
+            return new SearchHit(shardResult, position, score, sortKey, decoder, responses);
+        }
+    }
+
+    public SearchHits with(List<SearchHit> others) {
+        return new SearchHits(others, total, totalIsLowerBound, maxScore);
+    }
+}

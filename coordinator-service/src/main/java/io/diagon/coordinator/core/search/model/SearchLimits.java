@@ -1,0 +1,216 @@
+package io.diagon.coordinator.core.search.model;
+
+import com.google.protobuf.Message;
+import io.diagon.dsl.RequestParts;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.aggregation.TermsAggregation;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.mapping.DerivedFields;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.query.NestedQuery;
+import io.diagon.protocol.query.RegexpQuery;
+import io.diagon.protocol.query.TermsQuery;
+import io.diagon.protocol.search.InnerHits;
+import io.diagon.protocol.search.Rescore;
+import io.diagon.protocol.search.SearchBody;
+import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.IndexSettings;
+import io.diagon.settings.Setting;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Checks whether an index allows a search: by limits in its settings, such as {@code index.max_result_window}, and by
+ * its mapping.
+ */
+public final class SearchLimits {
+    /** The path of a nested query and two tags with their lengths. */
+    private static final int MIN_NESTED_BYTES = 7;
+
+    private final SearchBody body;
+    private int nestedDepth;
+    private boolean measured;
+    private int maxTermCount;
+    private int maxRegexLength;
+
+    public SearchLimits(SearchBody body) {
+        this.body = body;
+    }
+
+    /** @throws SearchException ILLEGAL_ARGUMENT if it does not */
+    public void check(IndexMetadata index) {
+        boolean hasSource =
+                !index.getMapping().hasSourceEnabled() || index.getMapping().getSourceEnabled();
+        if (body.getFetch().getFieldsCount() > 0 && !hasSource) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "Unable to retrieve the requested [fields] since _source is disabled in the mappings for index ["
+                            + index.getName() + "]");
+        }
+        Map<String, String> settings = index.getSettingsMap();
+        DerivedFields derived = body.getShard().getDerived();
+        if (derived.getByNameCount() > 0 && (derived.getAreDisabled() || !IndexSettings.DERIVED_FIELDS.in(settings))) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "[derived field] queries cannot be executed when '" + IndexSettings.DERIVED_FIELDS.name() + "' or '"
+                            + ClusterSettings.DERIVED_FIELDS.name() + "' is set to false.");
+        }
+        long window = (long) body.getFrom() + body.getShard().getSize();
+        check(
+                window,
+                IndexSettings.MAX_RESULT_WINDOW,
+                settings,
+                "Result window is too large, from + size must be less than or equal to: [%2$d] but was [%1$d]. "
+                        + "See the scroll api for a more efficient way to request large data sets. This limit");
+        check(
+                body.getFusion().getPaginationDepth(),
+                IndexSettings.MAX_RESULT_WINDOW,
+                settings,
+                "pagination_depth must be less than or equal to: [%2$d] but was [%1$d]. This limit");
+        body.getFetch()
+                .getInnerHitsList()
+                .forEach(hits -> checkInner(hits, "Inner", "the inner hit definition's", settings));
+        body.getShard().getAggregationsList().forEach(aggregation -> checkAggregation(aggregation, settings));
+
+        check(
+                SearchSlice.of(body.getShard().getQuery()).map(SearchSlice::max).orElse(0),
+                IndexSettings.MAX_SLICES,
+                settings,
+                "The number of slices [%1$d] is too large. It must be less than [%2$d]. This limit");
+        check(
+                body.getFetch().getScriptFieldsCount(),
+                IndexSettings.MAX_SCRIPT_FIELDS,
+                settings,
+                "Trying to retrieve too many script_fields. Must be less than or equal to: "
+                        + "[%2$d] but was [%1$d]. This limit");
+        check(
+                body.getFetch().getDocvalueFieldsCount(),
+                IndexSettings.MAX_DOCVALUE_FIELDS,
+                settings,
+                "Trying to retrieve too many docvalue_fields. Must be less than or equal to: "
+                        + "[%2$d] but was [%1$d]. This limit");
+        check(
+                body.getShard().getRescoresList().stream()
+                        .mapToInt(Rescore::getWindowSize)
+                        .max()
+                        .orElse(0),
+                IndexSettings.MAX_RESCORE_WINDOW,
+                settings,
+                "Rescore window [%1$d] is too large. It must be less than [%2$d]. "
+                        + "This prevents allocating massive heaps for storing the results to be rescored. This limit");
+        int maxTerms = IndexSettings.MAX_TERMS.in(settings);
+        int maxRegex = IndexSettings.MAX_REGEX_LENGTH.in(settings);
+        // Every term and every character takes at least one byte. Most requests are too short to exceed a limit, so
+        // they are not walked.
+        if (!measured && (body.getSerializedSize() > Math.min(maxTerms, maxRegex) || mayNestTooDeeply(index))) {
+            measure(body, 0);
+            measured = true;
+        }
+        check(
+                nestedDepth,
+                IndexSettings.MAX_NESTED_DEPTH,
+                settings,
+                "The depth of Nested Query is [%1$d] has exceeded the allowed maximum of [%2$d]. This maximum");
+        check(
+                maxTermCount,
+                IndexSettings.MAX_TERMS,
+                settings,
+                "The number of terms [%1$d] used in the Terms Query request has exceeded the allowed maximum of "
+                        + "[%2$d]. This maximum");
+        check(
+                maxRegexLength,
+                IndexSettings.MAX_REGEX_LENGTH,
+                settings,
+                "The length of regex [%1$d] used in the Regexp Query request has exceeded the allowed maximum of "
+                        + "[%2$d]. This maximum");
+    }
+
+    /** @param size the number of hits that a scroll returns with each page */
+    public static void checkScroll(int size, IndexMetadata index) {
+        int limit = IndexSettings.MAX_RESULT_WINDOW.in(index.getSettingsMap());
+        if (size > limit) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "Batch size is too large, size must be less than or equal to: [" + limit + "] but was [" + size
+                            + "]. Scroll batch sizes cost as much memory as result windows so they are "
+                            + "controlled by the ["
+                            + IndexSettings.MAX_RESULT_WINDOW.name() + "] index level setting.");
+        }
+    }
+
+    private static void checkAggregation(Aggregation aggregation, Map<String, String> settings) {
+        check(
+                aggregation.getTerms().getAdjacencyMatrix().getFiltersCount(),
+                IndexSettings.MAX_ADJACENCY_FILTERS,
+                settings,
+                "Number of filters is too large, must be less than or equal to: [%2$d] but was [%1$d]. This limit");
+        if (aggregation.hasTopHits()) {
+            checkInner(RequestParts.topHits(aggregation), "Top hits", "the top hits aggregator", settings);
+        }
+        aggregation.getSubAggregationsList().forEach(inner -> checkAggregation(inner, settings));
+    }
+
+    private static void checkInner(InnerHits hits, String type, String owner, Map<String, String> settings) {
+        check(
+                (long) hits.getFrom() + hits.getSize(),
+                IndexSettings.MAX_INNER_RESULT_WINDOW,
+                settings,
+                type + " result window is too large, " + owner + " ["
+                        + hits.getName().replace("%", "%%")
+                        + "]'s from + size must be less than or equal to: [%2$d] but was [%1$d]. This limit");
+        hits.getFetch()
+                .getInnerHitsList()
+                .forEach(inner -> checkInner(inner, "Inner", "the inner hit definition's", settings));
+    }
+
+    private static void check(long requested, Setting<Integer> setting, Map<String, String> settings, String refusal) {
+        long limit =
+                requested == 0 ? 0 : setting.in(settings); // most are 0, and a search may have thousands of indices
+        if (requested > limit) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    refusal.formatted(requested, limit) + " can be set by changing the [" + setting.name()
+                            + "] index level setting.");
+        }
+    }
+
+    private boolean mayNestTooDeeply(IndexMetadata index) {
+        return body.getSerializedSize() / MIN_NESTED_BYTES > IndexSettings.MAX_NESTED_DEPTH.in(index.getSettingsMap())
+                && hasNested(index.getMapping().getPropertiesList());
+    }
+
+    private static boolean hasNested(List<FieldMapping> fields) {
+        for (FieldMapping field : fields) {
+            if (field.getType() == FieldType.NESTED || hasNested(field.getPropertiesList())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** @param around the number of nested queries around the message */
+    private void measure(Message message, int around) {
+        int depth = message instanceof NestedQuery ? around + 1 : around;
+        nestedDepth = Math.max(nestedDepth, depth);
+        switch (message) {
+            case TermsQuery terms -> {
+                maxTermCount = Math.max(maxTermCount, terms.getValuesCount());
+                return; // it has many values, and no query
+            }
+            case RegexpQuery regexp -> measureRegex(regexp.getValue());
+            case TermsAggregation terms -> {
+                measureRegex(terms.getIncludeRegexp());
+                measureRegex(terms.getExcludeRegexp());
+            }
+            default -> {}
+        }
+        RequestParts.children(message).forEach(child -> measure(child, depth));
+    }
+
+    private void measureRegex(String regex) {
+        maxRegexLength = Math.max(maxRegexLength, regex.length());
+    }
+}

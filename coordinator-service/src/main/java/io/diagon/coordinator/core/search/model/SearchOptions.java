@@ -1,0 +1,84 @@
+package io.diagon.coordinator.core.search.model;
+
+import io.diagon.coordinator.core.index.IndexOptions;
+import io.diagon.coordinator.core.search.fanout.FanOutOptions;
+import java.time.Duration;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a search runs, apart from its body.
+ *
+ * @param routing only the shards of these routing values are searched; empty: all shards
+ * @param preference in OpenSearch's syntax; empty: none
+ * @param statistics whether scores use the term statistics of all shards ({@code dfs_query_then_fetch})
+ * @param allowPartialResults whether the response may leave out failed shards
+ * @param requestCache null: the index setting decides
+ * @param cancelAfter the search is cancelled if it runs longer; null: never
+ */
+public record SearchOptions(
+        IndexOptions indices,
+        Set<String> routing,
+        String preference,
+        boolean statistics,
+        boolean allowPartialResults,
+        @Nullable Boolean requestCache,
+        FanOutOptions fanOut,
+        PipelineChoice pipeline,
+        @Nullable Duration cancelAfter) {
+    /** The options of a search request without parameters. */
+    public static final SearchOptions DEFAULT = new SearchOptions(
+            IndexOptions.SEARCH, Set.of(), "", false, true, null, FanOutOptions.DEFAULT, PipelineChoice.DEFAULT, null);
+
+    /** The search fails if one shard fails. */
+    public static final SearchOptions ALL_SHARDS = DEFAULT.withPartialResults(false);
+
+    public SearchOptions withIndices(IndexOptions other) {
+        return new SearchOptions(
+                other,
+                routing,
+                preference,
+                statistics,
+                allowPartialResults,
+                requestCache,
+                fanOut,
+                pipeline,
+                cancelAfter);
+    }
+
+    public SearchOptions withRouting(Set<String> other) {
+        return new SearchOptions(
+                indices,
+                other,
+                preference,
+                statistics,
+                allowPartialResults,
+                requestCache,
+                fanOut,
+                pipeline,
+                cancelAfter);
+    }
+
+    public SearchOptions withPreference(String other) {
+        return new SearchOptions(
+                indices, routing, other, statistics, allowPartialResults, requestCache, fanOut, pipeline, cancelAfter);
+    }
+
+    public SearchOptions withPartialResults(boolean allowed) {
+        return new SearchOptions(
+                indices, routing, preference, statistics, allowed, requestCache, fanOut, pipeline, cancelAfter);
+    }
+
+    public SearchOptions withPipeline(PipelineChoice other) {
+        return new SearchOptions(
+                indices,
+                routing,
+                preference,
+                statistics,
+                allowPartialResults,
+                requestCache,
+                fanOut,
+                other,
+                cancelAfter);
+    }
+}

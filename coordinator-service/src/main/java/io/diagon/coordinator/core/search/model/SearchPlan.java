@@ -1,0 +1,66 @@
+package io.diagon.coordinator.core.search.model;
+
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.search.fanout.PlannedShard;
+import io.diagon.protocol.search.SearchBody;
+import io.diagon.protocol.search.ShardSearchRequest;
+import io.diagon.protocol.search.TermStatistics;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The shards of a search and the requests that they get.
+ *
+ * @param shards by ordinal
+ * @param requests more than one if the search uses aliases with different filters; {@link PlannedShard#variant} is the
+ *     index
+ * @param skipped the number of shards that are not searched, because they have no match
+ */
+public record SearchPlan(
+        SearchRequest request, List<PlannedShard> shards, List<ShardSearchRequest> requests, int skipped) {
+    public SearchPlan {
+        shards = List.copyOf(shards);
+        requests = List.copyOf(requests);
+    }
+
+    /** The number of shards, including those that are skipped. */
+    public int totalShards() {
+        return shards.size() + skipped;
+    }
+
+    /** Asks the same shards something else, within the same read restrictions and aliases. */
+    public SearchPlan withRequest(ShardSearchRequest other) {
+        return withRequests(requests.stream()
+                .map(each -> {
+                    ShardSearchRequest.Builder within = other.toBuilder().setRestriction(each.getRestriction());
+                    return (each.hasAliasFilter() ? within.setAliasFilter(each.getAliasFilter()) : within).build();
+                })
+                .toList());
+    }
+
+    private SearchPlan withRequests(List<ShardSearchRequest> other) {
+        return new SearchPlan(request, shards, other, skipped);
+    }
+
+    /** @param ordinals of the shards that are skipped */
+    public SearchPlan without(Set<Integer> ordinals) {
+        List<PlannedShard> left = shards.stream()
+                .filter(shard -> !ordinals.contains(shard.ordinal()))
+                .toList();
+        return new SearchPlan(request, left, requests, skipped + ordinals.size());
+    }
+
+    public SearchBody body() {
+        return request.body();
+    }
+
+    public List<ByteString> encodedRequests() {
+        return requests.stream().map(ShardSearchRequest::toByteString).toList();
+    }
+
+    public SearchPlan withStatistics(TermStatistics statistics) {
+        return withRequests(requests.stream()
+                .map(each -> each.toBuilder().setStatistics(statistics).build())
+                .toList());
+    }
+}

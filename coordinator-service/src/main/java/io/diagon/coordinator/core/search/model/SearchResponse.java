@@ -1,0 +1,42 @@
+package io.diagon.coordinator.core.search.model;
+
+import io.diagon.coordinator.core.search.fanout.ShardFailure;
+import io.diagon.protocol.aggregation.PartialAggregation;
+import java.util.List;
+
+/**
+ * The response to a search.
+ *
+ * @param hits the page, with documents
+ * @param aggregations merged, in the order of the request
+ * @param profiles one for each shard that answered; empty if the search is not profiled
+ * @param successfulShards includes shards that stopped early
+ * @param reducePhases how often aggregations were merged
+ */
+public record SearchResponse(
+        SearchPlan plan,
+        SearchHits hits,
+        List<PartialAggregation> aggregations,
+        Suggested suggestions,
+        List<ShardProfile> profiles,
+        List<ShardFailure> failures,
+        int successfulShards,
+        boolean timedOut,
+        boolean terminatedEarly,
+        int reducePhases,
+        long tookMillis) {
+    public SearchResponse with(SearchHits others) {
+        return new SearchResponse(
+                plan,
+                others,
+                aggregations,
+                suggestions,
+                profiles,
+                failures,
+                successfulShards,
+                timedOut,
+                terminatedEarly,
+                reducePhases,
+                tookMillis);
+    }
+}

@@ -1,0 +1,236 @@
+package io.diagon.coordinator.core.search.phase;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.coordinator.core.cluster.PendingResult;
+import io.diagon.coordinator.core.cluster.TrackedRequest;
+import io.diagon.coordinator.core.search.fanout.Deadline;
+import io.diagon.coordinator.core.search.fanout.PlannedShard;
+import io.diagon.coordinator.core.search.fanout.PlannedShard.NodeGroup;
+import io.diagon.coordinator.core.search.fanout.ShardFailure;
+import io.diagon.coordinator.core.search.fanout.ShardFanOut;
+import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
+import io.diagon.coordinator.core.search.model.SearchPlan;
+import io.diagon.coordinator.core.search.model.ShardQueryResult;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.HeapArrays;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.node.NodeFetchRequest;
+import io.diagon.protocol.search.FetchedDocument;
+import io.diagon.protocol.search.ProfiledPart;
+import io.diagon.protocol.search.ShardFetchResponse;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches the documents of the hits on the page. Each shard is asked on the node and reader that found its hits, so
+ * there is no other copy to retry on. Data nodes send large results in several responses, so that neither side holds
+ * more memory than the request has accounted for.
+ */
+public final class FetchPhase {
+    /** The objects and references that a document needs on the heap besides its bytes. */
+    private static final long OVERHEAD_BYTES = 128;
+
+    private final NodeClient client;
+
+    public FetchPhase(NodeClient client) {
+        this.client = client;
+    }
+
+    /**
+     * @param failures the shards that failed; their hits are left out
+     * @param profiles where each shard spent its time, by ordinal; empty if the search is not profiled
+     */
+    public record Results(
+            List<SearchHit> hits, List<ShardFailure> failures, Map<Integer, List<ProfiledPart>> profiles) {}
+
+    /**
+     * The documents to fetch from one shard.
+     *
+     * @param docs the doc ids, in the order of the hits
+     * @param fetched the encoded documents that have arrived, for the first of {@code docs}
+     * @param profiles of the responses so far
+     */
+    private record ShardFetch(
+            ShardQueryResult found, List<Integer> docs, List<ByteString> fetched, List<ProfiledPart> profiles) {
+        List<Integer> missing() {
+            return docs.subList(fetched.size(), docs.size());
+        }
+
+        PlannedShard shard() {
+            PlannedShard shard = found.shard();
+            return shard.withCopies(List.of(found.node()), false);
+        }
+
+        /**
+         * Copies each document out of the response, because a large response array wastes memory while its documents
+         * are kept.
+         */
+        ShardFetch add(ByteString response, RequestMemory memory) throws IOException {
+            CodedInputStream input = response.newCodedInput();
+            for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+                if (WireFormat.getTagFieldNumber(tag) == ShardFetchResponse.PROFILE_FIELD_NUMBER) {
+                    profiles.add(ProfiledPart.parseFrom(input.readBytes()));
+                } else if (WireFormat.getTagFieldNumber(tag) != ShardFetchResponse.DOCUMENTS_FIELD_NUMBER) {
+                    input.skipField(tag);
+                } else if (fetched.size() < docs.size()) {
+                    ByteString document = input.readBytes();
+                    memory.add(HeapArrays.bytes(document.size()) + OVERHEAD_BYTES, "<fetch_results>");
+                    fetched.add(document);
+                } else {
+                    throw new IOException("response has more documents than were requested");
+                }
+            }
+            return this;
+        }
+    }
+
+    /** Sends the first requests and returns without waiting. */
+    public PendingResult<Results> start(
+            SearchPlan plan, List<SearchHit> hits, Deadline deadline, TrackedRequest tracked) {
+        return new PageFetch(plan, hits, deadline, tracked).start();
+    }
+
+    /** The fetch phase of one search. Used by one thread at a time. */
+    private final class PageFetch {
+        private final SearchPlan plan;
+        private final List<SearchHit> hits;
+        private final Deadline deadline;
+        private final TrackedRequest tracked;
+        /** The documents that the shards have not sent with the hits, by the ordinal of the shard. */
+        private final Map<Integer, ShardFetch> shards = new LinkedHashMap<>();
+
+        private final List<ShardFailure> failures = new ArrayList<>();
+
+        PageFetch(SearchPlan plan, List<SearchHit> hits, Deadline deadline, TrackedRequest tracked) {
+            this.plan = plan;
+            this.hits = hits;
+            this.deadline = deadline;
+            this.tracked = tracked;
+            for (SearchHit hit : hits) {
+                if (fetchedByQuery(hit) == null) {
+                    ShardQueryResult found = hit.shardResult();
+                    shards.computeIfAbsent(
+                                    found.shard().ordinal(),
+                                    ordinal -> new ShardFetch(
+                                            found, new ArrayList<>(), new ArrayList<>(), new ArrayList<>()))
+                            .docs()
+                            .add(hit.doc());
+                }
+            }
+        }
+
+        PendingResult<Results> start() {
+            if (shards.isEmpty()) {
+                return PendingResult.done(assemble());
+            }
+            return send(List.copyOf(shards.values())).then(first -> {
+                List<ShardFetch> incomplete = receive(first);
+                while (!incomplete.isEmpty()) {
+                    int before = countFetched(incomplete);
+                    List<ShardFetch> requested = incomplete;
+                    incomplete = receive(send(requested).finish());
+                    if (!incomplete.isEmpty() && countFetched(requested) == before) {
+                        throw new SearchException(ErrorCode.INTERNAL, "data nodes returned no documents");
+                    }
+                }
+                return assemble();
+            });
+        }
+
+        private PendingResult<ShardFanOut<ShardFetch>> send(List<ShardFetch> incomplete) {
+            List<ByteString> specs = plan.requests().stream()
+                    .map(each -> plan.request().fetchSpec(each).toByteString())
+                    .toList();
+            ShardFanOut<ShardFetch> fanOut = new ShardFanOut<>(
+                    group -> plan.request()
+                            .cancellation()
+                            .add(client.fetch(group.node(), request(group, specs.get(group.variant())))),
+                    (shard, node, result) -> get(shard.ordinal())
+                            .add(result.getResponse(), plan.request().memory()),
+                    shard -> shard.withCopies(List.of(), false),
+                    null,
+                    tracked,
+                    plan.request().memory());
+            return fanOut.start(
+                    incomplete.stream().map(ShardFetch::shard).toList(),
+                    deadline,
+                    fetched -> fetched.missing().isEmpty());
+        }
+
+        /** Returns the shards that have more documents to send. */
+        private List<ShardFetch> receive(ShardFanOut<ShardFetch> round) {
+            failures.addAll(round.failures());
+            return round.results().stream()
+                    .filter(shard -> !shard.missing().isEmpty())
+                    .toList();
+        }
+
+        private ShardFetch get(int ordinal) {
+            return Objects.requireNonNull(shards.get(ordinal));
+        }
+
+        private NodeFetchRequest request(NodeGroup group, ByteString spec) {
+            NodeFetchRequest.Builder request =
+                    NodeFetchRequest.newBuilder().setFetchSpec(spec).setUser(CurrentUser.name());
+            for (PlannedShard shard : group.shards()) {
+                ShardFetch fetch = get(shard.ordinal());
+                request.addShards(NodeFetchRequest.ShardFetch.newBuilder()
+                        .setTarget(shard.target())
+                        .setReaderGeneration(fetch.found().readerGeneration())
+                        .addAllDocs(fetch.missing()));
+            }
+            return request.build();
+        }
+
+        /** The document that the shard has sent with the hit; null if it has not. */
+        private @Nullable FetchedDocument fetchedByQuery(SearchHit hit) {
+            List<FetchedDocument> documents =
+                    hit.shardResult().response().getFetched().getDocumentsList();
+            int index = hit.position() - plan.requests().getFirst().getFetchFrom();
+            return index >= 0 && index < documents.size() ? documents.get(index) : null;
+        }
+
+        private Results assemble() {
+            List<SearchHit> fetched = new ArrayList<>(hits.size());
+            Map<Integer, Integer> positions = new HashMap<>();
+            for (SearchHit hit : hits) {
+                FetchedDocument known = fetchedByQuery(hit);
+                int ordinal = hit.shardResult().shard().ordinal();
+                if (known != null) {
+                    fetched.add(hit.with(() -> known));
+                } else if (get(ordinal).missing().isEmpty()) {
+                    ByteString document = get(ordinal).fetched().get(positions.merge(ordinal, 1, Integer::sum) - 1);
+                    fetched.add(hit.with(() -> decode(document)));
+                }
+            }
+            Map<Integer, List<ProfiledPart>> profiles = new HashMap<>();
+            shards.forEach((ordinal, shard) -> profiles.put(ordinal, shard.profiles()));
+            return new Results(fetched, failures, profiles);
+        }
+    }
+
+    private static int countFetched(List<ShardFetch> shards) {
+        return shards.stream().mapToInt(shard -> shard.fetched().size()).sum();
+    }
+
+    private static FetchedDocument decode(ByteString document) {
+        try {
+            CodedInputStream input = document.newCodedInput();
+            input.enableAliasing(true);
+            return FetchedDocument.parseFrom(input);
+        } catch (IOException malformed) {
+            throw new SearchException(ErrorCode.INTERNAL, "document of the shard is malformed", malformed);
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package io.diagon.coordinator.core.search.phase;
+
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.coordinator.core.cluster.PendingResult;
+import io.diagon.coordinator.core.cluster.Preference;
+import io.diagon.coordinator.core.cluster.TrackedRequest;
+import io.diagon.coordinator.core.search.fanout.Deadline;
+import io.diagon.coordinator.core.search.fanout.Hedging;
+import io.diagon.coordinator.core.search.fanout.PlannedShard;
+import io.diagon.coordinator.core.search.fanout.PlannedShard.NodeGroup;
+import io.diagon.coordinator.core.search.fanout.ShardFailure;
+import io.diagon.coordinator.core.search.fanout.ShardFanOut;
+import io.diagon.coordinator.core.search.model.SearchPlan;
+import io.diagon.coordinator.core.search.model.ShardQueryResult;
+import io.diagon.dsl.search.SearchBodyParser;
+import io.diagon.error.RequestShape;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.node.NodeQueryRequest;
+import io.diagon.protocol.node.NodeStatisticsRequest;
+import io.diagon.protocol.node.ShardResult;
+import io.diagon.protocol.search.ShardSearchRequest;
+import io.diagon.protocol.search.ShardSearchResponse;
+import io.diagon.protocol.search.TermStatistics;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Runs the query phase: sends the query to every shard of the plan and collects their top hits and aggregations. */
+public final class QueryPhase {
+    private final NodeClient client;
+    private final SearchPlanner planner;
+    private final Hedging hedging;
+
+    public QueryPhase(NodeClient client, SearchPlanner planner, Hedging hedging) {
+        this.client = client;
+        this.planner = planner;
+        this.hedging = hedging;
+    }
+
+    /**
+     * The results of all shards.
+     *
+     * @param shardResults by ascending ordinal
+     * @param timedOut whether a shard stopped early, or did not respond, because the time was up
+     * @param aggregations the partial aggregations of all shards
+     */
+    record Results(
+            List<ShardQueryResult> shardResults,
+            List<ShardFailure> failures,
+            boolean timedOut,
+            BatchedReduce aggregations) {
+        public boolean terminatedEarly() {
+            return shardResults.stream().anyMatch(result -> result.response().getTerminatedEarly());
+        }
+    }
+
+    /** Sends the requests and returns without waiting. */
+    PendingResult<Results> start(SearchPlan plan, Deadline deadline, TrackedRequest tracked) {
+        List<ByteString> requests = plan.encodedRequests();
+        long shape =
+                requests.isEmpty() ? 0 : RequestShape.hash(ShardSearchRequest.getDescriptor(), requests.getFirst());
+        BatchedReduce aggregations = new BatchedReduce(plan);
+        ShardFanOut<ShardQueryResult> fanOut = new ShardFanOut<>(
+                group -> plan.request()
+                        .cancellation()
+                        .add(client.query(
+                                group.node(),
+                                request(plan, group, requests, deadline)
+                                        .setShape(shape)
+                                        .setScriptMillis(client.scriptMillis())
+                                        .build())),
+                (shard, node, result) -> {
+                    plan.request().cancellation().cost().add(result);
+                    ShardQueryResult decoded = decode(shard, node, result);
+                    if (decoded.hasLargeDocuments()) {
+                        plan.request().memory().add(decoded.documentBytes(), "<documents>");
+                    }
+                    return aggregations.take(decoded);
+                },
+                shard -> planner.refreshCopies(shard, plan.request()),
+                Preference.parse(plan.request().options().preference()).isCustom() ? null : hedging,
+                tracked,
+                plan.request().memory());
+        fanOut.limitShardsPerNode(plan.request().options().fanOut().shardsPerNode());
+        return fanOut.start(plan.shards(), deadline, result -> true).then(done -> {
+            boolean stoppedEarly =
+                    done.results().stream().anyMatch(result -> result.response().getTimedOut());
+            return new Results(done.results(), done.failures(), done.timedOut() || stoppedEarly, aggregations);
+        });
+    }
+
+    private static NodeQueryRequest.Builder request(
+            SearchPlan plan, NodeGroup group, List<ByteString> requests, Deadline deadline) {
+        NodeQueryRequest.Builder request = NodeQueryRequest.newBuilder()
+                .setShardSearchRequest(requests.get(group.variant()))
+                .setUser(plan.request().caller().memory().user())
+                .setTimeoutMillis(deadline.shardMillis())
+                .setKeepAliveMillis(plan.body().getPitKeepAliveMillis())
+                .setCanMatch(CanMatchPhase.isProbe(plan.requests().get(group.variant())))
+                .setOnlySuggests(SearchBodyParser.onlySuggests(plan.body().getShard()))
+                .addAllStatsGroups(plan.body().getStatsGroupsList());
+        Boolean cache = plan.request().options().requestCache();
+        if (plan.requests().get(group.variant()).getNowMillis() != 0
+                || plan.body().getShard().getProfile()) {
+            request.setRequestCache(false); // the result depends on the time, so no later request can use it
+        } else if (cache != null) {
+            request.setRequestCache(cache);
+        }
+        return request.addAllTargets(group.targets());
+    }
+
+    private static ShardQueryResult decode(PlannedShard shard, Node node, ShardResult result) throws IOException {
+        ByteString encoded = result.getResponse();
+        return new ShardQueryResult(
+                shard, node, ShardSearchResponse.parseFrom(encoded), encoded.size(), result.getReaderGeneration());
+    }
+
+    /**
+     * Sums up the statistics of the query's terms over all shards. With {@code dfs_query_then_fetch}, every shard then
+     * scores with the same document frequencies. Shards that fail here are left out of the sums. The query phase
+     * reports them.
+     */
+    public TermStatistics statistics(SearchPlan plan, Deadline deadline, TrackedRequest tracked) {
+        List<ByteString> requests = plan.encodedRequests();
+        ShardFanOut<TermStatistics> fanOut = new ShardFanOut<>(
+                group -> plan.request()
+                        .cancellation()
+                        .add(client.statistics(group.node(), statisticsRequest(plan, group, requests, deadline))),
+                (shard, node, result) -> TermStatistics.parseFrom(result.getResponse()),
+                shard -> planner.refreshCopies(shard, plan.request()),
+                null,
+                tracked,
+                plan.request().memory());
+        fanOut.limitShardsPerNode(plan.request().options().fanOut().shardsPerNode());
+        fanOut.run(plan.shards(), deadline);
+        return StatisticsSum.of(fanOut.results());
+    }
+
+    private static NodeStatisticsRequest statisticsRequest(
+            SearchPlan plan, NodeGroup group, List<ByteString> requests, Deadline deadline) {
+        return NodeStatisticsRequest.newBuilder()
+                .setUser(plan.request().caller().memory().user())
+                .setShardSearchRequest(requests.get(group.variant()))
+                .setTimeoutMillis(deadline.shardMillis())
+                .addAllTargets(group.targets())
+                .build();
+    }
+
+    /** Sums up the term statistics of shards. */
+    private static final class StatisticsSum {
+        private final Map<String, TermStatistics.Field.Builder> fields = new TreeMap<>();
+        private final Map<String, Map<ByteString, TermStatistics.Term.Builder>> terms = new TreeMap<>();
+        private long maxDoc;
+
+        static TermStatistics of(List<TermStatistics> shards) {
+            StatisticsSum sum = new StatisticsSum();
+            shards.forEach(sum::add);
+            return sum.total();
+        }
+
+        private void add(TermStatistics shard) {
+            maxDoc += shard.getMaxDoc();
+            for (TermStatistics.Field field : shard.getFieldsList()) {
+                TermStatistics.Field.Builder total = fields.computeIfAbsent(
+                        field.getName(),
+                        name -> TermStatistics.Field.newBuilder().setName(name));
+                total.setDocCount(total.getDocCount() + field.getDocCount())
+                        .setSumTotalTermFreq(total.getSumTotalTermFreq() + field.getSumTotalTermFreq())
+                        .setSumDocFreq(total.getSumDocFreq() + field.getSumDocFreq());
+                Map<ByteString, TermStatistics.Term.Builder> byText = terms.computeIfAbsent(
+                        field.getName(), name -> new TreeMap<>(ByteString.unsignedLexicographicalComparator()));
+                for (TermStatistics.Term term : field.getTermsList()) {
+                    TermStatistics.Term.Builder known = byText.computeIfAbsent(
+                            term.getText(),
+                            text -> TermStatistics.Term.newBuilder().setText(text));
+                    known.setDocFreq(known.getDocFreq() + term.getDocFreq())
+                            .setTotalTermFreq(known.getTotalTermFreq() + term.getTotalTermFreq());
+                }
+            }
+        }
+
+        private TermStatistics total() {
+            TermStatistics.Builder total = TermStatistics.newBuilder().setMaxDoc(maxDoc);
+            fields.forEach((name, field) -> {
+                terms.getOrDefault(name, Map.of()).values().forEach(field::addTerms);
+                total.addFields(field);
+            });
+            return total.build();
+        }
+    }
+}

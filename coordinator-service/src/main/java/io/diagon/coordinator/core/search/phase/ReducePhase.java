@@ -1,0 +1,88 @@
+package io.diagon.coordinator.core.search.phase;
+
+import io.diagon.coordinator.core.cluster.PendingResult;
+import io.diagon.coordinator.core.search.fanout.SearchMetrics;
+import io.diagon.coordinator.core.search.fanout.SearchMetrics.Phase;
+import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
+import io.diagon.coordinator.core.search.model.SearchHits;
+import io.diagon.coordinator.core.search.model.ShardQueryResult;
+import io.diagon.dsl.reduce.AggregationReducer;
+import io.diagon.dsl.reduce.pipeline.PipelineReducer;
+import io.diagon.memory.MemoryAccount;
+import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.search.SearchBody;
+import io.diagon.script.ScriptThreads;
+import io.diagon.script.Scripts;
+import io.diagon.tracing.Trace;
+import java.util.List;
+import java.util.function.Function;
+
+/** Merges the hits and the aggregations of the shards. */
+final class ReducePhase {
+    /** Decoded sort values and buckets take about this many times the memory of their encoding. */
+    private static final int HEAP_FACTOR = 8;
+
+    /** The columns of SQL stay bytes, which are copied once. */
+    private static final int TABLE_FACTOR = 2;
+
+    private final SearchPlanner planner;
+    private final SearchMetrics metrics;
+    private final ScriptThreads scriptThreads;
+
+    ReducePhase(SearchPlanner planner, SearchMetrics metrics, ScriptThreads scriptThreads) {
+        this.planner = planner;
+        this.metrics = metrics;
+        this.scriptThreads = scriptThreads;
+    }
+
+    /** Blocks only for aggregations with scripts, which run on the script threads. */
+    PendingResult<SearchRun.Reduced> start(SearchRun.Queried queried) {
+        return PipelineReducer.hasScripts(queried.run().plan().body().getAggregationsList())
+                ? PendingResult.blocking(() -> reduce(queried, true))
+                : PendingResult.done(reduce(queried, false));
+    }
+
+    private SearchRun.Reduced reduce(SearchRun.Queried queried, boolean hasScripts) {
+        SearchRun run = queried.run();
+        QueryPhase.Results results = queried.results();
+        SearchBody body = run.plan().body();
+        run.tracked().requireAllowed();
+        long start = metrics.phase(Phase.QUERY, queried.startNanos());
+        if (results.shardResults().isEmpty() && !results.failures().isEmpty() && !results.timedOut()) {
+            throw new SearchPhaseException("query", "all shards failed", results.failures());
+        }
+        run.requireAllShards("query", results.failures());
+        run.request().memory().add(heapBytes(results), "<reduce_aggs>");
+        SearchHits hits = TopHitsReducer.reduce(run.plan(), HybridReducer.reduce(body, results.shardResults()));
+        List<PartialAggregation> aggregations =
+                reduceAggregations(body, results, hasScripts, run.request().memory());
+        run.request().cancellation().cost().addPhases(start - queried.startNanos(), 0);
+        Trace.current().child("reduce", start).end();
+        return new SearchRun.Reduced(run, results, hits, aggregations, metrics.phase(Phase.REDUCE, start));
+    }
+
+    private List<PartialAggregation> reduceAggregations(
+            SearchBody body, QueryPhase.Results results, boolean hasScripts, MemoryAccount memory) {
+        Function<Scripts, List<PartialAggregation>> reduce = scripts -> {
+            AggregationReducer reducer = new AggregationReducer(planner.maxBuckets(), memory, scripts);
+            List<PartialAggregation> merged = reducer.reduce(
+                    body.getShard().getAggregationsList(),
+                    results.aggregations().partials(),
+                    metrics::merged);
+            return new PipelineReducer(reducer).reduce(body.getAggregationsList(), merged);
+        };
+        return hasScripts ? scriptThreads.call(reduce) : reduce.apply(scriptThreads.scripts());
+    }
+
+    private static long heapBytes(QueryPhase.Results results) {
+        long documents = 0;
+        long others = 0;
+        for (ShardQueryResult result : results.shardResults()) {
+            documents += result.hasLargeDocuments() ? 0 : result.documentBytes();
+            boolean hasTable = result.response().getAggregationsCount() > 0
+                    && result.response().getAggregations(0).hasTable();
+            others += (hasTable ? TABLE_FACTOR : HEAP_FACTOR) * (long) (result.encodedBytes() - result.documentBytes());
+        }
+        return documents + others + HEAP_FACTOR * results.aggregations().heldBytes();
+    }
+}

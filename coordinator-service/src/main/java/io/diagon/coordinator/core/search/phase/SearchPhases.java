@@ -1,0 +1,226 @@
+package io.diagon.coordinator.core.search.phase;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureGate;
+import io.diagon.coordinator.core.cluster.CrashingRequests;
+import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.coordinator.core.cluster.PendingResult;
+import io.diagon.coordinator.core.cluster.RequestFingerprint;
+import io.diagon.coordinator.core.cluster.TrackedRequest;
+import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.core.search.fanout.Deadline;
+import io.diagon.coordinator.core.search.fanout.Hedging;
+import io.diagon.coordinator.core.search.fanout.SearchMetrics;
+import io.diagon.coordinator.core.search.fanout.SearchMetrics.Phase;
+import io.diagon.coordinator.core.search.fanout.ShardFailure;
+import io.diagon.coordinator.core.search.model.SearchPlan;
+import io.diagon.coordinator.core.search.model.SearchRequest;
+import io.diagon.coordinator.core.search.model.SearchResponse;
+import io.diagon.coordinator.core.search.model.SearchSteps;
+import io.diagon.coordinator.core.search.model.ShardProfile;
+import io.diagon.error.ErrorCode;
+import io.diagon.protocol.search.TermStatistics;
+import io.diagon.script.ScriptThreads;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Runs a search through its phases. A phase that has nothing to do passes its input on, and a phase that blocks says
+ * so. So a short search stays on its event loop. {@link Searches} is the way in.
+ */
+public final class SearchPhases {
+    /** The fetch phase gets this much time even if the query phase has used up the timeout. */
+    private static final Duration MIN_FETCH_TIME = Duration.ofMillis(50);
+
+    /** How often a search runs at most, because each time a node may be lost before its documents are fetched. */
+    private static final int MAX_ATTEMPTS = 3;
+
+    private final Supplier<ClusterState> state;
+    private final SearchPlanner planner;
+    private final QueryPhase queryPhase;
+    private final CanMatchPhase canMatchPhase;
+    private final PhraseCollation phraseCollation;
+    private final ReducePhase reducePhase;
+    private final FetchPhase fetchPhase;
+    private final SearchMetrics metrics;
+    private final CrashingRequests crashes;
+    private volatile Duration defaultTimeout;
+
+    /** @param defaultTimeout for searches without a timeout of their own */
+    public SearchPhases(
+            Supplier<ClusterState> state,
+            SearchPlanner planner,
+            NodeClient client,
+            Hedging hedging,
+            SearchMetrics metrics,
+            CrashingRequests crashes,
+            ScriptThreads scriptThreads,
+            Duration defaultTimeout) {
+        this.state = state;
+        this.planner = planner;
+        this.queryPhase = new QueryPhase(client, planner, hedging);
+        this.canMatchPhase = new CanMatchPhase(queryPhase);
+        this.phraseCollation = new PhraseCollation(queryPhase);
+        this.reducePhase = new ReducePhase(planner, metrics, scriptThreads);
+        this.fetchPhase = new FetchPhase(client);
+        this.metrics = metrics;
+        this.crashes = crashes;
+        this.defaultTimeout = defaultTimeout;
+    }
+
+    /** Applies to later searches. */
+    public void setDefaultTimeout(Duration next) {
+        defaultTimeout = next;
+    }
+
+    /** Starts a search on the current copies of the shards and returns without waiting. */
+    public PendingResult<SearchResponse> start(SearchRequest request) {
+        return start(request, this::plan);
+    }
+
+    /** @param planning selects the shards and their copies, also for the searches within this one */
+    public PendingResult<SearchResponse> start(SearchRequest request, Function<SearchRequest, SearchPlan> planning) {
+        return start(firstAttempt(planning.apply(request)), planning);
+    }
+
+    private PendingResult<SearchResponse> start(SearchRun run, Function<SearchRequest, SearchPlan> planning) {
+        return canMatchPhase
+                .start(run)
+                .thenStart(this::collectStatistics)
+                .thenStart(this::query)
+                .thenStart(queried -> phraseCollation.start(queried, state))
+                .thenStart(reducePhase::start)
+                .thenStart(this::fetch)
+                .thenStart(response -> GroupSearches.start(response, group -> start(group, planning)))
+                .thenStart(SearchPhases::runResponseProcessors)
+                .recover(CopyLostException.class, _ -> startAgain(run, planning));
+    }
+
+    private PendingResult<SearchResponse> startAgain(SearchRun run, Function<SearchRequest, SearchPlan> planning) {
+        return PendingResult.blocking(() -> run.nextAttempt(planning.apply(run.request())))
+                .thenStart(next -> start(next, planning));
+    }
+
+    /** Returns the statistics of the query's terms in the shards that the request searches, without searching them. */
+    public TermStatistics statistics(SearchRequest request) {
+        return statistics(firstAttempt(plan(request)));
+    }
+
+    private SearchPlan plan(SearchRequest request) {
+        return planner.plan(request, state.get());
+    }
+
+    private SearchRun firstAttempt(SearchPlan plan) {
+        int level = state.get().featureLevel();
+        FeatureGate.PROTOCOL.check(plan.body(), level);
+        plan.requests().forEach(request -> FeatureGate.PROTOCOL.check(request, level));
+        Deadline deadline = Deadline.of(plan.request().nanoTime(), plan.body().getTimeoutMillis(), defaultTimeout);
+        return new SearchRun(plan, deadline, new TrackedRequest(crashes, () -> fingerprint(plan)), 1);
+    }
+
+    private static RequestFingerprint fingerprint(SearchPlan plan) {
+        return RequestFingerprint.ofSearch(
+                plan.shards().stream().map(shard -> shard.id().getIndexName()).collect(Collectors.toSet()),
+                plan.body());
+    }
+
+    private PendingResult<SearchRun> collectStatistics(SearchRun run) {
+        if (!run.request().options().statistics()) {
+            return PendingResult.done(run);
+        }
+        return PendingResult.blocking(() -> {
+            long start = System.nanoTime();
+            SearchPlan scored = run.plan().withStatistics(statistics(run));
+            metrics.phase(Phase.STATISTICS, start);
+            return run.with(scored);
+        });
+    }
+
+    private TermStatistics statistics(SearchRun run) {
+        TermStatistics statistics = queryPhase.statistics(run.plan(), run.deadline(), run.tracked());
+        run.tracked().requireAllowed();
+        return statistics;
+    }
+
+    private PendingResult<SearchRun.Queried> query(SearchRun run) {
+        long start = System.nanoTime();
+        return queryPhase
+                .start(run.plan(), run.deadline(), run.tracked())
+                .then(results -> new SearchRun.Queried(run, results, start));
+    }
+
+    private PendingResult<SearchResponse> fetch(SearchRun.Reduced reduced) {
+        SearchRun run = reduced.run();
+        return fetchPhase
+                .start(run.plan(), reduced.hits().hits(), run.deadline().extended(MIN_FETCH_TIME), run.tracked())
+                .then(fetched -> {
+                    run.tracked().requireAllowed();
+                    long end = metrics.phase(Phase.FETCH, reduced.endNanos());
+                    run.request().cancellation().cost().addPhases(0, end - reduced.endNanos());
+                    if (shouldRetry(run, fetched.failures())) {
+                        throw new CopyLostException();
+                    }
+                    return response(reduced, fetched);
+                });
+    }
+
+    /**
+     * Whether hits could not be fetched because their node was lost. Other copies may answer a new search. A point in
+     * time has no other copies.
+     */
+    private static boolean shouldRetry(SearchRun run, List<ShardFailure> failures) {
+        return !failures.isEmpty()
+                && run.attempt() < MAX_ATTEMPTS
+                && System.nanoTime() - run.deadline().nanoTime() < 0
+                && run.plan().shards().stream()
+                        .allMatch(shard -> shard.readerId().isEmpty())
+                && failures.stream()
+                        .map(ShardFailure::code)
+                        .anyMatch(code -> code.status() != 400 && code != ErrorCode.CIRCUIT_BREAKING);
+    }
+
+    private SearchResponse response(SearchRun.Reduced reduced, FetchPhase.Results fetched) {
+        SearchRun run = reduced.run();
+        QueryPhase.Results results = reduced.results();
+        List<ShardFailure> failures = new ArrayList<>(results.failures());
+        failures.addAll(fetched.failures());
+        if (failures.isEmpty() && !results.timedOut()) {
+            run.tracked().onAnswered();
+        }
+        run.requireAllShards("fetch", failures);
+        metrics.phase(Phase.TOTAL, run.request().nanoTime());
+        metrics.recordSearch(results.timedOut(), failures.size());
+        return new SearchResponse(
+                run.plan(),
+                reduced.hits().with(fetched.hits()),
+                reduced.aggregations(),
+                SuggestionReducer.reduce(run.plan().body().getShard(), results.shardResults()),
+                ShardProfile.of(results.shardResults(), fetched.profiles()),
+                failures,
+                run.plan().totalShards() - failures.size(),
+                results.timedOut(),
+                results.terminatedEarly(),
+                results.aggregations().phases(),
+                Duration.ofNanos(System.nanoTime() - run.request().nanoTime()).toMillis());
+    }
+
+    private static PendingResult<SearchResponse> runResponseProcessors(SearchResponse response) {
+        SearchSteps steps = response.plan().request().steps();
+        return steps.equals(SearchSteps.NONE)
+                ? PendingResult.done(response)
+                : PendingResult.blocking(() -> steps.afterFetch(response));
+    }
+
+    /** Ends an attempt that has lost a copy between query and fetch. */
+    private static final class CopyLostException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        CopyLostException() {
+            super("a copy was lost before its hits were fetched", null, false, false);
+        }
+    }
+}
