@@ -3,7 +3,7 @@ package io.diagon.datanode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.diagon.datanode.shutdown.ShutdownReason;
+import io.diagon.datanode.lifecycle.shutdown.ShutdownReason;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.FieldMapping;

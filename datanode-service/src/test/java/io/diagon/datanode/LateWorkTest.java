@@ -2,7 +2,7 @@ package io.diagon.datanode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.datanode.shard.EngineProvider;
+import io.diagon.datanode.storage.shard.EngineProvider;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;

@@ -2,8 +2,8 @@ package io.diagon.datanode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.datanode.shard.EngineProvider;
-import io.diagon.datanode.shard.ShardState;
+import io.diagon.datanode.storage.shard.EngineProvider;
+import io.diagon.datanode.storage.shard.ShardState;
 import io.diagon.engine.ShardEngine;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.common.ShardId;

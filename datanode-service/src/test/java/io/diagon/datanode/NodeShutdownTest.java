@@ -2,9 +2,9 @@ package io.diagon.datanode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.datanode.shutdown.ShutdownReason;
-import io.diagon.datanode.shutdown.ShutdownResult;
-import io.diagon.datanode.shutdown.ShutdownResult.Outcome;
+import io.diagon.datanode.lifecycle.shutdown.ShutdownReason;
+import io.diagon.datanode.lifecycle.shutdown.ShutdownResult;
+import io.diagon.datanode.lifecycle.shutdown.ShutdownResult.Outcome;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

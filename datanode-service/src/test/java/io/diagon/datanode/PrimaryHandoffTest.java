@@ -2,7 +2,7 @@ package io.diagon.datanode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.datanode.shard.ShardState;
+import io.diagon.datanode.storage.shard.ShardState;
 import io.diagon.protocol.node.NodeBulkRequest;
 import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.OpenReadersRequest;

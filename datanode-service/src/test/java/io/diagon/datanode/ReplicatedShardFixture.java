@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.diagon.datanode.settings.DataNodeSettings;
-import io.diagon.datanode.shard.EngineProvider;
-import io.diagon.datanode.shard.NativeEngines;
-import io.diagon.datanode.shutdown.ShutdownReason;
+import io.diagon.datanode.base.settings.DataNodeSettings;
+import io.diagon.datanode.lifecycle.shutdown.ShutdownReason;
+import io.diagon.datanode.storage.shard.EngineProvider;
+import io.diagon.datanode.storage.shard.NativeEngines;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.node.NodeBulkRequest;

@@ -17,10 +17,12 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.diagon.coordinator.CoordinatorApplication;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.http.RestEndpoint;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -77,6 +79,22 @@ class ArchitectureTest {
         assertIndependent(API, CONFIG);
         assertIndependent(HTTP, CONFIG, API);
         assertIndependent(CORE, CONFIG, API, HTTP);
+    }
+
+    @Test
+    void theDataNodeHasLevelsThatKnowOnlyThoseBelow() {
+        String[] levels = Stream.of(".base..", ".storage..", ".lifecycle..", ".api..", "", ".rest", ".config")
+                .map(level -> "io.diagon.datanode" + level)
+                .toArray(String[]::new);
+        classes()
+                .that()
+                .resideInAPackage("io.diagon.datanode..")
+                .should()
+                .resideInAnyPackage(levels)
+                .check(ALL);
+        for (int level = 0; level < 4; level++) {
+            assertIndependent(levels[level], Arrays.copyOfRange(levels, level + 1, levels.length));
+        }
     }
 
     @Test

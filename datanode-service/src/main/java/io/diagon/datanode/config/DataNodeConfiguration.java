@@ -2,12 +2,12 @@ package io.diagon.datanode.config;
 
 import io.diagon.cluster.BuildVersion;
 import io.diagon.datanode.DataNode;
-import io.diagon.datanode.kubernetes.PodAttributes;
-import io.diagon.datanode.kubernetes.StatefulSetScale;
-import io.diagon.datanode.shard.EngineProvider;
-import io.diagon.datanode.shard.MemoryEngines;
-import io.diagon.datanode.shard.NativeEngines;
-import io.diagon.datanode.shutdown.ShutdownReason;
+import io.diagon.datanode.lifecycle.kubernetes.PodAttributes;
+import io.diagon.datanode.lifecycle.kubernetes.StatefulSetScale;
+import io.diagon.datanode.lifecycle.shutdown.ShutdownReason;
+import io.diagon.datanode.storage.shard.EngineProvider;
+import io.diagon.datanode.storage.shard.MemoryEngines;
+import io.diagon.datanode.storage.shard.NativeEngines;
 import io.diagon.engine.NativeTexts;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.metrics.ServiceCollector;
@@ -100,7 +100,7 @@ class DataNodeConfiguration {
                 "diagon",
                 DataNodeProperties.class,
                 List.of("diagon.search.request-cache-bytes"),
-                properties -> node.resizeRequestCache(properties.limits().requestCacheBytes()));
+                properties -> node.api().resizeRequestCache(properties.limits().requestCacheBytes()));
     }
 
     /** Metrics that every service reports about itself. */

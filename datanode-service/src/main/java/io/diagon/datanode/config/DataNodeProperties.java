@@ -1,6 +1,6 @@
 package io.diagon.datanode.config;
 
-import io.diagon.datanode.settings.DataNodeSettings;
+import io.diagon.datanode.base.settings.DataNodeSettings;
 import io.diagon.metrics.ProcessCounters;
 import java.nio.file.Path;
 import java.time.Duration;

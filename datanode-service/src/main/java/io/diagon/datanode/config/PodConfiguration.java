@@ -1,7 +1,7 @@
 package io.diagon.datanode.config;
 
-import io.diagon.datanode.kubernetes.PodAttributes;
-import io.diagon.datanode.kubernetes.StatefulSetScale;
+import io.diagon.datanode.lifecycle.kubernetes.PodAttributes;
+import io.diagon.datanode.lifecycle.kubernetes.StatefulSetScale;
 import io.diagon.kubernetes.KubernetesApi;
 import java.time.Duration;
 import org.springframework.beans.factory.annotation.Value;

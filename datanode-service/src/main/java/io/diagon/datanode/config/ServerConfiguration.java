@@ -21,32 +21,32 @@ class ServerConfiguration {
 
     @Bean
     BindableService searchService(DataNode node) {
-        return node.services().search();
+        return node.api().services().search();
     }
 
     @Bean
     BindableService writeService(DataNode node) {
-        return node.services().write();
+        return node.api().services().write();
     }
 
     @Bean
     BindableService replicationService(DataNode node) {
-        return node.services().replication();
+        return node.api().services().replication();
     }
 
     @Bean
     BindableService adminService(DataNode node) {
-        return node.services().admin();
+        return node.api().services().admin();
     }
 
     @Bean
     BindableService repositoryService(DataNode node) {
-        return node.services().repository();
+        return node.api().services().repository();
     }
 
     @Bean
     BindableService danglingIndicesService(DataNode node) {
-        return node.services().dangling();
+        return node.api().services().dangling();
     }
 
     /** Services have none of Spring's interceptors: each would cost time in every call. */

@@ -1,8 +1,8 @@
 package io.diagon.datanode.rest;
 
 import io.diagon.datanode.DataNode;
-import io.diagon.datanode.shutdown.ShutdownReason;
-import io.diagon.datanode.shutdown.ShutdownResult;
+import io.diagon.datanode.lifecycle.shutdown.ShutdownReason;
+import io.diagon.datanode.lifecycle.shutdown.ShutdownResult;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;

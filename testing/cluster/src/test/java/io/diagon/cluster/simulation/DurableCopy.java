@@ -2,10 +2,10 @@ package io.diagon.cluster.simulation;
 
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.simulation.jvm.Scheduler;
-import io.diagon.datanode.shard.ShardObserver;
-import io.diagon.datanode.shard.ShardStore;
-import io.diagon.datanode.translog.LogFile;
-import io.diagon.datanode.translog.Translog;
+import io.diagon.datanode.storage.shard.ShardObserver;
+import io.diagon.datanode.storage.shard.ShardStore;
+import io.diagon.datanode.storage.translog.LogFile;
+import io.diagon.datanode.storage.translog.Translog;
 import io.diagon.engine.NativeShardEngine;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.ShardRecord;

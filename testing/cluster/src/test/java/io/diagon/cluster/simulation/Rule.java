@@ -9,43 +9,47 @@ import java.util.stream.Collectors;
 /** The rules that keep acknowledged writes safe and visible, each with a change of the product that breaks it. */
 enum Rule {
     ACKNOWLEDGE_WHEN_ALL_IN_SYNC_HAVE_IT(
-            "datanode/replication/PrimaryGroup", "return await(logged.maxSeqNo(),", "return await(-1,"),
-    SYNC_BEFORE_ANSWERING("datanode/replication/ReplicaSession", "open.translog().sync(end);", ""),
+            "datanode/lifecycle/replication/PrimaryGroup", "return await(logged.maxSeqNo(),", "return await(-1,"),
+    SYNC_BEFORE_ANSWERING("datanode/lifecycle/replication/ReplicaSession", "open.translog().sync(end);", ""),
     WAIT_FOR_THE_COMMITTED_REMOVAL(
-            "datanode/replication/ReplicaSender",
+            "datanode/lifecycle/replication/ReplicaSender",
             "boolean removed =",
             "group.removeCopy(allocationId); boolean removed ="),
-    FENCE_BY_TERM("datanode/replication/ReplicaSession", "if (copy.assignment().primary()) {", """
+    FENCE_BY_TERM("datanode/lifecycle/replication/ReplicaSession", "if (copy.assignment().primary()) {", """
             var log = copy.replicationState();
             if (term < assigned) {
                 return work.apply(open, new ReplicaPosition(term, term, log.history(), log.maxSeqNo()));
             } else if (copy.assignment().primary()) {"""),
-    TRUNCATE_DIVERGED_LOG("datanode/replication/ReplicaSession", "lastCommon < position.maxSeqNo()", "lastCommon < -1"),
+    TRUNCATE_DIVERGED_LOG(
+            "datanode/lifecycle/replication/ReplicaSession", "lastCommon < position.maxSeqNo()", "lastCommon < -1"),
     SEND_ONLY_ACKNOWLEDGED_VIEWS(
-            "datanode/replication/ViewSender", "await(view.checkpoint(), PAUSE)", "await(-1, PAUSE)"),
-    COMMIT_ONLY_ACKNOWLEDGED_VIEWS("datanode/shard/ShardMaintenance", "awaitGlobalCheckpoint(view.checkpoint());", ""),
+            "datanode/lifecycle/replication/ViewSender", "await(view.checkpoint(), PAUSE)", "await(-1, PAUSE)"),
+    COMMIT_ONLY_ACKNOWLEDGED_VIEWS(
+            "datanode/storage/shard/ShardMaintenance", "awaitGlobalCheckpoint(view.checkpoint());", ""),
     COMMIT_A_VIEW_AHEAD_OF_THE_LOG(
-            "datanode/shard/ShardMaintenance", "if (!shard.assignment().searchOnly()) { flush(); }", ""),
+            "datanode/storage/shard/ShardMaintenance", "if (!shard.assignment().searchOnly()) { flush(); }", ""),
     TRIM_ONLY_TO_THE_COMMIT(
-            "datanode/shard/ShardMaintenance",
+            "datanode/storage/shard/ShardMaintenance",
             "translog.trim(commit(),",
             "translog.trim(Math.max(commit(), shard.replicationState().maxSeqNo()),"),
-    REPLAY_BEFORE_A_PROMOTION("datanode/shard/IndexShard", "new LogReplay(this, open, writes)::run", "() -> {}"),
+    REPLAY_BEFORE_A_PROMOTION(
+            "datanode/storage/shard/IndexShard", "new LogReplay(this, open, writes)::run", "() -> {}"),
     REFRESH_WAITS_FOR_THE_COPIES(
-            "datanode/replication/PrimaryViews", ">= wanted.generation", ">= wanted.generation - 1"),
-    START_ONLY_WITH_THE_REQUIRED_VIEW("datanode/replication/ReplicaSender", "&& views.hasRequiredView()", ""),
-    GET_ONLY_IF_THE_VIEW_COVERS_THE_LOG("datanode/shard/ReplicaView", "|| !covers(Long.MAX_VALUE)", ""),
+            "datanode/lifecycle/replication/PrimaryViews", ">= wanted.generation", ">= wanted.generation - 1"),
+    START_ONLY_WITH_THE_REQUIRED_VIEW("datanode/lifecycle/replication/ReplicaSender", "&& views.hasRequiredView()", ""),
+    GET_ONLY_IF_THE_VIEW_COVERS_THE_LOG("datanode/storage/shard/ReplicaView", "|| !covers(Long.MAX_VALUE)", ""),
     NEW_TERM_AFTER_REOPENING(
-            "datanode/shard/ReplicationState", "reopenedTerm = reopened ? wanted.primaryTerm() : 0;", ""),
+            "datanode/storage/shard/ReplicationState", "reopenedTerm = reopened ? wanted.primaryTerm() : 0;", ""),
     REPORT_ONLY_COPIES_THAT_CAUGHT_UP(
-            "datanode/replication/ReplicationTracker",
+            "datanode/lifecycle/replication/ReplicationTracker",
             "&& copy.checkpoint >= Math.max(globalCheckpoint, inherited)",
             ""),
     PRIMARY_ONLY_WHEN_IN_SYNC(
-            "datanode/replication/PrimaryGroups",
+            "datanode/lifecycle/replication/PrimaryGroups",
             "if (!inSync.contains(shard.assignment().allocationId()))",
             "if (false)"),
-    OPEN_ONLY_THE_ASSIGNED_COPY("datanode/shard/ShardOpener", "assignment.requireUsable(known, createEmpty);", ""),
+    OPEN_ONLY_THE_ASSIGNED_COPY(
+            "datanode/storage/shard/ShardOpener", "assignment.requireUsable(known, createEmpty);", ""),
     PROMOTE_FROM_IN_SYNC(
             "master/allocation/PrimaryShardAllocator",
             "inSync.contains(copy.getAllocationId())",
@@ -61,29 +65,31 @@ enum Rule {
             "no(\"a copy of this shard is already allocated to this node\")",
             "yes()"),
     REPORT_UNTIL_ANSWERED(
-            "datanode/cluster/ShardReports",
+            "datanode/lifecycle/cluster/ShardReports",
             "LOG.debug(\"report was not delivered [{}]\", key, e);",
             "new java.util.concurrent.Semaphore(0).acquireUninterruptibly();"),
     UPLOAD_ONLY_ACKNOWLEDGED_VIEWS(
-            "datanode/remote/UploadSchedule",
+            "datanode/lifecycle/remote/UploadSchedule",
             "return shard.maintenance().shareCommitted()",
-            "shard.remote().resume(); return io.diagon.datanode.shard.SharedView.of(shard.engine())"),
+            "shard.remote().resume(); return io.diagon.datanode.storage.shard.SharedView.of(shard.engine())"),
     RECORD_ONLY_IN_THE_TERM("master/index/UploadChanges", "&& index.getPrimaryTerms(shard) == term", ""),
     START_FROM_THE_NEWER_VIEW(
-            "datanode/shard/ShardAssignment",
+            "datanode/storage/shard/ShardAssignment",
             "ViewFiles.hasRemoteSegments(own) ||",
             "!ViewFiles.hasRemoteSegments(own) &&"),
-    WAKE_AFTER_EVERY_REQUEST_TO_BE_IDLE("datanode/replication/IdleTracker", "mayBeIdle |= idle;", ""),
+    WAKE_AFTER_EVERY_REQUEST_TO_BE_IDLE("datanode/lifecycle/replication/IdleTracker", "mayBeIdle |= idle;", ""),
     SWEEP_ONLY_FINISHED_UPLOADS(
-            "datanode/repository/UploadName",
+            "datanode/storage/repository/UploadName",
             "term < index.getPrimaryTerms(shard.number())",
             "term <= index.getPrimaryTerms(shard.number())"),
-    A_STOPPED_PRIMARY_FAILS_ITS_REFRESHES("datanode/replication/PrimaryViews", "throw stopped;", ""),
-    ONLY_THE_OWNER_CHANGES_THE_BUCKET("datanode/repository/Ownership", "if (owner.hasRefusal())", "if (false)"),
+    A_STOPPED_PRIMARY_FAILS_ITS_REFRESHES("datanode/lifecycle/replication/PrimaryViews", "throw stopped;", ""),
+    ONLY_THE_OWNER_CHANGES_THE_BUCKET("datanode/storage/repository/Ownership", "if (owner.hasRefusal())", "if (false)"),
     RESTORE_THE_NEWEST_STATE("master/discovery/Adoption", "newest.known() ? newest : state", "state"),
     CREATE_NO_COPY_BY_AN_OLD_STATE(
-            "datanode/cluster/ShardAssignmentReconciler", "!confirmed && wouldCreate(", "false && wouldCreate("),
-    REPAIR_FROM_THE_DISK("datanode/scrub/BlobScrub", "storage.rewrite(broken);", "");
+            "datanode/lifecycle/cluster/ShardAssignmentReconciler",
+            "!confirmed && wouldCreate(",
+            "false && wouldCreate("),
+    REPAIR_FROM_THE_DISK("datanode/lifecycle/scrub/BlobScrub", "storage.rewrite(broken);", "");
 
     private final String file;
     private final String code;

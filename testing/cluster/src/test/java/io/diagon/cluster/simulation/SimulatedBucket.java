@@ -2,9 +2,9 @@ package io.diagon.cluster.simulation;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.simulation.jvm.Scheduler;
-import io.diagon.datanode.repository.Manifest;
-import io.diagon.datanode.repository.Repositories;
-import io.diagon.datanode.settings.DataNodeSettings;
+import io.diagon.datanode.base.settings.DataNodeSettings;
+import io.diagon.datanode.storage.repository.Manifest;
+import io.diagon.datanode.storage.repository.Repositories;
 import io.diagon.engine.ViewFiles;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.snapshot.Repository;

@@ -5,7 +5,7 @@ import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.simulation.jvm.Scheduler;
 import io.diagon.cluster.simulation.jvm.SimulatedProcess;
-import io.diagon.datanode.shard.ShardStore;
+import io.diagon.datanode.storage.shard.ShardStore;
 import io.diagon.engine.NativeShardEngine;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CreateIndexCommand;

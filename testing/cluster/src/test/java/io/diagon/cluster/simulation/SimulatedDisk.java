@@ -2,7 +2,7 @@ package io.diagon.cluster.simulation;
 
 import io.diagon.cluster.simulation.jvm.Scheduler;
 import io.diagon.cluster.simulation.jvm.SimulatedProcess;
-import io.diagon.datanode.translog.LogFile;
+import io.diagon.datanode.storage.translog.LogFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

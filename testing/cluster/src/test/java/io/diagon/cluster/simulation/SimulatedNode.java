@@ -3,10 +3,12 @@ package io.diagon.cluster.simulation;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.simulation.jvm.SimulatedProcess;
 import io.diagon.datanode.DataNode;
-import io.diagon.datanode.settings.DataNodeSettings;
-import io.diagon.datanode.shard.NativeEngines;
-import io.diagon.datanode.shard.ShardStore;
-import io.diagon.datanode.shutdown.ShutdownReason;
+import io.diagon.datanode.api.NodeApi;
+import io.diagon.datanode.base.settings.DataNodeSettings;
+import io.diagon.datanode.lifecycle.shutdown.ShutdownReason;
+import io.diagon.datanode.storage.Storage;
+import io.diagon.datanode.storage.shard.NativeEngines;
+import io.diagon.datanode.storage.shard.ShardStore;
 import io.diagon.storage.DurableFiles;
 import io.grpc.Attributes;
 import io.grpc.BindableService;
@@ -63,10 +65,10 @@ final class SimulatedNode {
                     (_, address) -> network.channel(address),
                     Simulation.noMeters(),
                     () -> ShutdownReason.RESTART);
-            Field cache = DataNode.class.getDeclaredField("fileCache");
-            cache.setAccessible(true);
-            own((AutoCloseable) cache.get(node));
-            DataNode.Services services = node.services();
+            Field storage = DataNode.class.getDeclaredField("storage");
+            storage.setAccessible(true);
+            own(((Storage) storage.get(node)).fileCache());
+            NodeApi.Services services = node.api().services();
             network.listen(new SimulatedNetwork.Server(
                     this,
                     Stream.of(

@@ -3,10 +3,10 @@ package io.diagon.cluster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.datanode.DataNode;
-import io.diagon.datanode.settings.DataNodeSettings;
-import io.diagon.datanode.shard.NativeEngines;
-import io.diagon.datanode.shutdown.ShutdownReason;
-import io.diagon.datanode.shutdown.ShutdownResult;
+import io.diagon.datanode.base.settings.DataNodeSettings;
+import io.diagon.datanode.lifecycle.shutdown.ShutdownReason;
+import io.diagon.datanode.lifecycle.shutdown.ShutdownResult;
+import io.diagon.datanode.storage.shard.NativeEngines;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.UsesCluster;

@@ -61,7 +61,7 @@ record Redirect(String callers, Set<String> methods, String target) {
                     "NodeStatistics.sample",
                     "QueryPhase.cancelExpensive",
                     "QueryPhase.failExpired"),
-            of(PRODUCT + "datanode/quarantine/", "MachineHooks", "EngineProvider.open"));
+            of(PRODUCT + "datanode/storage/quarantine/", "MachineHooks", "EngineProvider.open"));
 
     private static Redirect of(String callers, String target, String... methods) {
         return new Redirect(callers, Set.of(methods), PACKAGE + target);

@@ -1,5 +1,0 @@
-/** Limits that protect the node from overload: bounded thread pools, and the memory of requests and responses. */
-@NullMarked
-package io.diagon.datanode.admission;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,218 @@
+package io.diagon.datanode.api;
+
+import io.diagon.datanode.api.metrics.MetricSources;
+import io.diagon.datanode.api.metrics.NodeGauges;
+import io.diagon.datanode.api.metrics.NodeMetrics;
+import io.diagon.datanode.api.metrics.NodeStatistics;
+import io.diagon.datanode.api.metrics.OpenSearchMetrics;
+import io.diagon.datanode.api.metrics.RepositoryMetrics;
+import io.diagon.datanode.api.metrics.ShardStatistics;
+import io.diagon.datanode.api.rpc.DanglingIndicesGrpcService;
+import io.diagon.datanode.api.rpc.LargeRequests;
+import io.diagon.datanode.api.rpc.ReplicationGrpcService;
+import io.diagon.datanode.api.rpc.RepositoryGrpcService;
+import io.diagon.datanode.api.rpc.ShardAdminGrpcService;
+import io.diagon.datanode.api.rpc.ShardSearchGrpcService;
+import io.diagon.datanode.api.rpc.ShardWriteGrpcService;
+import io.diagon.datanode.api.search.FetchPhase;
+import io.diagon.datanode.api.search.OpenReaders;
+import io.diagon.datanode.api.search.QueryPhase;
+import io.diagon.datanode.api.search.ReaderLeases;
+import io.diagon.datanode.api.search.RequestCache;
+import io.diagon.datanode.api.write.PrimaryWriter;
+import io.diagon.datanode.api.write.ShardReader;
+import io.diagon.datanode.base.admission.IndexingPressure;
+import io.diagon.datanode.base.admission.ScriptPool;
+import io.diagon.datanode.base.admission.ShortTasks;
+import io.diagon.datanode.base.admission.ThreadPools;
+import io.diagon.datanode.base.settings.DataNodeSettings;
+import io.diagon.datanode.lifecycle.Lifecycle;
+import io.diagon.datanode.lifecycle.cluster.AppliedState;
+import io.diagon.datanode.lifecycle.cluster.DanglingIndices;
+import io.diagon.datanode.lifecycle.replication.ReplicaSession;
+import io.diagon.datanode.storage.Storage;
+import io.diagon.datanode.storage.shard.ShardRegistry;
+import io.diagon.memory.BreakerLimit;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.script.Scripts;
+import io.grpc.BindableService;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.concurrent.ExecutorService;
+
+/** The parts of this level: the gRPC services with their caches and readers, and the metrics. Thread-safe. */
+public final class NodeApi {
+    /** The gRPC services of the node. */
+    public record Services(
+            BindableService search,
+            BindableService write,
+            BindableService replication,
+            BindableService admin,
+            BindableService repository,
+            BindableService dangling) {}
+
+    private final ReaderLeases leases = new ReaderLeases(System::nanoTime);
+    private final OpenReaders readers;
+    private final RequestCache cache;
+    private final ReplicationGrpcService replication;
+    private final QueryPhase queryPhase;
+    private final Services services;
+    private final Runnable sample;
+    private final NodeGauges gauges;
+    private final OpenSearchMetrics openSearchMetrics;
+
+    public NodeApi(
+            String nodeId,
+            DataNodeSettings settings,
+            AppliedState state,
+            ThreadPools pools,
+            ExecutorService virtualThreads,
+            Storage storage,
+            Lifecycle lifecycle,
+            DanglingIndices dangling,
+            NodeMetrics metrics,
+            MeterRegistry meters) {
+        ShardRegistry shards = storage.shards();
+        this.readers = new OpenReaders(
+                leases,
+                uuid -> state.current().indexByUuid(uuid).isPresent(),
+                settings.limits().openReaders(),
+                System::nanoTime);
+        this.cache = new RequestCache(settings.limits().requestCacheBytes());
+
+        IndexingPressure pressure = new IndexingPressure(settings.limits().writeBytes(), storage.diskSpace());
+        MetricSources sources = new MetricSources(
+                settings.limits(),
+                storage.diskSpace(),
+                shards,
+                storage.store(),
+                storage.engines(),
+                storage.crashes(),
+                lifecycle.groups(),
+                pools,
+                pressure,
+                new RequestBreaker(
+                        new BreakerLimit(state::current, Runtime.getRuntime().maxMemory())),
+                cache,
+                leases,
+                readers);
+        ShardStatistics statistics = new ShardStatistics(cache);
+        NodeStatistics nodeStatistics = new NodeStatistics(sources, metrics.sampler());
+        this.sample = () -> nodeStatistics.sample(() ->
+                RepositoryMetrics.sample(storage.repositories().counters(), storage.fileCache(), lifecycle.remote()));
+        this.openSearchMetrics = new OpenSearchMetrics(settings.name(), nodeId, sources, statistics);
+        this.gauges = new NodeGauges(meters, sources);
+        RepositoryMetrics.register(
+                gauges,
+                shards,
+                storage.repositories().counters(),
+                storage.fileCache(),
+                lifecycle.remote(),
+                lifecycle.scrubber());
+
+        ShortTasks shortTasks = new ShortTasks();
+        Scripts scripts = new Scripts(state::awaitVersion);
+        ScriptPool searchScripts = new ScriptPool(pools.searchScript(), scripts);
+        this.queryPhase = new QueryPhase(
+                shards,
+                pools.search(),
+                searchScripts,
+                shortTasks,
+                readers,
+                cache,
+                metrics,
+                () -> state.current().settings());
+        this.replication = new ReplicationGrpcService(
+                closed -> new ReplicaSession(shards, pools.verify(), storage.diskSpace(), closed),
+                storage.fileCache()::files,
+                lifecycle.scrubber()::readSegment,
+                lifecycle.scrubber()::verifyCopy,
+                lifecycle.barrier()::answer,
+                virtualThreads);
+        FetchPhase fetch = new FetchPhase(shards, pools.search(), searchScripts, shortTasks, readers, metrics);
+        RequestBreaker breaker = sources.breaker();
+        PrimaryWriter writer = new PrimaryWriter(
+                shards,
+                lifecycle.groups(),
+                pools.write(),
+                new ScriptPool(pools.updateScript(), scripts),
+                sources.pressure(),
+                breaker,
+                lifecycle.writes(),
+                metrics,
+                state::current);
+        this.services = new Services(
+                LargeRequests.charged(
+                        new ShardSearchGrpcService(queryPhase, fetch, shards, readers, breaker, metrics::slowLog),
+                        breaker),
+                LargeRequests.charged(
+                        new ShardWriteGrpcService(
+                                writer,
+                                new ShardReader(shards, lifecycle.groups(), pools.get(), shortTasks, virtualThreads),
+                                virtualThreads,
+                                breaker,
+                                state::current),
+                        breaker),
+                replication,
+                LargeRequests.charged(
+                        new ShardAdminGrpcService(
+                                shards,
+                                lifecycle.groups(),
+                                sources.engines(),
+                                cache,
+                                shard -> {
+                                    leases.closeUnused(shard);
+                                    lifecycle.remote().clearCache(shard);
+                                },
+                                statistics,
+                                nodeStatistics,
+                                pools),
+                        breaker),
+                new RepositoryGrpcService(storage.repositories(), storage.fileCache(), state::current),
+                new DanglingIndicesGrpcService(dangling));
+    }
+
+    /** For the node's gRPC server. */
+    public Services services() {
+        return services;
+    }
+
+    /** For further gauges of the node. */
+    public NodeGauges gauges() {
+        return gauges;
+    }
+
+    /** Sets the size limit of the request cache. */
+    public void resizeRequestCache(long maxBytes) {
+        cache.resize(maxBytes);
+    }
+
+    /** The metrics of this node under the names of OpenSearch's Prometheus exporter. */
+    public MetricSnapshots openSearchMetrics(String cluster) {
+        return openSearchMetrics.gather(cluster);
+    }
+
+    /** See {@link QueryPhase#failExpired}. */
+    public void failExpiredSearches() {
+        queryPhase.failExpired();
+    }
+
+    /** Must be called every second. */
+    public void tick() {
+        sample.run();
+        readers.closeExpired();
+        leases.closeExpired();
+        cache.removeClosedShards();
+        queryPhase.cancelExpensive();
+    }
+
+    /** Ends the streams from primaries, for which a server that stops would wait. */
+    public void closeStreams() {
+        replication.close();
+    }
+
+    /** Ends all scrolls and points in time. */
+    public void closeReaders() {
+        readers.closeAll();
+    }
+}

@@ -1,0 +1,87 @@
+package io.diagon.datanode.api.metrics;
+
+import io.diagon.datanode.base.admission.IndexingPressure;
+import io.diagon.datanode.base.admission.WorkerPool;
+import io.diagon.datanode.base.disk.DiskSpace;
+import io.diagon.metrics.ProcessCounters;
+import io.diagon.protocol.shard.CorruptionMarker;
+import io.diagon.protocol.shard.JvmAndHost;
+import io.diagon.protocol.shard.NodeSample;
+import io.diagon.protocol.shard.UncleanShutdown;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Statistics of the process and its host. */
+public final class NodeStatistics {
+    private final MetricSources sources;
+    private final NodeSampler sampler;
+
+    public NodeStatistics(MetricSources sources, NodeSampler sampler) {
+        this.sources = sources;
+        this.sampler = sampler;
+    }
+
+    /** Must be called every second. */
+    public void sample(Supplier<NodeSample.Bucket.Builder> bucket) {
+        Runtime jvm = Runtime.getRuntime();
+        DiskSpace disk = sources.disk();
+        sampler.tick(
+                System.currentTimeMillis(),
+                () -> NodeSample.newBuilder()
+                        .setBucket(
+                                bucket.get().setViewLagSeconds(sources.groups().maxViewLagSeconds()))
+                        .setHeap(usage(jvm.totalMemory() - jvm.freeMemory(), jvm.maxMemory()))
+                        .setEngine(usage(
+                                sources.engines().memoryBytes(),
+                                sources.limits().nativeMemoryBytes()))
+                        .setDisk(usage(disk.totalBytes() - disk.freeBytes(), disk.totalBytes())));
+    }
+
+    private static NodeSample.Usage.Builder usage(long used, long limit) {
+        return NodeSample.Usage.newBuilder().setUsedBytes(used).setLimitBytes(limit);
+    }
+
+    public List<NodeSample> samplesAfter(long millis) {
+        return sampler.after(millis);
+    }
+
+    /** Copies that must not be opened, because they are corrupt or quarantined. */
+    public Collection<CorruptionMarker> corruptionMarkers() {
+        return sources.store().corruptionMarkers().all();
+    }
+
+    /** What the previous process was doing when it died. */
+    public Optional<UncleanShutdown> uncleanShutdown() {
+        return sources.crashes().uncleanShutdown();
+    }
+
+    public JvmAndHost host() {
+        WorkerPool search = sources.pools().search();
+        WorkerPool write = sources.pools().write();
+        DiskSpace disk = sources.disk();
+        IndexingPressure pressure = sources.pressure();
+        return ProcessCounters.read(sources.breaker())
+                .setNativeMemoryBytes(sources.engines().memoryBytes())
+                .setNativeMemoryLimitBytes(sources.limits().nativeMemoryBytes())
+                .setSearchQueue(search.queued())
+                .setSearchActive(search.active())
+                .setSearchRejected(search.rejected())
+                .setSearchCompleted(search.completed())
+                .setSearchThreads(search.threads())
+                .setWriteQueue(write.queued())
+                .setWriteActive(write.active())
+                .setWriteRejected(write.rejected())
+                .setWriteCompleted(write.completed())
+                .setWriteThreads(write.threads())
+                .setWriteRequestBytes(pressure.currentBytes())
+                .setWriteRequestTotalBytes(pressure.totalBytes())
+                .setWriteRequestRejected(pressure.rejected())
+                .setWriteRequestLimitBytes(pressure.limitBytes())
+                .setDataPath(disk.path())
+                .setDiskTotalBytes(disk.totalBytes())
+                .setDiskFreeBytes(disk.freeBytes())
+                .build();
+    }
+}

@@ -1,0 +1,128 @@
+package io.diagon.datanode.api.rpc;
+
+import com.google.protobuf.MessageLite;
+import io.diagon.datanode.base.admission.ResponseMemory;
+import io.diagon.engine.Cancellation;
+import io.diagon.error.GrpcFailures;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.protocol.node.NodeResponse;
+import io.diagon.protocol.node.ShardResult;
+import io.diagon.tracing.Trace;
+import io.grpc.Context;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends the response of a handler, or its failure in the trailers. */
+final class Calls {
+    private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
+
+    /** The length of the queues bounds the memory of smaller requests. */
+    private static final int MIN_CHARGED_BYTES = 8 << 10;
+
+    /** Smaller responses seldom wait, and release their memory at once. */
+    private static final int MIN_WAITING_BYTES = 64 << 10;
+
+    private Calls() {}
+
+    static <T> void answer(StreamObserver<T> observer, Supplier<T> work) {
+        T response;
+        try {
+            response = work.get();
+        } catch (Throwable e) {
+            fail(observer, e);
+            return;
+        }
+        observer.onNext(response);
+        observer.onCompleted();
+    }
+
+    private static void fail(StreamObserver<?> observer, Throwable cause) {
+        LOG.debug("call failed", cause);
+        observer.onError(GrpcFailures.toStatus(cause));
+    }
+
+    /** Starts the work for a user. Responds when it completes, and then releases the memory of request and response. */
+    static <T> void answerLater(
+            StreamObserver<T> observer,
+            RequestBreaker breaker,
+            MessageLite request,
+            String user,
+            Function<ResponseMemory, CompletableFuture<T>> work) {
+        ResponseMemory memory = new ResponseMemory(breaker.open(user));
+        try {
+            if (request.getSerializedSize() >= MIN_CHARGED_BYTES) {
+                // The engine passes scripts and texts of the request back to Java, as bytes and as strings.
+                memory.add(3L * request.getSerializedSize(), "<transport_request>");
+            }
+            Context call = Context.current();
+            var _ = CurrentUser.call(user, () -> work.apply(memory)).whenComplete((response, failure) -> {
+                try {
+                    if (failure != null) {
+                        fail(observer, failure);
+                    } else {
+                        observer.onNext(response);
+                        observer.onCompleted();
+                    }
+                } finally {
+                    release(memory, call);
+                }
+            });
+        } catch (Throwable e) {
+            memory.close();
+            fail(observer, e);
+        }
+    }
+
+    /**
+     * A response waits in network buffers until the coordinator reads it. gRPC cancels the context of the call when it
+     * is sent.
+     */
+    private static void release(ResponseMemory memory, Context call) {
+        if (memory.bytes() < MIN_WAITING_BYTES) {
+            memory.close();
+        } else {
+            call.addListener(_ -> memory.close(), Runnable::run);
+        }
+    }
+
+    /** Responds when the results of all shards are complete. */
+    static void answerShards(
+            StreamObserver<NodeResponse> observer,
+            RequestBreaker breaker,
+            MessageLite request,
+            String user,
+            Function<ResponseMemory, List<CompletableFuture<ShardResult>>> work) {
+        answerLater(observer, breaker, request, user, memory -> {
+            List<CompletableFuture<ShardResult>> shards = work.apply(memory);
+            return CompletableFuture.allOf(shards.toArray(CompletableFuture<?>[]::new))
+                    .thenApply(all -> NodeResponse.newBuilder()
+                            .addAllResults(
+                                    shards.stream().map(CompletableFuture::join).toList())
+                            .build());
+        });
+    }
+
+    /** Is set when the caller of the current call goes away. */
+    static Cancellation cancellation() {
+        Cancellation cancellation = new Cancellation();
+        Context.current().addListener(context -> cancellation.cancel(), Runnable::run);
+        return cancellation;
+    }
+
+    /** Does the work for all items in parallel. The results are in the order of the items. */
+    static <S, R> List<R> each(List<S> items, Executor executor, Function<S, R> work) {
+        List<CompletableFuture<R>> results = new ArrayList<>(items.size());
+        Trace trace = Trace.current();
+        Executor traced = task -> executor.execute(() -> trace.run(task));
+        items.forEach(item -> results.add(CompletableFuture.supplyAsync(() -> work.apply(item), traced)));
+        return results.stream().map(CompletableFuture::join).toList();
+    }
+}

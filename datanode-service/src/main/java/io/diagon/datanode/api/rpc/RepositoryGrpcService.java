@@ -1,0 +1,81 @@
+package io.diagon.datanode.api.rpc;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.datanode.storage.repository.BlobRepository;
+import io.diagon.datanode.storage.repository.BlobUsage;
+import io.diagon.datanode.storage.repository.FileCache;
+import io.diagon.datanode.storage.repository.Repositories;
+import io.diagon.datanode.storage.repository.UploadedIndices;
+import io.diagon.protocol.cluster.DanglingIndicesResponse;
+import io.diagon.protocol.repository.IntegrityResponse;
+import io.diagon.protocol.repository.OwnerResponse;
+import io.diagon.protocol.repository.ReadMetadataRequest;
+import io.diagon.protocol.repository.RepositoryServiceGrpc;
+import io.diagon.protocol.repository.SnapshotList;
+import io.diagon.protocol.repository.SnapshotMetadata;
+import io.diagon.protocol.repository.VerifyRequest;
+import io.diagon.protocol.repository.VerifyResponse;
+import io.diagon.protocol.snapshot.Repository;
+import io.grpc.stub.StreamObserver;
+import java.util.function.Supplier;
+
+/** Reads repositories for coordinators. Calls block on virtual threads. */
+public final class RepositoryGrpcService extends RepositoryServiceGrpc.RepositoryServiceImplBase {
+    private final Repositories repositories;
+    private final FileCache cache;
+    private final Supplier<ClusterState> state;
+
+    public RepositoryGrpcService(Repositories repositories, FileCache cache, Supplier<ClusterState> state) {
+        this.cache = cache;
+        this.state = state;
+        this.repositories = repositories;
+    }
+
+    @Override
+    public void verify(VerifyRequest request, StreamObserver<VerifyResponse> observer) {
+        Calls.answer(observer, () -> {
+            BlobRepository repository = repositories.get(request.getRepository());
+            String token = request.getToken();
+            if (token.isEmpty()) {
+                token = repository.beginVerification();
+            } else if (request.getDelete()) {
+                repository.endVerification(token);
+            } else {
+                repository.verify(token);
+            }
+            return VerifyResponse.newBuilder().setToken(token).build();
+        });
+    }
+
+    @Override
+    public void verifyIntegrity(Repository request, StreamObserver<IntegrityResponse> observer) {
+        Calls.answer(
+                observer,
+                () -> cache.withTemporaryDirectory(
+                        directory -> BlobUsage.verify(repositories.get(request), directory)));
+    }
+
+    @Override
+    public void getOwner(Repository request, StreamObserver<OwnerResponse> observer) {
+        Calls.answer(observer, () -> repositories.get(request).ownership().describe());
+    }
+
+    @Override
+    public void listSnapshots(Repository request, StreamObserver<SnapshotList> observer) {
+        Calls.answer(
+                observer,
+                () -> SnapshotList.newBuilder()
+                        .addAllSnapshots(repositories.get(request).list())
+                        .build());
+    }
+
+    @Override
+    public void readMetadata(ReadMetadataRequest request, StreamObserver<SnapshotMetadata> observer) {
+        Calls.answer(observer, () -> repositories.get(request.getRepository()).metadata(request.getSnapshotUuid()));
+    }
+
+    @Override
+    public void listUploadedIndices(Repository request, StreamObserver<DanglingIndicesResponse> observer) {
+        Calls.answer(observer, () -> UploadedIndices.list(repositories.get(request), state.get()));
+    }
+}

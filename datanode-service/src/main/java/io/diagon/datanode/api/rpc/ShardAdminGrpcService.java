@@ -1,0 +1,271 @@
+package io.diagon.datanode.api.rpc;
+
+import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.api.metrics.NodeStatistics;
+import io.diagon.datanode.api.metrics.ShardStatistics;
+import io.diagon.datanode.api.search.RequestCache;
+import io.diagon.datanode.base.admission.ThreadPools;
+import io.diagon.datanode.base.admission.WorkerPool;
+import io.diagon.datanode.lifecycle.replication.PrimaryGroup;
+import io.diagon.datanode.lifecycle.replication.PrimaryGroups;
+import io.diagon.datanode.storage.shard.EngineProvider;
+import io.diagon.datanode.storage.shard.IndexShard;
+import io.diagon.datanode.storage.shard.ShardRegistry;
+import io.diagon.datanode.storage.shard.ShardSettings;
+import io.diagon.engine.NativeTexts;
+import io.diagon.error.GrpcFailures;
+import io.diagon.metrics.HotThreads;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.shard.AnalyzeResponse;
+import io.diagon.protocol.shard.AwaitMappingsRequest;
+import io.diagon.protocol.shard.CheckDefinitionRequest;
+import io.diagon.protocol.shard.CheckDefinitionResponse;
+import io.diagon.protocol.shard.ForceMergeRequest;
+import io.diagon.protocol.shard.NodeAnalyzeRequest;
+import io.diagon.protocol.shard.NodeSamples;
+import io.diagon.protocol.shard.NodeSamplesRequest;
+import io.diagon.protocol.shard.NodeStats;
+import io.diagon.protocol.shard.NodeStatsRequest;
+import io.diagon.protocol.shard.ShardAdminServiceGrpc;
+import io.diagon.protocol.shard.ShardsRequest;
+import io.diagon.protocol.shard.ShardsResponse;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Administrative requests, such as refresh, flush, force merge and statistics. Each shard waits for other nodes on a
+ * virtual thread. It takes a thread of a pool only to call the engine, which would pin a carrier.
+ */
+public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdminServiceImplBase {
+    private static final long COPIES_TIMEOUT_MILLIS = 60_000;
+    private static final Duration MAPPING_TIMEOUT = Duration.ofSeconds(25);
+
+    private final ShardRegistry shards;
+    private final PrimaryGroups groups;
+    private final EngineProvider engines;
+    private final RequestCache cache;
+    /** Evicts the remote pages of a shard. */
+    private final Consumer<IndexShard> fileCache;
+
+    private final ShardStatistics shardStatistics;
+    private final NodeStatistics nodeStatistics;
+    private final ThreadPools pools;
+
+    public ShardAdminGrpcService(
+            ShardRegistry shards,
+            PrimaryGroups groups,
+            EngineProvider engines,
+            RequestCache cache,
+            Consumer<IndexShard> fileCache,
+            ShardStatistics shardStatistics,
+            NodeStatistics nodeStatistics,
+            ThreadPools pools) {
+        this.shards = shards;
+        this.groups = groups;
+        this.engines = engines;
+        this.cache = cache;
+        this.fileCache = fileCache;
+        this.shardStatistics = shardStatistics;
+        this.nodeStatistics = nodeStatistics;
+        this.pools = pools;
+    }
+
+    @Override
+    public void refresh(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
+        Calls.answer(observer, () -> {
+            ShardsResponse.Builder response = each(request.getShardsList(), this::refresh).toBuilder();
+            response.getShardsBuilderList()
+                    .forEach(result -> Optional.ofNullable(shards.find(ShardKey.of(result.getShard())))
+                            .map(groups::find)
+                            .ifPresent(group -> result.addAllInSync(group.inSyncIds())));
+            return response.build();
+        });
+    }
+
+    private void refresh(IndexShard shard) {
+        shard.replicaView().catchUp();
+        pools.admin().run(shard.maintenance()::refresh);
+        awaitCopies(shard);
+    }
+
+    /**
+     * A primary waits until its in-sync copies have its view. The coordinator may not know yet that one of them has
+     * started.
+     */
+    private void awaitCopies(IndexShard shard) {
+        PrimaryGroup group = groups.find(shard);
+        if (group != null) {
+            group.views().awaitCopies(COPIES_TIMEOUT_MILLIS);
+        }
+    }
+
+    @Override
+    public void flush(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
+        Calls.answer(
+                observer,
+                () -> each(request.getShardsList(), shard -> {
+                    shard.replicaView().catchUp();
+                    pools.flush().run(shard.maintenance()::flush);
+                }));
+    }
+
+    @Override
+    public void forceMerge(ForceMergeRequest request, StreamObserver<ShardsResponse> observer) {
+        Calls.answer(
+                observer,
+                () -> each(request.getShardsList(), shard -> {
+                    if (shard.assignment().primary()) {
+                        pools.forceMerge().run(() -> forceMerge(shard, request));
+                        awaitCopies(shard);
+                    }
+                }));
+    }
+
+    private void forceMerge(IndexShard shard, ForceMergeRequest request) {
+        groups.of(shard, COPIES_TIMEOUT_MILLIS).idle().wake();
+        shard.maintenance().forceMerge(request.getMaxNumSegments(), request.getOnlyExpungeDeletes());
+    }
+
+    @Override
+    public void clearCache(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
+        Calls.answer(observer, () -> each(request, pools.admin(), cache::clear));
+    }
+
+    @Override
+    public void clearFileCache(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
+        Calls.answer(observer, () -> each(request, pools.flush(), fileCache));
+    }
+
+    @Override
+    public void warmUpVectors(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
+        Calls.answer(
+                observer,
+                () -> each(request, pools.warmer(), shard -> shard.engine().cacheVectors(true)));
+    }
+
+    @Override
+    public void evictVectors(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
+        Calls.answer(
+                observer,
+                () -> each(request, pools.warmer(), shard -> shard.engine().cacheVectors(false)));
+    }
+
+    @Override
+    public void reloadAnalyzers(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
+        Map<String, List<String>> byIndex = new ConcurrentHashMap<>();
+        Calls.answer(observer, () -> {
+            ShardsResponse.Builder response = eachId(request.getShardsList(), id -> {
+                        IndexShard shard = shards.get(id); // a recovering copy has read the files too
+                        byIndex.computeIfAbsent(
+                                shard.id().getIndexName(),
+                                index -> pools.analyze().call(() -> NativeTexts.LIBRARY.reload(index)));
+                        cache.clear(shard);
+                    })
+                    .toBuilder();
+            response.getShardsBuilderList()
+                    .forEach(result -> result.addAllReloadedAnalyzers(
+                            byIndex.getOrDefault(result.getShard().getIndexName(), List.of())));
+            return response.build();
+        });
+    }
+
+    @Override
+    public void awaitMappings(AwaitMappingsRequest request, StreamObserver<ShardsResponse> observer) {
+        Calls.answer(
+                observer,
+                () -> each(
+                        request.getShardsList(),
+                        shard -> shard.awaitMapping(
+                                request.getVersionsOrThrow(shard.id().getIndexUuid()), MAPPING_TIMEOUT)));
+    }
+
+    @Override
+    public void analyze(NodeAnalyzeRequest request, StreamObserver<AnalyzeResponse> observer) {
+        Calls.answer(
+                observer,
+                () -> pools.analyze()
+                        .call(() -> request.hasShard()
+                                ? shards.get(request.getShard()).engine().analyze(request.getRequest())
+                                : engines.analyze(request.getRequest())));
+    }
+
+    @Override
+    public void checkDefinition(CheckDefinitionRequest request, StreamObserver<CheckDefinitionResponse> observer) {
+        Calls.answer(
+                observer,
+                () -> pools.analyze().call(() -> {
+                    ShardSettings.check(request, engines);
+                    return CheckDefinitionResponse.getDefaultInstance();
+                }));
+    }
+
+    @Override
+    public void stats(NodeStatsRequest request, StreamObserver<NodeStats> observer) {
+        Calls.answer(observer, () -> {
+            NodeStats.Builder stats = NodeStats.newBuilder();
+            if (request.hasHotThreads()) {
+                return stats.setHotThreads(HotThreads.describe(request.getHotThreads()))
+                        .build();
+            }
+            Collection<IndexShard> asked = asked(request);
+            stats.addAllShards(request.getRecent() ? shardStatistics.recent(asked) : shardStatistics.now(asked));
+            if (request.getWithNode()) {
+                stats.setHost(nodeStatistics.host()).addAllCorruptionMarkers(nodeStatistics.corruptionMarkers());
+                nodeStatistics.uncleanShutdown().ifPresent(stats::setUncleanShutdown);
+            }
+            if (request.getWithRecoveries()) {
+                asked.forEach(shard -> stats.addRecoveries(shard.recovery().describe()));
+            }
+            return stats.build();
+        });
+    }
+
+    @Override
+    public void samples(NodeSamplesRequest request, StreamObserver<NodeSamples> observer) {
+        Calls.answer(
+                observer,
+                () -> NodeSamples.newBuilder()
+                        .addAllSamples(nodeStatistics.samplesAfter(request.getAfterMillis()))
+                        .build());
+    }
+
+    private Collection<IndexShard> asked(NodeStatsRequest request) {
+        if (request.getShardsCount() == 0) {
+            return shards.all();
+        }
+        return request.getShardsList().stream()
+                .map(id -> shards.find(ShardKey.of(id)))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private ShardsResponse each(ShardsRequest request, WorkerPool pool, Consumer<IndexShard> work) {
+        return each(request.getShardsList(), shard -> pool.run(() -> work.accept(shard)));
+    }
+
+    private ShardsResponse each(List<ShardId> ids, Consumer<IndexShard> work) {
+        return eachId(ids, id -> work.accept(shards.awaitStarted(id, 1_000)));
+    }
+
+    private ShardsResponse eachId(List<ShardId> ids, Consumer<ShardId> work) {
+        return ShardsResponse.newBuilder()
+                .addAllShards(Calls.each(ids, Thread::startVirtualThread, id -> {
+                    ShardsResponse.ShardResult.Builder result =
+                            ShardsResponse.ShardResult.newBuilder().setShard(id);
+                    try {
+                        work.accept(id);
+                    } catch (Throwable e) {
+                        result.setFailure(GrpcFailures.toFailure(e));
+                    }
+                    return result.build();
+                }))
+                .build();
+    }
+}

@@ -1,0 +1,73 @@
+package io.diagon.datanode.api.rpc;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.datanode.api.write.PrimaryWriter;
+import io.diagon.datanode.api.write.ShardReader;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.protocol.node.NodeBulkRequest;
+import io.diagon.protocol.node.NodeBulkResponse;
+import io.diagon.protocol.node.NodeGetRequest;
+import io.diagon.protocol.node.NodeResponse;
+import io.diagon.protocol.node.ShardWriteServiceGrpc;
+import io.grpc.Context;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** Bulk and get requests from coordinators. */
+public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWriteServiceImplBase {
+    private final PrimaryWriter writer;
+    private final ShardReader reader;
+    private final Executor executor;
+    private final RequestBreaker breaker;
+    private final Supplier<ClusterState> state;
+
+    /** @param executor of virtual threads, one for each shard of a request */
+    public ShardWriteGrpcService(
+            PrimaryWriter writer,
+            ShardReader reader,
+            Executor executor,
+            RequestBreaker breaker,
+            Supplier<ClusterState> state) {
+        this.state = state;
+        this.breaker = breaker;
+        this.writer = writer;
+        this.reader = reader;
+        this.executor = executor;
+    }
+
+    @Override
+    public void bulk(NodeBulkRequest request, StreamObserver<NodeBulkResponse> observer) {
+        Context call = Context.current();
+        Calls.answer(observer, () -> {
+            NodeBulkResponse.Builder response = NodeBulkResponse.newBuilder()
+                    .addAllShards(Calls.each(
+                            request.getShardsList(),
+                            executor,
+                            bulk -> CurrentUser.call(
+                                    request.getUser(),
+                                    () -> writer.write(
+                                            bulk,
+                                            request.getRefresh(),
+                                            request.getTimeoutMillis(),
+                                            call::isCancelled))));
+            ClusterState known = state.get();
+            return response.setStateTerm(known.term())
+                    .setStateVersion(known.version())
+                    .build();
+        });
+    }
+
+    @Override
+    public void get(NodeGetRequest request, StreamObserver<NodeResponse> observer) {
+        Calls.answerShards(
+                observer,
+                breaker,
+                request,
+                request.getUser(),
+                memory -> request.getShardsList().stream()
+                        .map(get -> reader.get(get, memory))
+                        .toList());
+    }
+}

@@ -1,0 +1,166 @@
+package io.diagon.datanode.api.search;
+
+import com.google.protobuf.ByteString;
+import io.diagon.datanode.base.admission.ResponseMemory;
+import io.diagon.datanode.base.admission.ScriptPool;
+import io.diagon.datanode.base.admission.ShortTasks;
+import io.diagon.datanode.base.admission.WorkerPool;
+import io.diagon.datanode.storage.shard.IndexShard;
+import io.diagon.datanode.storage.shard.ShardMaintenance;
+import io.diagon.datanode.storage.shard.ShardObserver;
+import io.diagon.datanode.storage.shard.ShardRegistry;
+import io.diagon.datanode.storage.shard.SlowLog;
+import io.diagon.error.Attempt;
+import io.diagon.error.Attempt.Threads;
+import io.diagon.error.GrpcFailures;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.node.NodeFetchRequest;
+import io.diagon.protocol.node.NodeFetchRequest.ShardFetch;
+import io.diagon.protocol.node.NodeStatisticsRequest;
+import io.diagon.protocol.node.ShardResult;
+import io.diagon.protocol.node.ShardTarget;
+import io.diagon.script.sandbox.Sandbox;
+import io.diagon.tracing.Trace;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Loads the documents of the top hits from the reader that found them. Also collects the term statistics that a search
+ * may need first.
+ */
+public final class FetchPhase {
+    private final ShardRegistry shards;
+    private final WorkerPool pool;
+    private final ScriptPool scripts;
+    private final ShortTasks shortTasks;
+    private final OpenReaders readers;
+    private final ShardObserver observer;
+
+    public FetchPhase(
+            ShardRegistry shards,
+            WorkerPool pool,
+            ScriptPool scripts,
+            ShortTasks shortTasks,
+            OpenReaders readers,
+            ShardObserver observer) {
+        this.shards = shards;
+        this.pool = pool;
+        this.scripts = scripts;
+        this.shortTasks = shortTasks;
+        this.readers = readers;
+        this.observer = observer;
+    }
+
+    /** Shards whose turn comes when the portion is full return no documents. */
+    public List<CompletableFuture<ShardResult>> fetch(NodeFetchRequest request, ResponseMemory memory) {
+        BooleanSupplier isOverdue = Sandbox.after(Duration.ofMillis(request.getScriptMillis()));
+        Trace trace = Trace.current();
+        int shape = request.getFetchSpec().hashCode();
+        return request.getShardsList().stream()
+                .map(fetch -> {
+                    long kind = ShortTasks.kind(shape, Integer.highestOneBit(fetch.getDocsCount()));
+                    boolean isShort = shortTasks.areShort(kind, request.getShardsCount());
+                    Function<IndexShard, ByteString> work = shard -> {
+                        if (memory.portionIsFull()) {
+                            return ByteString.EMPTY;
+                        }
+                        long start = System.nanoTime();
+                        ByteString documents = fetch(shard, fetch, request.getFetchSpec(), memory, trace);
+                        shortTasks.record(kind, System.nanoTime() - start);
+                        return documents;
+                    };
+                    ShardTarget target = fetch.getTarget();
+                    Supplier<ByteString> plain = () -> read(target, work);
+                    Supplier<ByteString> scripted =
+                            () -> read(target, shard -> scripts.host(shard.id(), isOverdue, () -> work.apply(shard)));
+                    CompletableFuture<Attempt<ByteString>> first = run(
+                            Runnable::run,
+                            () -> isShort
+                                    ? shortTasks.tryOnEventLoop(kind, plain)
+                                    : new Attempt.Again<>(Threads.WORKERS));
+                    return answer(
+                            target,
+                            first.thenCompose(last -> last.needs(Threads.WORKERS)
+                                            ? run(threads(target), () -> Attempt.of(plain))
+                                            : first)
+                                    .thenCompose(last -> last.needs(Threads.SCRIPTS)
+                                            ? run(scripts.threads()::execute, scripted)
+                                            : CompletableFuture.completedFuture(last.get())));
+                })
+                .toList();
+    }
+
+    private Executor threads(ShardTarget target) {
+        return pool.orRemote(readers.mayWait(target, shards))::execute;
+    }
+
+    private ByteString read(ShardTarget target, Function<IndexShard, ByteString> work) {
+        IndexShard shard = readers.shard(target, shards);
+        try {
+            return work.apply(shard);
+        } catch (SearchException e) {
+            ShardMaintenance.failIfFatal(shard, e);
+            throw e;
+        }
+    }
+
+    public List<CompletableFuture<ShardResult>> statistics(NodeStatisticsRequest request) {
+        return request.getTargetsList().stream()
+                .map(target -> answer(
+                        target,
+                        run(
+                                threads(target),
+                                () -> read(target, shard -> {
+                                    try (ReaderLeases.Lease lease = readers.use(shard, target.getReaderId(), 0)) {
+                                        return lease.searcher().statistics(request.getShardSearchRequest());
+                                    }
+                                }))))
+                .toList();
+    }
+
+    private ByteString fetch(IndexShard shard, ShardFetch fetch, ByteString spec, ResponseMemory memory, Trace trace) {
+        long start = System.nanoTime();
+        shard.counters().fetch.begin(1);
+        try (ReaderLeases.Lease lease =
+                readers.existing(shard, fetch.getTarget().getReaderId(), fetch.getReaderGeneration())) {
+            int[] docs =
+                    fetch.getDocsList().stream().mapToInt(Integer::intValue).toArray();
+            ByteString documents = lease.searcher().fetch(spec, docs);
+            memory.addDocuments(documents.size());
+            return documents;
+        } finally {
+            long took = System.nanoTime() - start;
+            shard.counters().fetch.end(1);
+            shard.counters().fetch.record(took);
+            trace.child("shard fetch", shard.id(), start)
+                    .tag("diagon.documents", fetch.getDocsCount())
+                    .end();
+            SlowLog.onFetch(shard, trace, took, fetch.getDocsCount());
+            observer.fetched(took);
+        }
+    }
+
+    private static <T> CompletableFuture<T> run(Executor threads, Supplier<T> work) {
+        try {
+            return CompletableFuture.supplyAsync(work, threads);
+        } catch (SearchException refused) {
+            return CompletableFuture.failedFuture(refused);
+        }
+    }
+
+    /** The result never fails. */
+    private static CompletableFuture<ShardResult> answer(ShardTarget target, CompletableFuture<ByteString> work) {
+        return work.handle((response, failure) -> {
+            ShardResult.Builder result = ShardResult.newBuilder().setOrdinal(target.getOrdinal());
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            return (cause == null ? result.setResponse(response) : result.setFailure(GrpcFailures.toFailure(cause)))
+                    .build();
+        });
+    }
+}

@@ -1,0 +1,214 @@
+package io.diagon.datanode.api.search;
+
+import com.google.protobuf.ByteString;
+import io.diagon.datanode.storage.shard.IndexShard;
+import io.diagon.datanode.storage.shard.ShardCounters;
+import io.diagon.datanode.storage.shard.ShardRegistry;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.node.ListReadersResponse;
+import io.diagon.protocol.node.OpenReadersRequest;
+import io.diagon.protocol.node.ShardTarget;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * The readers of scrolls and points in time. A reader ends when it has not been used for its keep-alive time, or with
+ * its index. It outlives the copy that has opened it: it keeps its segments mapped, also after their files are deleted.
+ * So a copy may move, reopen or make room for another one. Thread-safe.
+ */
+public final class OpenReaders {
+    private final ReaderLeases leases;
+    private final Predicate<String> indexExists;
+    private final int limit;
+    private final LongSupplier nanoTime;
+    private final Map<String, OpenReader> readers = new ConcurrentHashMap<>();
+
+    /** @param indexExists takes the UUID of an index */
+    public OpenReaders(ReaderLeases leases, Predicate<String> indexExists, int limit, LongSupplier nanoTime) {
+        this.indexExists = indexExists;
+        this.leases = leases;
+        this.limit = limit;
+        this.nanoTime = nanoTime;
+    }
+
+    private static final class OpenReader {
+        private final IndexShard shard;
+        private final ReaderLeases.Lease lease;
+        private final boolean mayWait;
+        private final int ordinal;
+        private final ByteString pointInTime;
+        private volatile ByteString scrollPosition = ByteString.EMPTY;
+        private final long opened;
+        private long keepAliveNanos;
+        private long expiry;
+
+        OpenReader(
+                IndexShard shard,
+                ReaderLeases.Lease lease,
+                int ordinal,
+                ByteString pointInTime,
+                long keepAliveNanos,
+                long now) {
+            this.shard = shard;
+            this.lease = lease;
+            this.mayWait = shard.remote().mayWait();
+            this.ordinal = ordinal;
+            this.pointInTime = pointInTime;
+            this.keepAliveNanos = keepAliveNanos;
+            this.opened = now;
+            this.expiry = now + keepAliveNanos;
+        }
+
+        synchronized void touch(long newKeepAliveNanos, long now) {
+            keepAliveNanos = Math.max(keepAliveNanos, newKeepAliveNanos);
+            expiry = now + keepAliveNanos;
+        }
+
+        synchronized ListReadersResponse.Reader describe(String id) {
+            return ListReadersResponse.Reader.newBuilder()
+                    .setReaderId(id)
+                    .setShard(shard.id())
+                    .setOrdinal(ordinal)
+                    .setKeepAliveMillis(keepAliveNanos / 1_000_000L)
+                    .setPointInTime(pointInTime)
+                    .build();
+        }
+
+        synchronized boolean expired(long now) {
+            return expiry - now <= 0;
+        }
+    }
+
+    /**
+     * Opens a reader of what is searchable now. Returns its id.
+     *
+     * @param ordinal of the shard in the request
+     */
+    public String open(IndexShard shard, int ordinal, OpenReadersRequest request) {
+        if (readers.size() >= limit) {
+            throw new SearchException(
+                    ErrorCode.REJECTED_EXECUTION,
+                    "trying to create too many open readers (scrolls and points in time), "
+                            + "must be less than or equal to [" + limit + "]");
+        }
+        String id = UUID.randomUUID().toString();
+        readers.put(
+                id,
+                new OpenReader(
+                        shard,
+                        leases.current(shard),
+                        ordinal,
+                        request.getPointInTime(),
+                        Math.max(1, request.getKeepAliveMillis()) * 1_000_000L,
+                        nanoTime.getAsLong()));
+        counter(shard, request.getPointInTime()).begin(1);
+        return id;
+    }
+
+    private static ShardCounters.Operation counter(IndexShard shard, ByteString pointInTime) {
+        return pointInTime.isEmpty() ? shard.counters().scroll : shard.counters().pointInTime;
+    }
+
+    /** The copy that has opened the reader of the target, which may be closed; without a reader, the present copy. */
+    IndexShard shard(ShardTarget target, ShardRegistry shards) {
+        return target.getReaderId().isEmpty() ? shards.get(target.getShard()) : get(target.getReaderId()).shard;
+    }
+
+    /** Whether a read may wait for a repository. A reader keeps the remote segments that its copy no longer has. */
+    boolean mayWait(ShardTarget target, ShardRegistry shards) {
+        OpenReader reader = readers.get(target.getReaderId());
+        return reader == null ? shards.mayWait(target.getShard()) : reader.mayWait;
+    }
+
+    /** The reader with the id; without an id, the reader of what is searchable now. */
+    ReaderLeases.Lease use(IndexShard shard, String id, long keepAliveMillis) {
+        return id.isEmpty() ? leases.current(shard) : use(id, keepAliveMillis);
+    }
+
+    /** The reader that has returned hits. */
+    ReaderLeases.Lease existing(IndexShard shard, String id, long generation) {
+        return id.isEmpty() ? leases.existing(shard, generation) : use(id, 0);
+    }
+
+    private OpenReader get(String id) {
+        OpenReader reader = readers.get(id);
+        if (reader == null || !hasIndex(reader)) {
+            throw SearchException.noSearchContext(id);
+        }
+        return reader;
+    }
+
+    private boolean hasIndex(OpenReader reader) {
+        return indexExists.test(reader.shard.id().getIndexUuid());
+    }
+
+    /** Where the next page of a scroll starts. Only its first reader knows this. */
+    public ByteString scrollPosition(String id) {
+        return get(id).scrollPosition;
+    }
+
+    public void setScrollPosition(String id, ByteString position) {
+        get(id).scrollPosition = position;
+    }
+
+    /** Uses a reader, and restarts its keep-alive time, which never becomes shorter. */
+    public ReaderLeases.Lease use(String id, long keepAliveMillis) {
+        OpenReader reader = get(id);
+        reader.touch(keepAliveMillis * 1_000_000L, nanoTime.getAsLong());
+        return reader.lease.retain();
+    }
+
+    /** Closes the readers. Returns the ids of those that were open. */
+    public List<String> close(Iterable<String> ids) {
+        List<String> closed = new ArrayList<>();
+        for (String id : ids) {
+            OpenReader reader = readers.remove(id);
+            if (reader != null) {
+                reader.lease.close();
+                ShardCounters.Operation counter = counter(reader.shard, reader.pointInTime);
+                counter.end(1);
+                counter.record(nanoTime.getAsLong() - reader.opened);
+                closed.add(id);
+            }
+        }
+        return closed;
+    }
+
+    public List<String> closeScrolls() {
+        return close(readers.entrySet().stream()
+                .filter(entry -> entry.getValue().pointInTime.isEmpty())
+                .map(Map.Entry::getKey)
+                .toList());
+    }
+
+    public List<String> closeAll() {
+        return close(List.copyOf(readers.keySet()));
+    }
+
+    /** The readers of points in time. */
+    public List<ListReadersResponse.Reader> pointsInTime() {
+        return readers.entrySet().stream()
+                .filter(entry -> !entry.getValue().pointInTime.isEmpty())
+                .map(entry -> entry.getValue().describe(entry.getKey()))
+                .toList();
+    }
+
+    /** Closes expired readers and the readers of deleted indices. */
+    public void closeExpired() {
+        long now = nanoTime.getAsLong();
+        close(readers.entrySet().stream()
+                .filter(entry -> entry.getValue().expired(now) || !hasIndex(entry.getValue()))
+                .map(Map.Entry::getKey)
+                .toList());
+    }
+
+    public int size() {
+        return readers.size();
+    }
+}

@@ -1,0 +1,431 @@
+package io.diagon.datanode.api.search;
+
+import com.google.protobuf.ByteString;
+import io.diagon.backpressure.SearchBackpressure;
+import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.base.admission.ResponseMemory;
+import io.diagon.datanode.base.admission.ScriptPool;
+import io.diagon.datanode.base.admission.ShortTasks;
+import io.diagon.datanode.base.admission.WorkerPool;
+import io.diagon.datanode.storage.shard.IndexShard;
+import io.diagon.datanode.storage.shard.ShardCounters;
+import io.diagon.datanode.storage.shard.ShardMaintenance;
+import io.diagon.datanode.storage.shard.ShardObserver;
+import io.diagon.datanode.storage.shard.ShardRegistry;
+import io.diagon.datanode.storage.shard.SlowLog;
+import io.diagon.engine.Cancellation;
+import io.diagon.engine.SearchUsage;
+import io.diagon.error.Attempt;
+import io.diagon.error.Attempt.Threads;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.GrpcFailures;
+import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
+import io.diagon.protocol.node.NodeQueryRequest;
+import io.diagon.protocol.node.NodeResponse;
+import io.diagon.protocol.node.SearchStats;
+import io.diagon.protocol.node.ShardResult;
+import io.diagon.protocol.node.ShardTarget;
+import io.diagon.protocol.search.ShardSearchResponse;
+import io.diagon.settings.BackpressureSettings;
+import io.diagon.tracing.Trace;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches the shards of a request in parallel, in tasks of the search pool. Short searches run on the calling thread
+ * instead, those with scripts in the {@link ScriptPool}.
+ *
+ * <p>The file has over 400 lines because a query moves between these threads, and must be answered once.
+ */
+public final class QueryPhase {
+    private static final ByteString TIMED_OUT =
+            ShardSearchResponse.newBuilder().setTimedOut(true).build().toByteString();
+    /** A search that takes this long on the calling thread is stopped and starts again in the pool. */
+    private static final long CALLER_MILLIS = 10;
+
+    /**
+     * A request has at most this many tasks. More would spread its work better, but one request over many indices would
+     * fill the queue.
+     */
+    private static final int MAX_TASKS = 64;
+
+    private static final Attempt<ShardResult> IN_POOL = new Attempt.Again<>(Threads.WORKERS);
+
+    private final ShardRegistry shards;
+    private final WorkerPool pool;
+    private final ScriptPool scripts;
+    private final ShortTasks shortTasks;
+    private final OpenReaders readers;
+    private final RequestCache cache;
+    private final ShardObserver observer;
+    private final SearchBackpressure backpressure;
+    private final Set<RunningShardSearch> running = ConcurrentHashMap.newKeySet();
+
+    /** @param settings of the cluster */
+    public QueryPhase(
+            ShardRegistry shards,
+            WorkerPool pool,
+            ScriptPool scripts,
+            ShortTasks shortTasks,
+            OpenReaders readers,
+            RequestCache cache,
+            ShardObserver observer,
+            Supplier<Map<String, String>> settings) {
+        this.shards = shards;
+        this.pool = pool;
+        this.scripts = scripts;
+        this.shortTasks = shortTasks;
+        this.readers = readers;
+        this.cache = cache;
+        this.observer = observer;
+        this.backpressure = new SearchBackpressure(BackpressureSettings.SEARCH_SHARD_TASK, settings, () -> running);
+    }
+
+    /** Cancels expensive searches if the node is overloaded. Must be called every second. */
+    public void cancelExpensive() {
+        backpressure.run();
+    }
+
+    public SearchStats stats() {
+        return backpressure.stats();
+    }
+
+    /**
+     * Fails the queries that have timed out in the pool's queue. To call this periodically is cheaper than a timer task
+     * for each query, which wakes a thread for most of them.
+     */
+    public void failExpired() {
+        long now = System.nanoTime();
+        Consumer<Runnable> expire = task -> {
+            if (task instanceof Task queued && queued.queries.getFirst().shared.expired(now)) {
+                queued.queries.forEach(query -> query.answer(query::timedOut));
+            }
+        };
+        pool.forEachQueued(expire);
+        pool.orRemote(true).forEachQueued(expire);
+        scripts.threads().forEachQueued(expire);
+    }
+
+    /**
+     * Completes when every shard has answered, failed or timed out. Does not block: the thread of the last shard
+     * completes the response.
+     *
+     * @param arrivalNanos when the request arrived; its timeout begins here
+     * @param cancellation set when the caller has cancelled the request
+     * @param memory counts the response
+     */
+    public CompletableFuture<NodeResponse> query(
+            NodeQueryRequest request, long arrivalNanos, Cancellation cancellation, ResponseMemory memory) {
+        Shared shared = new Shared(
+                request,
+                arrivalNanos,
+                arrivalNanos + TimeUnit.MILLISECONDS.toNanos(request.getTimeoutMillis()),
+                cancellation,
+                memory,
+                request.hasRequestCache() ? request.getRequestCache() : cachedByDefault(request));
+        List<ShardQuery> queries = request.getTargetsList().stream()
+                .map(target -> new ShardQuery(target, shared))
+                .toList();
+        if (queries.size() > MAX_TASKS) {
+            queries.stream()
+                    .collect(Collectors.groupingBy(ShardQuery::threads))
+                    .forEach((threads, own) -> own.stream()
+                            .gather(Gatherers.windowFixed(Math.ceilDiv(own.size(), MAX_TASKS)))
+                            .forEach(part -> new Task(part).enqueue(threads)));
+        } else {
+            for (ShardQuery query : queries) {
+                if (!query.runIfShort(queries.size())) {
+                    query.enqueue();
+                }
+            }
+        }
+        CompletableFuture<Void> answered = CompletableFuture.allOf(
+                queries.stream().map(query -> query.result).toArray(CompletableFuture<?>[]::new));
+        return answered.thenApply(all -> {
+            NodeResponse.Builder response = NodeResponse.newBuilder().setQueueSize(pool.queued());
+            queries.forEach(query -> response.addResults(query.result.join()));
+            return response.build();
+        });
+    }
+
+    /** All targets share one request, so an index without a request cache disables it for the whole request. */
+    private boolean cachedByDefault(NodeQueryRequest request) {
+        return request.getTargetsList().stream().allMatch(target -> {
+            IndexShard shard = shards.find(ShardKey.of(target.getShard()));
+            return shard == null || shard.settings().requestCache();
+        });
+    }
+
+    /**
+     * What the queries of all shards of one request share.
+     *
+     * @param deadlineNanos by {@link System#nanoTime}, if there is a timeout
+     * @param cached whether the request cache is used
+     */
+    private record Shared(
+            NodeQueryRequest request,
+            long arrivalNanos,
+            long deadlineNanos,
+            Cancellation cancellation,
+            ResponseMemory memory,
+            boolean cached) {
+        boolean limited() {
+            return request.getTimeoutMillis() > 0;
+        }
+
+        boolean expired(long now) {
+            return limited() && now - deadlineNanos >= 0;
+        }
+
+        boolean endsScripts() {
+            long now = System.nanoTime();
+            return cancellation.cancelled()
+                    || expired(now)
+                    || now - arrivalNanos > TimeUnit.MILLISECONDS.toNanos(request.getScriptMillis());
+        }
+
+        /** The remaining time for the engine; 0: no limit. */
+        long limitMillis(long now) {
+            return limited() ? Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - now)) : 0;
+        }
+    }
+
+    /** Queries of one request that a thread runs one after the other. */
+    private record Task(List<ShardQuery> queries) implements Runnable {
+        void enqueue(WorkerPool threads) {
+            try {
+                CurrentUser.run(queries.getFirst().shared.request.getUser(), () -> threads.execute(this));
+            } catch (SearchException refused) {
+                queries.forEach(query -> query.answer(() -> query.failed(refused)));
+            }
+        }
+
+        @Override
+        public void run() {
+            queries.forEach(ShardQuery::run);
+        }
+    }
+
+    /** The query phase on one shard. It is answered once. */
+    private final class ShardQuery {
+        private final ShardTarget target;
+        private final Shared shared;
+        private final Trace trace;
+        private final AtomicBoolean claimed = new AtomicBoolean();
+        /** Never fails. */
+        private final CompletableFuture<ShardResult> result = new CompletableFuture<>();
+        /** Set while a thread of the pool searches. */
+        private volatile @Nullable RunningShardSearch search;
+
+        private volatile boolean hasScripts;
+
+        ShardQuery(ShardTarget target, Shared shared) {
+            this.target = target;
+            this.shared = shared;
+            this.trace = Trace.current().child("shard query", target.getShard(), shared.arrivalNanos);
+        }
+
+        void enqueue() {
+            new Task(List.of(this)).enqueue(hasScripts ? scripts.threads() : threads());
+        }
+
+        WorkerPool threads() {
+            return pool.orRemote(readers.mayWait(target, shards));
+        }
+
+        void run() {
+            RunningShardSearch started = new RunningShardSearch(shared.cancellation);
+            search = started;
+            running.add(started);
+            try {
+                attempt(() -> search(0));
+            } finally {
+                running.remove(started);
+                backpressure.onHeapUsed(started.heapBytes());
+            }
+        }
+
+        /**
+         * Searches on the calling thread if that is expected to be short.
+         *
+         * @param count searches that this thread runs one after the other
+         * @return false if the search has to run in the pool
+         */
+        boolean runIfShort(int count) {
+            if (shared.request.getShape() == 0) {
+                return false;
+            }
+            try {
+                Attempt<ShardResult> found = search(count);
+                if (found instanceof Attempt.Again) {
+                    hasScripts = found.needs(Threads.SCRIPTS);
+                    return false;
+                }
+                attempt(() -> found);
+            } catch (Throwable e) {
+                answer(() -> failed(e));
+            }
+            return true;
+        }
+
+        /** Completes the result with the first answer. Later answers are not computed. */
+        void answer(Supplier<ShardResult> answer) {
+            attempt(() -> new Attempt.Done<>(answer.get()));
+        }
+
+        private void attempt(Supplier<Attempt<ShardResult>> work) {
+            if (claimed.compareAndSet(false, true)) {
+                try {
+                    Attempt<ShardResult> attempt = work.get();
+                    if (!hasScripts && attempt.needs(Threads.SCRIPTS)) {
+                        hasScripts = true;
+                        claimed.set(false);
+                        enqueue();
+                        return;
+                    }
+                    result.complete(attempt.get());
+                } catch (Throwable e) {
+                    result.complete(hasScripts && shared.expired(System.nanoTime()) ? timedOut() : failed(e));
+                }
+                QuerySpans.end(trace, result.join());
+                backpressure.onCompleted();
+            }
+        }
+
+        /**
+         * @param onCaller searches that run one after the other on the event loop that received them; 0: this is a
+         *     thread of the pool
+         */
+        private Attempt<ShardResult> search(int onCaller) {
+            long started = System.nanoTime();
+            if (shared.cancellation.cancelled()) {
+                throw new SearchException(ErrorCode.TASK_CANCELLED, "task was cancelled");
+            }
+            if (shared.expired(started)) {
+                return new Attempt.Done<>(timedOut());
+            }
+            IndexShard shard = readers.shard(target, shards);
+            if (onCaller > 0 && target.getReaderId().isEmpty() && shard.remote().isSuspended()) {
+                return IN_POOL;
+            }
+            if (shared.request.getCanMatch()
+                    && target.getReaderId().isEmpty()
+                    && !shard.remote().mayMatch(shared.request.getShardSearchRequest())) {
+                return new Attempt.Done<>(result().setResponse(ByteString.EMPTY).build());
+            }
+            counter(shard).begin(1);
+            try (ReaderLeases.Lease lease =
+                    readers.use(shard, target.getReaderId(), shared.request.getKeepAliveMillis())) {
+                // The first search on a reader prepares data for all others, so it may take longer.
+                long kind = ShortTasks.kind(shared.request.getShape(), lease.generation());
+                if (onCaller > 0 && !shortTasks.areShort(kind, onCaller)) {
+                    return IN_POOL;
+                }
+                ShardResult.Builder answer = result().setReaderGeneration(lease.generation());
+                ByteString request = shared.request.getShardSearchRequest();
+                ByteString cached = cached(shard, lease);
+                if (cached != null) {
+                    count(shard, System.nanoTime() - started);
+                    trace.tag("diagon.request_cache", "hit");
+                    return new Attempt.Done<>(answer.setResponse(cached).build());
+                }
+                long limitMillis = shared.limitMillis(started);
+                if (onCaller > 0) {
+                    limitMillis = limitMillis == 0 ? CALLER_MILLIS : Math.min(limitMillis, CALLER_MILLIS);
+                }
+                long limit = limitMillis;
+                Supplier<ByteString> call = () -> searchEngine(lease, limit);
+                Attempt<ByteString> attempt = onCaller > 0 ? shortTasks.tryOnEventLoop(kind, call) : Attempt.of(call);
+                if (attempt instanceof Attempt.Again<ByteString>(Threads on)) {
+                    return new Attempt.Again<>(on);
+                }
+                ByteString response = attempt.get();
+                long took = System.nanoTime() - started;
+                shortTasks.record(kind, took);
+                if (onCaller > 0 && took >= TimeUnit.MILLISECONDS.toNanos(CALLER_MILLIS)) {
+                    return IN_POOL; // the engine may have stopped before it had all hits
+                }
+                shared.memory.add(response.size(), "<query_results>");
+                if (shared.cached && !hasScripts) { // scripts may read the clock, and stored ones may change
+                    cache.put(shard, lease.generation(), request, response);
+                } else {
+                    lease.keep();
+                }
+                count(shard, took);
+                observer.queried(started - shared.arrivalNanos, took);
+                SearchUsage usage = lease.searcher().lastUsage();
+                QuerySpans.add(trace, shared.arrivalNanos, started, usage);
+                return new Attempt.Done<>(answer.setResponse(response)
+                        .setTookNanos(took)
+                        .setCpuNanos(usage.cpuNanos())
+                        .setAllocatedBytes(usage.allocatedBytes())
+                        .build());
+            } catch (SearchException e) {
+                shard.counters().queryFailed.increment();
+                ShardMaintenance.failIfFatal(shard, e);
+                throw e;
+            } finally {
+                counter(shard).end(1);
+            }
+        }
+
+        private ShardCounters.Operation counter(IndexShard shard) {
+            return shared.request.getOnlySuggests() ? shard.counters().suggest : shard.counters().query;
+        }
+
+        private void count(IndexShard shard, long nanos) {
+            counter(shard).record(nanos);
+            SlowLog.onQuery(shard, trace, nanos, shared.request.getShardSearchRequest());
+            for (String group : shared.request.getStatsGroupsList()) {
+                shard.counters().queryOf(group).record(nanos);
+            }
+        }
+
+        private ByteString searchEngine(ReaderLeases.Lease lease, long limitMillis) {
+            Supplier<ByteString> call = () -> lease.searcher()
+                    .search(
+                            shared.request.getShardSearchRequest(),
+                            target.getOrdinal(),
+                            limitMillis,
+                            shared.cancellation);
+            return hasScripts ? scripts.host(target.getShard(), shared::endsScripts, call) : call.get();
+        }
+
+        private @Nullable ByteString cached(IndexShard shard, ReaderLeases.Lease lease) {
+            if (!shared.cached || hasScripts) {
+                return null;
+            }
+            ByteString cached = cache.get(shard, lease.generation(), shared.request.getShardSearchRequest());
+            (cached == null ? shard.counters().requestCacheMisses : shard.counters().requestCacheHits).increment();
+            observer.requestCacheUsed(cached != null);
+            return cached;
+        }
+
+        private ShardResult.Builder result() {
+            return ShardResult.newBuilder().setOrdinal(target.getOrdinal());
+        }
+
+        ShardResult timedOut() {
+            observer.queryTimedOut();
+            return result().setResponse(TIMED_OUT).build();
+        }
+
+        ShardResult failed(Throwable cause) {
+            RunningShardSearch started = search;
+            String reason = started == null ? null : started.cancelReason();
+            Throwable shown = reason == null ? cause : new SearchException(ErrorCode.TASK_CANCELLED, reason, cause);
+            return result().setFailure(GrpcFailures.toFailure(shown)).build();
+        }
+    }
+}

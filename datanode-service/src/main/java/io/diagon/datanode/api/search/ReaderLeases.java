@@ -1,0 +1,193 @@
+package io.diagon.datanode.api.search;
+
+import io.diagon.datanode.storage.shard.IndexShard;
+import io.diagon.engine.EngineSearcher;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * The readers of shards that are in use. A reader that returned hits stays open for their fetch phase. Thread-safe.
+ *
+ * <p>The generation that callers see has the generation of the engine in its lower half, and in its upper half a number
+ * that is drawn for each opening of the shard. So the hits of one opening are never fetched from another.
+ */
+public final class ReaderLeases {
+    private static final Duration KEEP = Duration.ofSeconds(30);
+    /** Limit for one shard: one reader a second for 30 seconds, and room for forced refreshes. */
+    private static final int MAX_GENERATIONS = 128;
+
+    private final LongSupplier nanoTime;
+    private final Map<IndexShard, ShardLeases> shards = new ConcurrentHashMap<>();
+
+    public ReaderLeases(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /** A reader with its number of users. {@link #close} ends one use. */
+    public final class Lease implements AutoCloseable {
+        private final ShardLeases owner;
+        private final long generation;
+        private final EngineSearcher searcher;
+        private int users;
+        private long keepUntil;
+
+        private Lease(ShardLeases owner, long generation, EngineSearcher searcher) {
+            this.owner = owner;
+            this.generation = generation;
+            this.searcher = searcher;
+            this.keepUntil = nanoTime.getAsLong();
+        }
+
+        public EngineSearcher searcher() {
+            return searcher;
+        }
+
+        public long generation() {
+            return generation;
+        }
+
+        /** Begins another use, also after the shard has closed. */
+        Lease retain() {
+            return owner.existing(generation);
+        }
+
+        /** Keeps the reader open for a fetch phase. */
+        void keep() {
+            synchronized (owner) {
+                keepUntil = nanoTime.getAsLong() + KEEP.toNanos();
+            }
+        }
+
+        @Override
+        public void close() {
+            owner.release(this);
+        }
+    }
+
+    /** The reader of what is searchable now. */
+    public Lease current(IndexShard shard) {
+        return leases(shard).current(shard);
+    }
+
+    /** The reader that answered before. */
+    public Lease existing(IndexShard shard, long generation) {
+        return leases(shard).existing(generation);
+    }
+
+    private ShardLeases leases(IndexShard shard) {
+        ShardLeases known = shards.get(shard);
+        if (known != null) {
+            return known;
+        }
+        ShardLeases made = shards.computeIfAbsent(shard, key -> new ShardLeases());
+        shard.onClose(() -> {
+            shards.remove(shard);
+            made.closeAll();
+        });
+        return made;
+    }
+
+    /** Closes readers that have no users and are not kept for a fetch phase any more. */
+    public void closeExpired() {
+        shards.values().forEach(ShardLeases::closeExpired);
+    }
+
+    /** Closes the readers that only wait for a fetch phase. A search that loses its reader runs again. */
+    public void closeUnused(IndexShard shard) {
+        leases(shard).closeUnused();
+    }
+
+    /** The number of open readers. */
+    public int size() {
+        return shards.values().stream().mapToInt(ShardLeases::size).sum();
+    }
+
+    private final class ShardLeases {
+        private final long opening = (long) RandomGenerator.getDefault().nextInt(1, Integer.MAX_VALUE) << 32;
+        private final Map<Long, Lease> byGeneration = new ConcurrentHashMap<>();
+        private boolean closed;
+
+        Lease current(IndexShard shard) {
+            shard.replicaView().requireSearchable();
+            EngineSearcher searcher = shard.engine().acquireSearcher();
+            long generation = opening | (searcher.generation() & 0xFFFF_FFFFL);
+            synchronized (this) {
+                Lease lease = byGeneration.get(generation);
+                if (lease == null) {
+                    lease = new Lease(this, generation, searcher);
+                    byGeneration.put(generation, lease);
+                } else {
+                    searcher.close();
+                }
+                lease.users++;
+                evictBeyondLimit();
+                return lease;
+            }
+        }
+
+        synchronized Lease existing(long generation) {
+            Lease lease = byGeneration.get(generation);
+            if (lease == null) {
+                throw new SearchException(
+                        ErrorCode.SEARCH_CONTEXT_MISSING, "no search context found for reader [" + generation + "]");
+            }
+            lease.users++;
+            return lease;
+        }
+
+        synchronized void release(Lease lease) {
+            assert lease.users > 0 : "a lease was closed twice";
+            lease.users--;
+            if (lease.users == 0 && (closed || lease.keepUntil - nanoTime.getAsLong() <= 0)) {
+                drop(lease);
+            }
+        }
+
+        synchronized void closeExpired() {
+            long now = nanoTime.getAsLong();
+            for (Lease lease : byGeneration.values()) {
+                if (lease.users == 0 && lease.keepUntil - now <= 0) {
+                    drop(lease);
+                }
+            }
+        }
+
+        synchronized void closeAll() {
+            closed = true;
+            closeUnused();
+        }
+
+        synchronized void closeUnused() {
+            for (Lease lease : byGeneration.values()) {
+                if (lease.users == 0) {
+                    drop(lease);
+                }
+            }
+        }
+
+        private void evictBeyondLimit() {
+            if (byGeneration.size() > MAX_GENERATIONS) {
+                byGeneration.values().stream()
+                        .filter(lease -> lease.users == 0)
+                        .min(Comparator.comparingLong(lease -> lease.keepUntil))
+                        .ifPresent(this::drop);
+            }
+        }
+
+        private void drop(Lease lease) {
+            assert Thread.holdsLock(this) && lease.users == 0;
+            byGeneration.remove(lease.generation);
+            lease.searcher.close();
+        }
+
+        int size() {
+            return byGeneration.size();
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.diagon.datanode.api.search;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import io.diagon.datanode.storage.shard.IndexShard;
+import io.diagon.datanode.storage.shard.ShardState;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.search.ShardSearchResponse;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches responses that depend only on the reader and the bytes of the request; the coordinator decides which do.
+ * Limited by bytes; the least used entries are evicted first.
+ */
+public final class RequestCache {
+    /** Memory of an entry beside its bytes: objects and hash table. */
+    private static final int ENTRY_OVERHEAD_BYTES = 200;
+
+    private record Entry(IndexShard shard, long generation, ByteString request) {}
+
+    private final Cache<Entry, ByteString> entries;
+    /** Those that may have entries. */
+    private final Set<IndexShard> shards = ConcurrentHashMap.newKeySet();
+
+    public RequestCache(long maxBytes) {
+        this.entries = Caffeine.newBuilder()
+                .maximumWeight(maxBytes)
+                .weigher((Entry entry, ByteString response) ->
+                        entry.request().size() + response.size() + ENTRY_OVERHEAD_BYTES)
+                .recordStats()
+                .build();
+    }
+
+    /** Entries beyond the new limit are evicted gradually. */
+    public void resize(long maxBytes) {
+        entries.policy().eviction().orElseThrow().setMaximum(maxBytes);
+    }
+
+    @Nullable
+    ByteString get(IndexShard shard, long generation, ByteString request) {
+        return entries.getIfPresent(new Entry(shard, generation, request));
+    }
+
+    /** Adds a response, unless it is incomplete because of a timeout. */
+    void put(IndexShard shard, long generation, ByteString request, ByteString response) {
+        if (!timedOut(response)) {
+            entries.put(new Entry(shard, generation, request), response);
+            shards.add(shard);
+        }
+    }
+
+    /** Reads only this flag, without parsing the aggregations. */
+    static boolean timedOut(ByteString response) {
+        try {
+            CodedInputStream input = response.newCodedInput();
+            for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+                if (WireFormat.getTagFieldNumber(tag) == ShardSearchResponse.TIMED_OUT_FIELD_NUMBER) {
+                    return input.readBool();
+                }
+                input.skipField(tag);
+            }
+            return false;
+        } catch (IOException e) {
+            throw new SearchException(ErrorCode.INTERNAL, "the engine's answer is malformed", e);
+        }
+    }
+
+    /** Removes the entries of the shard; null: all entries. */
+    public void clear(@Nullable IndexShard shard) {
+        if (shard == null) {
+            entries.invalidateAll();
+        } else {
+            entries.asMap().keySet().removeIf(entry -> entry.shard() == shard);
+        }
+    }
+
+    /** An entry keeps its shard with the mapping on the heap, and the limit does not count them. */
+    public void removeClosedShards() {
+        if (shards.removeIf(RequestCache::isClosed)) {
+            entries.asMap().keySet().removeIf(entry -> isClosed(entry.shard()));
+        }
+    }
+
+    private static boolean isClosed(IndexShard shard) {
+        return shard.state() == ShardState.CLOSED || shard.state() == ShardState.FAILED;
+    }
+
+    /** Bytes of all responses. */
+    public long bytes() {
+        return entries.policy()
+                .eviction()
+                .map(eviction -> eviction.weightedSize().orElse(0))
+                .orElse(0L);
+    }
+
+    /** Bytes of the responses by shard, without shards that have none. */
+    public Map<IndexShard, Long> bytesByShard() {
+        Map<IndexShard, Long> bytes = new HashMap<>();
+        entries.asMap()
+                .forEach((entry, answer) ->
+                        bytes.merge(entry.shard(), (long) answer.size() + ENTRY_OVERHEAD_BYTES, Long::sum));
+        return bytes;
+    }
+
+    public long evictions() {
+        return entries.stats().evictionCount();
+    }
+}

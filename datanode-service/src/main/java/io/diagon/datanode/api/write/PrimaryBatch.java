@@ -1,0 +1,397 @@
+package io.diagon.datanode.api.write;
+
+import com.google.protobuf.ByteString;
+import io.diagon.datanode.base.admission.WorkerPool;
+import io.diagon.datanode.base.format.FileFormat;
+import io.diagon.datanode.lifecycle.replication.PrimaryGroup;
+import io.diagon.datanode.storage.shard.DynamicMappingWriter;
+import io.diagon.datanode.storage.shard.IndexShard;
+import io.diagon.datanode.storage.shard.SlowLog;
+import io.diagon.engine.PreparedBatch;
+import io.diagon.engine.ShardEngine;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.write.GetRequest;
+import io.diagon.protocol.write.GetResponse;
+import io.diagon.protocol.write.Update;
+import io.diagon.protocol.write.WriteBatch;
+import io.diagon.protocol.write.WriteBatchResult;
+import io.diagon.protocol.write.WriteOperation;
+import io.diagon.protocol.write.WriteResult;
+import io.diagon.tracing.Trace;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the operations of one bulk request to the engine of a primary. They are split into runs, so that an update
+ * sees what earlier operations did to its document. The caller holds the write lock of the shard, so an update has no
+ * conflicts and is never retried.
+ *
+ * <p>Small updates can rewrite large documents. So {@link #run} ends after a part, which the caller replicates before
+ * it runs the next.
+ */
+final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
+    /**
+     * The sources that a part rewrites, and that one call of the engine reads. Larger parts save few syncs of the log.
+     */
+    private static final int PART_BYTES = 4 << 20;
+
+    /** For fewer operations, another call of the engine takes longer than their parsing. */
+    private static final int MIN_PREPARED = 8;
+
+    private static final String LABEL = "<update>";
+
+    private final IndexShard shard;
+    private final Trace trace = Trace.current();
+    private final ShardEngine engine;
+    private final WorkerPool pool;
+    private final DynamicMappingWriter writes;
+    private final UpdateTranslator updates;
+    private final List<WriteOperation> operations;
+    private final @Nullable WriteResult[] results;
+    private List<WriteOperation> applied = new ArrayList<>();
+    private final Runnable checkAllowed;
+    private final RequestBreaker breaker;
+    /** Pays for the sources in the results. */
+    private final MemoryAccount response;
+    /** Pays for the sources of the current part. */
+    private RequestMemory part;
+
+    private PreparedBatch prepared = PreparedBatch.NONE;
+    private int next;
+    private boolean begun;
+    /** Whether an engine call failed that may have applied some of its operations. */
+    private boolean broken;
+
+    PrimaryBatch(
+            IndexShard shard,
+            WorkerPool pool,
+            DynamicMappingWriter writes,
+            UpdateTranslator updates,
+            List<WriteOperation> operations,
+            RequestBreaker breaker,
+            MemoryAccount response,
+            Runnable checkAllowed) {
+        this.checkAllowed = checkAllowed;
+        this.breaker = breaker;
+        this.response = response;
+        this.part = breaker.open();
+        this.shard = shard;
+        this.engine = shard.engine();
+        this.pool = pool;
+        this.writes = writes;
+        this.updates = updates;
+        this.operations = operations;
+        this.results = new WriteResult[operations.size()];
+    }
+
+    /**
+     * Parses the documents. The caller does not hold the write lock yet, so that the batches of one shard use several
+     * cores.
+     */
+    void prepare() {
+        assert !shard.writeLock().isHeldByCurrentThread();
+        boolean usesLibrary = engine.needsPrepare();
+        if (usesLibrary || shard.remote().mayWait() || operations.size() >= MIN_PREPARED) {
+            prepared = pool.call(() -> engine.prepare(request(
+                    usesLibrary
+                            ? Stream.concat(operations.stream(), likelySources())
+                                    .toList()
+                            : operations)));
+        }
+    }
+
+    /**
+     * An updated document has the texts of its update and of its current source, unless a script or another write
+     * changes them.
+     */
+    private Stream<WriteOperation> likelySources() {
+        GetRequest updated = readRequest(0, operations.size()).build();
+        if (updated.getDocumentsCount() == 0) {
+            return Stream.empty();
+        }
+        Stream<ByteString> given = operations.stream()
+                .map(WriteOperation::getUpdate)
+                .flatMap(update -> Stream.of(update.getPartialDocument(), update.getUpsert()));
+        Stream<ByteString> current =
+                engine.get(updated).getDocumentsList().stream().map(GetResponse.Document::getSource);
+        return Stream.concat(given, current)
+                .filter(source -> !source.isEmpty())
+                .map(source -> WriteOperation.newBuilder().setSource(source).build());
+    }
+
+    /** The operations without the sources that the prepared batch has. */
+    private List<WriteOperation> withoutPrepared(List<Integer> positions, List<WriteOperation> batch) {
+        if (prepared.handle() == 0) {
+            return batch;
+        }
+        List<WriteOperation> sent = new ArrayList<>(batch);
+        for (int i = 0; i < sent.size(); i++) {
+            if (!isUpdate(operations.get(positions.get(i)))) {
+                sent.set(
+                        i,
+                        sent.get(i).toBuilder()
+                                .clearSource()
+                                .setPrepared(positions.get(i) + 1)
+                                .build());
+            }
+        }
+        return sent;
+    }
+
+    @Override
+    public void run() {
+        assert shard.writeLock().isHeldByCurrentThread();
+        applied = new ArrayList<>();
+        checkAllowed.run();
+        begun = true;
+        part.close();
+        part = breaker.open();
+        while (!isDone() && part.bytes() < 2 * PART_BYTES) {
+            next = run(next, endOfRun(next));
+        }
+    }
+
+    boolean isDone() {
+        return next == operations.size();
+    }
+
+    @Override
+    public void close() {
+        part.close();
+        prepared.close();
+    }
+
+    /** Whether any operation may have been applied. */
+    boolean begun() {
+        return begun;
+    }
+
+    /** One result for each operation, when the batch {@link #isDone}. */
+    @SuppressWarnings("NullAway") // every slot is filled by the run it lies in
+    List<WriteResult> results() {
+        return Arrays.asList(results);
+    }
+
+    @Override
+    public List<WriteOperation> applied() {
+        return applied;
+    }
+
+    @Override
+    public void requireAllApplied(long logged) {
+        long last = broken
+                ? engine.stats().getMaxSeqNo()
+                : applied.isEmpty() ? -1 : applied.getLast().getSeqNo();
+        if (last >= 0 && last != logged + applied.size()) {
+            throw new SearchException(
+                    ErrorCode.IO,
+                    "engine has operations that the log lacks, last in the engine [" + last + "], in the log ["
+                            + (logged + applied.size()) + "]");
+        }
+    }
+
+    private int endOfRun(int from) {
+        Set<String> ids = new HashSet<>();
+        int to = from;
+        while (to < operations.size()) {
+            WriteOperation operation = operations.get(to);
+            if (!ids.add(operation.getId()) && operation.getType() == WriteOperation.Type.UPDATE) {
+                return to;
+            }
+            to++;
+        }
+        return to;
+    }
+
+    /**
+     * Returns the position of the first operation that it has not applied, because its document was too much to read.
+     */
+    private int run(int from, int to) {
+        List<Integer> positions = new ArrayList<>(to - from);
+        List<WriteOperation> batch = new ArrayList<>(to - from);
+        Iterator<GetResponse.Document> documents;
+        try {
+            documents = read(from, to).iterator();
+        } catch (SearchException tooLarge) {
+            if (tooLarge.code() != ErrorCode.CIRCUIT_BREAKING) {
+                throw tooLarge;
+            }
+            results[from] = DynamicMappingWriter.failed(tooLarge.toFailure());
+            return from + 1;
+        }
+        int end = from;
+        for (; end < to; end++) {
+            WriteOperation operation = operations.get(end);
+            if (isUpdate(operation) && !documents.hasNext()) {
+                break;
+            }
+            WriteOperation translated = isUpdate(operation) ? translate(end, documents.next()) : operation;
+            if (translated != null) {
+                positions.add(end);
+                batch.add(translated);
+            }
+        }
+        if (!batch.isEmpty()) {
+            write(positions, batch);
+        }
+        return end;
+    }
+
+    private static boolean isUpdate(WriteOperation operation) {
+        return operation.getType() == WriteOperation.Type.UPDATE;
+    }
+
+    /** The documents of the first updates in the range; at least one if it begins with an update. */
+    private List<GetResponse.Document> read(int from, int to) {
+        GetRequest.Builder request = readRequest(from, to);
+        if (request.getDocumentsCount() == 0) {
+            return List.of();
+        }
+        GetResponse response = pool.call(() -> engine.get(request.build()));
+        if (response.getDocumentsCount() == 0 && isUpdate(operations.get(from))) {
+            part.add(2 * response.getNextSourceBytes(), LABEL);
+            request.setMaxSourceBytes(response.getNextSourceBytes());
+            response = pool.call(() -> engine.get(request.build()));
+        }
+        return response.getDocumentsList();
+    }
+
+    private GetRequest.Builder readRequest(int from, int to) {
+        GetRequest.Builder request = GetRequest.newBuilder().setRealtime(true).setMaxSourceBytes(PART_BYTES);
+        operations.subList(from, to).stream()
+                .filter(PrimaryBatch::isUpdate)
+                .forEach(update ->
+                        request.addDocumentsBuilder().setId(update.getId()).setSource(true));
+        return request;
+    }
+
+    private @Nullable WriteOperation translate(int position, GetResponse.Document current) {
+        Update update = operations.get(position).getUpdate();
+        try (RequestMemory tree = breaker.open()) {
+            return switch (updates.translate(operations.get(position), current, tree)) {
+                case UpdateTranslator.Write write -> {
+                    // The source counts twice: the log or the response has a copy.
+                    long bytes = 2L * write.operation().getSource().size();
+                    part.add(bytes, LABEL);
+                    if (update.getReturnSource() || update.getTranslateOnly()) {
+                        response.add(bytes, LABEL);
+                    }
+                    if (!update.getTranslateOnly()) {
+                        yield write.operation();
+                    }
+                    results[position] = WriteResult.newBuilder()
+                            .setOutcome(WriteResult.Outcome.NOOP)
+                            .setTranslated(write.operation())
+                            .build();
+                    yield null;
+                }
+                case UpdateTranslator.Finished finished -> {
+                    response.add(2L * finished.result().getSource().size(), LABEL);
+                    results[position] = finished.result();
+                    if (finished.result().getOutcome() == WriteResult.Outcome.NOOP) {
+                        shard.counters().noopUpdates.increment();
+                    }
+                    yield null;
+                }
+            };
+        } catch (SearchException e) {
+            results[position] = DynamicMappingWriter.failed(e.toFailure());
+            return null;
+        }
+    }
+
+    private WriteBatch request(List<WriteOperation> batch) {
+        return WriteBatch.newBuilder()
+                .addAllOperations(batch)
+                .setPrepared(prepared.handle())
+                .setPrimaryTerm(shard.assignment().primaryTerm())
+                .setNowMillis(System.currentTimeMillis())
+                .setMaxFields(shard.settings().maxFields())
+                .setMaxDepth(shard.settings().maxDepth())
+                .setMaxNestedObjects(shard.settings().maxNestedObjects())
+                .setGcDeletesMillis(shard.settings().gcDeletesMillis())
+                .setReturnsDefinitions(FileFormat.logsDefinitions())
+                .build();
+    }
+
+    private void write(List<Integer> positions, List<WriteOperation> batch) {
+        long start = System.nanoTime();
+        int deletes = (int) batch.stream()
+                .filter(operation -> operation.getType() == WriteOperation.Type.DELETE)
+                .count();
+        List<WriteResult> written;
+        shard.counters().delete.begin(deletes);
+        shard.counters().index.begin(batch.size() - deletes);
+        try {
+            written = writes.write(shard.id(), engine, request(withoutPrepared(positions, batch)), this::call);
+        } finally {
+            shard.counters().delete.end(deletes);
+            shard.counters().index.end(batch.size() - deletes);
+        }
+        long nanosEach = (System.nanoTime() - start) / batch.size();
+        count(written, deletes, nanosEach);
+        SlowLog.onWrites(shard, trace, nanosEach, batch);
+        for (int i = 0; i < batch.size(); i++) {
+            WriteResult result = written.get(i);
+            if (result.getOutcome() != WriteResult.Outcome.FAILED) {
+                applied.add(logged(batch.get(i), result));
+            }
+            if (!result.getDefinition().isEmpty()) {
+                result = result.toBuilder().clearDefinition().build();
+            }
+            WriteOperation asked = operations.get(positions.get(i));
+            boolean returnSource = asked.hasUpdate() && asked.getUpdate().getReturnSource() && !result.hasFailure();
+            results[positions.get(i)] = returnSource
+                    ? result.toBuilder().setSource(batch.get(i).getSource()).build()
+                    : result;
+        }
+    }
+
+    private WriteBatchResult call(WriteBatch part) {
+        try {
+            return pool.call(() -> engine.write(part));
+        } catch (RuntimeException e) {
+            broken = true;
+            throw e;
+        }
+    }
+
+    private static WriteOperation logged(WriteOperation operation, WriteResult result) {
+        return operation.toBuilder()
+                .setVersion(result.getVersion())
+                .setSeqNo(result.getSeqNo())
+                .setPrimaryTerm(result.getPrimaryTerm())
+                .setDefinition(result.getDefinition())
+                .clearIfSeqNo()
+                .clearIfPrimaryTerm()
+                .build();
+    }
+
+    private void count(List<WriteResult> written, int deletes, long nanosEach) {
+        int failed = 0;
+        int[] statuses = new int[shard.counters().writeStatuses.length()];
+        for (WriteResult result : written) {
+            failed += result.hasFailure() ? 1 : 0;
+            int status = result.hasFailure()
+                    ? ErrorCode.of(result.getFailure().getCode()).status()
+                    : result.getOutcome() == WriteResult.Outcome.NOT_FOUND ? 404 : 200;
+            statuses[status / 100]++;
+        }
+        for (int status = 0; status < statuses.length; status++) {
+            shard.counters().writeStatuses.addAndGet(status, statuses[status]);
+        }
+        shard.counters().delete.record(deletes, deletes * nanosEach);
+        shard.counters().index.record(written.size() - deletes, (written.size() - deletes) * nanosEach);
+        shard.counters().indexFailed.add(failed);
+    }
+}

@@ -1,0 +1,225 @@
+package io.diagon.datanode.api.write;
+
+import io.diagon.cluster.ClusterBlocks;
+import io.diagon.cluster.ClusterState;
+import io.diagon.datanode.base.admission.IndexingPressure;
+import io.diagon.datanode.base.admission.ScriptPool;
+import io.diagon.datanode.base.admission.WorkerPool;
+import io.diagon.datanode.lifecycle.replication.PrimaryGroup;
+import io.diagon.datanode.lifecycle.replication.PrimaryGroups;
+import io.diagon.datanode.storage.shard.DynamicMappingWriter;
+import io.diagon.datanode.storage.shard.IndexShard;
+import io.diagon.datanode.storage.shard.ShardMaintenance;
+import io.diagon.datanode.storage.shard.ShardObserver;
+import io.diagon.datanode.storage.shard.ShardRegistry;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.lifecycle.Split;
+import io.diagon.protocol.node.RefreshPolicy;
+import io.diagon.protocol.node.ShardBulk;
+import io.diagon.protocol.node.ShardBulkResult;
+import io.diagon.protocol.write.WriteOperation;
+import io.diagon.tracing.Trace;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Carries out bulk requests on primaries. A result is returned only when the operations are replicated, and refreshed
+ * if the request asks for it. Runs on virtual threads; native calls run in the write pool.
+ */
+public final class PrimaryWriter {
+    private static final long DEFAULT_TIMEOUT_MILLIS = 60_000;
+    /** The heap of an operation besides its bytes: the message, its copy for the log, and its result. */
+    private static final int OPERATION_BYTES = 512;
+
+    private final ShardRegistry shards;
+    private final PrimaryGroups groups;
+    private final WorkerPool pool;
+    private final ScriptPool scripts;
+    private final IndexingPressure pressure;
+    private final RequestBreaker breaker;
+    private final DynamicMappingWriter writes;
+
+    private final ShardObserver observer;
+    private final Supplier<ClusterState> state;
+
+    public PrimaryWriter(
+            ShardRegistry shards,
+            PrimaryGroups groups,
+            WorkerPool pool,
+            ScriptPool scripts,
+            IndexingPressure pressure,
+            RequestBreaker breaker,
+            DynamicMappingWriter writes,
+            ShardObserver observer,
+            Supplier<ClusterState> state) {
+        this.state = state;
+        this.shards = shards;
+        this.groups = groups;
+        this.pool = pool;
+        this.scripts = scripts;
+        this.pressure = pressure;
+        this.breaker = breaker;
+        this.writes = writes;
+        this.observer = observer;
+    }
+
+    /**
+     * Writes to one primary, and waits for it up to the timeout. Never throws a {@link SearchException}: the result has
+     * the failure.
+     *
+     * @param isAbandoned whether the sender has stopped waiting for the result
+     */
+    @SuppressWarnings("try") // the permit is held, not used
+    public ShardBulkResult write(
+            ShardBulk bulk, RefreshPolicy refresh, long timeoutMillis, BooleanSupplier isAbandoned) {
+        long start = System.nanoTime();
+        long timeout = timeoutMillis > 0 ? timeoutMillis : DEFAULT_TIMEOUT_MILLIS;
+        Trace trace = Trace.current().child("shard write", bulk.getShard(), start);
+        PrimaryBatch batch = null;
+        boolean done = false;
+        try (IndexingPressure.Permit permit = admit(bulk);
+                RequestMemory memory = breaker.open()) {
+            memory.add(2L * bulk.getSerializedSize() + (long) OPERATION_BYTES * bulk.getOperationsCount(), "<bulk>");
+            requireIds(bulk);
+            IndexShard shard = shards.awaitStarted(bulk.getShard(), timeout);
+            PrimaryGroup group = groups.of(shard, timeout);
+            group.awaitCopies(bulk.getWaitForActiveShards(), timeout);
+            shard.maintenance().awaitMerges(timeout);
+            batch = new PrimaryBatch(
+                    shard,
+                    pool.orRemote(shard.remote().mayWait()),
+                    writes,
+                    new UpdateTranslator(scripts, bulk.getShard().getIndexName()),
+                    bulk.getOperationsList(),
+                    breaker,
+                    memory,
+                    () -> {
+                        requireAwaited(isAbandoned);
+                        requireUnblocked(shard);
+                    });
+            Trace parsing = trace.child("engine parse", System.nanoTime());
+            batch.prepare();
+            parsing.end();
+            ShardBulkResult result = write(shard.maintenance(), group, batch, refresh, timeout);
+            done = true;
+            return result;
+        } catch (SearchException e) {
+            trace.failed(e.code().type());
+            return ShardBulkResult.newBuilder()
+                    .setFailure(e.toFailure())
+                    .setMaybeApplied(batch != null && batch.begun())
+                    .build();
+        } finally {
+            if (batch != null) {
+                batch.close();
+            }
+            trace.tag("diagon.documents", bulk.getOperationsCount()).end();
+            observer.indexed(bulk.getOperationsCount(), System.nanoTime() - start, !done);
+        }
+    }
+
+    /** A primary on a full disk hands its role to a copy with space. The coordinator then retries the write there. */
+    private IndexingPressure.Permit admit(ShardBulk bulk) {
+        try {
+            return pressure.acquire(bulk.getSerializedSize());
+        } catch (SearchException refused) {
+            if (refused.code() == ErrorCode.DISK_FULL
+                    && groups.handOffFull(
+                            groups.of(shards.get(bulk.getShard()), 0),
+                            pressure.requiredFreeBytes(bulk.getSerializedSize()))) {
+                throw new SearchException(
+                        ErrorCode.STALE_PRIMARY, "another copy is the primary, because the disk is full", refused);
+            }
+            throw refused;
+        }
+    }
+
+    private ShardBulkResult write(
+            ShardMaintenance maintenance,
+            PrimaryGroup group,
+            PrimaryBatch batch,
+            RefreshPolicy refresh,
+            long timeoutMillis) {
+        int started = group.startedCopies();
+        int copies = Integer.MAX_VALUE;
+        do {
+            copies = Math.min(copies, group.replicate(batch, timeoutMillis));
+            observer.acknowledged(batch.applied().size());
+        } while (!batch.isDone());
+        int failed = Math.max(0, started - copies);
+        boolean forced = false;
+        try {
+            forced = refresh(maintenance, group, refresh, timeoutMillis);
+        } catch (SearchException e) {
+            if (e.code() != ErrorCode.STALE_PRIMARY) {
+                throw e;
+            }
+            // The operations are durable, so a client must not repeat them. Only this copy is known to show them.
+            failed = Math.max(1, started - 1);
+            copies = 1;
+        }
+        return ShardBulkResult.newBuilder()
+                .addAllResults(batch.results())
+                .setForcedRefresh(forced)
+                .setTotalCopies(group.totalCopies())
+                .setSuccessfulCopies(copies)
+                .setFailedCopies(failed)
+                .build();
+    }
+
+    /**
+     * Makes the operations searchable on every in-sync copy. They stay acknowledged if a copy does not get the view in
+     * time.
+     */
+    private boolean refresh(
+            ShardMaintenance maintenance, PrimaryGroup group, RefreshPolicy policy, long timeoutMillis) {
+        return switch (policy) {
+            case NONE, UNRECOGNIZED -> false;
+            case IMMEDIATE -> {
+                group.views().refresh(timeoutMillis);
+                yield true;
+            }
+            case WAIT_FOR -> {
+                boolean forced = maintenance.awaitRefresh(timeoutMillis);
+                group.views().awaitCopies(timeoutMillis);
+                yield forced;
+            }
+        };
+    }
+
+    /**
+     * A write may arrive long after its coordinator has checked the blocks, when a clone or a snapshot has read the
+     * shard. The coordinator checks again and retries, because this node may not know yet that a block has ended.
+     */
+    private void requireUnblocked(IndexShard shard) {
+        if (state.get()
+                .indexByUuid(shard.id().getIndexUuid())
+
+                // The target of a split takes writes when this node has stored the state that makes it the index.
+                .filter(index -> ClusterBlocks.forbidsWrites(index)
+                        || index.getState() == IndexMetadata.State.CLOSED
+                        || index.getSplit().getPhase() == Split.Phase.TARGET)
+                .isPresent()) {
+            throw new SearchException(ErrorCode.UNAVAILABLE_SHARDS, "index is closed or has a write block");
+        }
+    }
+
+    /** The sender may have repeated the write, and have sent later ones, which this attempt would overwrite. */
+    private static void requireAwaited(BooleanSupplier isAbandoned) {
+        if (isAbandoned.getAsBoolean()) {
+            throw new SearchException(ErrorCode.UNAVAILABLE_SHARDS, "the sender has abandoned the write");
+        }
+    }
+
+    private static void requireIds(ShardBulk bulk) {
+        for (WriteOperation operation : bulk.getOperationsList()) {
+            if (operation.getId().isEmpty()) {
+                throw new SearchException(ErrorCode.ACTION_REQUEST_VALIDATION, "an operation has no id");
+            }
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.diagon.datanode.base.admission;
+
+import io.diagon.datanode.base.disk.DiskSpace;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairShare;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Limits the bytes of write requests that are in memory at the same time. */
+public final class IndexingPressure {
+    private final long limitBytes;
+    private final DiskSpace diskSpace;
+    private final FairShare inFlight = new FairShare();
+    private final LongAdder total = new LongAdder();
+    private final LongAdder rejected = new LongAdder();
+
+    public IndexingPressure(long limitBytes, DiskSpace diskSpace) {
+        this.limitBytes = limitBytes;
+        this.diskSpace = diskSpace;
+    }
+
+    /** Releases the bytes when it is closed. */
+    public interface Permit extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /**
+     * Reserves memory for a request of the {@link CurrentUser}. A request larger than the limit is accepted when it is
+     * alone, since it could never succeed otherwise. The request breaker still applies.
+     */
+    public Permit acquire(long bytes) {
+        diskSpace.requireFree(bytes);
+        String user = CurrentUser.name();
+        if (!inFlight.tryAcquireOrAlone(user, bytes, limitBytes)) {
+            rejected.increment();
+            throw new SearchException(
+                    ErrorCode.REJECTED_EXECUTION,
+                    "rejected execution of write, bytes in flight [" + inFlight.used() + "], bytes of the request ["
+                            + bytes + "], limit [" + limitBytes + "]");
+        }
+        total.add(bytes);
+        return () -> inFlight.release(user, bytes);
+    }
+
+    /** The free space with which a node like this one accepts the request, and some more after it. */
+    public long requiredFreeBytes(long bytes) {
+        return 2 * diskSpace.reservedBytes() + bytes;
+    }
+
+    public long limitBytes() {
+        return limitBytes;
+    }
+
+    /** The bytes of all accepted requests since the start. */
+    public long totalBytes() {
+        return total.sum();
+    }
+
+    public long currentBytes() {
+        return inFlight.used();
+    }
+
+    public long rejected() {
+        return rejected.sum();
+    }
+}

@@ -1,0 +1,45 @@
+package io.diagon.datanode.base.admission;
+
+import io.diagon.memory.RequestMemory;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Counts the heap that one response takes until it is sent. Documents are sent in portions; the coordinator requests
+ * the rest.
+ */
+public final class ResponseMemory implements AutoCloseable {
+    /** Larger portions save few round trips, and fewer of them fit into memory at the same time. */
+    private static final long PORTION_BYTES = 4 << 20;
+
+    private final RequestMemory memory;
+    private final AtomicLong documents = new AtomicLong();
+
+    public ResponseMemory(RequestMemory memory) {
+        this.memory = memory;
+    }
+
+    /** Fails with CIRCUIT_BREAKING if all responses together take too much memory. */
+    public void add(long bytes, String label) {
+        memory.add(bytes, label);
+    }
+
+    /** Adds documents, which also count towards the portion. */
+    public void addDocuments(long bytes) {
+        memory.add(bytes, "<documents>");
+        documents.addAndGet(bytes);
+    }
+
+    public long bytes() {
+        return memory.bytes();
+    }
+
+    /** Whether the portion is full, so that the coordinator has to request the other documents. */
+    public boolean portionIsFull() {
+        return documents.get() >= PORTION_BYTES;
+    }
+
+    @Override
+    public void close() {
+        memory.close();
+    }
+}

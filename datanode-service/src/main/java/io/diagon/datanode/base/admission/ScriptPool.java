@@ -1,0 +1,26 @@
+package io.diagon.datanode.base.admission;
+
+import com.google.protobuf.ByteString;
+import io.diagon.engine.NativeScripts;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.script.Scripts;
+import io.diagon.script.sandbox.Sandbox;
+import io.diagon.script.shard.ShardScripts;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Threads for the code of users, and the node's compiled scripts. Slow scripts only delay each other, because all other
+ * work has other pools. A search moves here when it meets a script. The node can not know that before: it does not
+ * parse requests, and a percolator finds scripts in documents.
+ */
+public record ScriptPool(WorkerPool threads, Scripts scripts) {
+
+    /** Makes a call of the engine that runs scripts. The caller is a thread of this pool. */
+    public ByteString host(ShardId shard, BooleanSupplier isOverdue, Supplier<ByteString> call) {
+        return Sandbox.until(isOverdue, () -> {
+            Sandbox.checkDeadline();
+            return NativeScripts.with(new ShardScripts(scripts, shard), call);
+        });
+    }
+}

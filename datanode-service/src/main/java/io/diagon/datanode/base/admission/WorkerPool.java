@@ -1,0 +1,158 @@
+package io.diagon.datanode.base.admission;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.FairExecutor;
+import io.diagon.script.sandbox.SandboxThread;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A fixed number of platform threads with a bounded queue, for native calls: these would pin the carrier of a virtual
+ * thread. The threads are never interrupted.
+ */
+public final class WorkerPool implements AutoCloseable {
+    private final String name;
+    private final int queueCapacity;
+    private final FairExecutor executor;
+    private final LongAdder rejected = new LongAdder();
+    private WorkerPool remote = this;
+
+    public WorkerPool(String name, int threads, int queueCapacity) {
+        this(name, threads, 0, queueCapacity, platformThreads(name));
+    }
+
+    /**
+     * A pool in which the long tasks of some users do not delay the first task of another; see {@link FairExecutor}.
+     */
+    public static WorkerPool withSpareThreads(String name, int threads, int queueCapacity) {
+        return new WorkerPool(name, threads, threads, queueCapacity, platformThreads(name));
+    }
+
+    /** A pool whose threads may run the code of users. */
+    public static WorkerPool sandboxed(String name, int threads, int queueCapacity) {
+        return new WorkerPool(name, threads, 0, queueCapacity, SandboxThread.factory("diagon-" + name + "-"));
+    }
+
+    private WorkerPool(String name, int threads, int spareThreads, int queueCapacity, ThreadFactory factory) {
+        this.name = name;
+        this.queueCapacity = queueCapacity;
+        this.executor = new FairExecutor(threads, spareThreads, queueCapacity, factory);
+    }
+
+    private static ThreadFactory platformThreads(String name) {
+        return Thread.ofPlatform().name("diagon-" + name + "-", 0).daemon().factory();
+    }
+
+    /** Sets the pool of {@link #orRemote}, before this one is shared. */
+    WorkerPool withRemote(WorkerPool pool) {
+        remote = pool;
+        return this;
+    }
+
+    /**
+     * Work that may wait for a repository runs in a pool with many threads. So a slow bucket does not delay the work on
+     * other shards.
+     */
+    public WorkerPool orRemote(boolean mayWait) {
+        return mayWait ? remote : this;
+    }
+
+    /**
+     * Queues the task for the current user. Fails with {@code REJECTED_EXECUTION} if the queue, or the share of the
+     * user, is full.
+     */
+    public void execute(Runnable task) {
+        try {
+            executor.execute(task);
+        } catch (RejectedExecutionException full) {
+            rejected.increment();
+            throw new SearchException(
+                    ErrorCode.REJECTED_EXECUTION,
+                    "queue of pool [" + name + "] is full, capacity [" + queueCapacity + "]");
+        }
+    }
+
+    /**
+     * Runs the work on a thread of the pool and waits for it. The caller is a virtual thread. An interrupt does not end
+     * the wait, because the work continues.
+     */
+    public <T> T call(Supplier<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        execute(() -> {
+            try {
+                result.complete(work.get());
+            } catch (Throwable e) {
+                result.completeExceptionally(e);
+            }
+        });
+        try {
+            return result.join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof RuntimeException cause) {
+                throw cause;
+            }
+            throw new SearchException(ErrorCode.INTERNAL, "unexpected failure [" + e.getCause() + "]", e);
+        }
+    }
+
+    /** Like {@link #call}. */
+    public void run(Runnable work) {
+        call(() -> {
+            work.run();
+            return work;
+        });
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public int threads() {
+        return executor.getCorePoolSize();
+    }
+
+    public int queueCapacity() {
+        return queueCapacity;
+    }
+
+    public int queued() {
+        return executor.getQueue().size();
+    }
+
+    /** Calls the action for each task that waits in the queue. A thread may take the task at the same time. */
+    public void forEachQueued(Consumer<Runnable> action) {
+        executor.waiting().forEach(action);
+    }
+
+    public int active() {
+        return executor.getActiveCount();
+    }
+
+    public long rejected() {
+        return rejected.sum();
+    }
+
+    public long completed() {
+        return executor.getCompletedTaskCount();
+    }
+
+    /** Waits up to 10 seconds for queued tasks. */
+    @Override
+    public void close() {
+        executor.shutdown();
+        try {
+            if (!executor.awaitTermination(10, TimeUnit.SECONDS)) {
+                executor.getQueue().clear();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

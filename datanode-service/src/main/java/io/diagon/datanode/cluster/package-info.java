@@ -1,8 +1,0 @@
-/**
- * The node as a member of the cluster: its identity, its connection to the master, and the reconciliation of its shards
- * with the cluster state.
- */
-@NullMarked
-package io.diagon.datanode.cluster;
-
-import org.jspecify.annotations.NullMarked;

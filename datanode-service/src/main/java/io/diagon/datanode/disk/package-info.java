@@ -1,5 +1,0 @@
-/** Disk space, durable file operations, and failures of the disk. */
-@NullMarked
-package io.diagon.datanode.disk;
-
-import org.jspecify.annotations.NullMarked;

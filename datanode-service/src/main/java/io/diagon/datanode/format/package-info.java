@@ -1,5 +1,0 @@
-/** The versions of the files that a data node writes. */
-@NullMarked
-package io.diagon.datanode.format;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,50 @@
+package io.diagon.datanode.lifecycle.cluster;
+
+import io.diagon.cluster.ClusterState;
+import java.time.Duration;
+import java.util.function.Predicate;
+
+/** The newest cluster state that this node knows. Threads can wait for a newer one. Thread-safe. */
+public final class AppliedState {
+    private static final Duration VERSION_WAIT = Duration.ofSeconds(5);
+
+    private ClusterState current = ClusterState.UNKNOWN;
+
+    public synchronized ClusterState current() {
+        return current;
+    }
+
+    /** Takes the state from the disk, or a later one. One thread at a time calls it. */
+    public synchronized void set(ClusterState state) {
+        assert !current.known() || state.replaces(current);
+        current = state;
+        notifyAll();
+    }
+
+    /**
+     * Waits until the state matches or the timeout ends. Returns the current state, which does not match after a
+     * timeout.
+     */
+    public synchronized ClusterState await(Predicate<ClusterState> wanted, Duration timeout)
+            throws InterruptedException {
+        long end = System.nanoTime() + timeout.toNanos();
+        while (!wanted.test(current)) {
+            long remaining = (end - System.nanoTime()) / 1_000_000;
+            if (remaining <= 0) {
+                break;
+            }
+            wait(remaining);
+        }
+        return current;
+    }
+
+    /** Returns the current state, after waiting a few seconds for this version if it is older. */
+    public ClusterState awaitVersion(long version) {
+        try {
+            return await(state -> state.version() >= version, VERSION_WAIT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return current();
+        }
+    }
+}

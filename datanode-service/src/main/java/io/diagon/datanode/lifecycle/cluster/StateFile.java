@@ -1,0 +1,89 @@
+package io.diagon.datanode.lifecycle.cluster;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.protocol.cluster.WatchStateResponse;
+import io.diagon.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the last cluster state, so that a restarted node can serve its shards while no master answers. The file has a
+ * whole state, and then the changes since, each with its length and CRC-32C. It is written anew when the changes are
+ * larger than the state. Damaged records are ignored. Used by one thread at a time.
+ */
+public final class StateFile {
+    private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
+
+    private final Path file;
+    private ClusterState written = ClusterState.UNKNOWN;
+    /** How many more bytes of changes the file may get. */
+    private long room;
+
+    private boolean isDamaged;
+
+    public StateFile(Path file) {
+        this.file = file;
+    }
+
+    public ClusterState read() {
+        ClusterState state = ClusterState.UNKNOWN;
+        try {
+            ByteBuffer records = ByteBuffer.wrap(Files.exists(file) ? Files.readAllBytes(file) : new byte[0]);
+            while (records.hasRemaining()) {
+                int length = records.getInt();
+                int checksum = records.getInt();
+                ByteBuffer content = records.slice(records.position(), length);
+                records.position(records.position() + length);
+                if (checksum != DurableFiles.checksum(content)) {
+                    throw new IOException("checksum does not match");
+                }
+                state = state.updated(WatchStateResponse.parseFrom(content)).orElse(state);
+            }
+        } catch (IOException | RuntimeException e) {
+            isDamaged = true;
+            LOG.warn(
+                    "stored cluster state is damaged after version [{}] [{}]: {}", state.version(), file, e.toString());
+        }
+        return state;
+    }
+
+    /** Whether the state that was read may be older than one that the node has acted on. */
+    public boolean isDamaged() {
+        return isDamaged;
+    }
+
+    public boolean has(ClusterState state) {
+        return !state.replaces(written);
+    }
+
+    /** A failure is only logged: a node with a full disk must still hear that an index is deleted. */
+    public void write(ClusterState state) {
+        WatchStateResponse update = state.updateFor(room > 0 ? written.clusterUuid() : "", written.version())
+                .build();
+        byte[] content = update.toByteArray();
+        byte[] record = ByteBuffer.allocate(2 * Integer.BYTES + content.length)
+                .putInt(content.length)
+                .putInt(DurableFiles.checksum(ByteBuffer.wrap(content)))
+                .put(content)
+                .array();
+        try {
+            if (update.hasState()) {
+                DurableFiles.replace(file, record);
+                room = record.length;
+            } else {
+                Files.write(file, record, StandardOpenOption.APPEND, StandardOpenOption.DSYNC);
+                room -= record.length;
+            }
+            written = state;
+            isDamaged = false;
+        } catch (IOException e) {
+            room = 0;
+            LOG.warn("cluster state can not be stored [{}]", file, e);
+        }
+    }
+}

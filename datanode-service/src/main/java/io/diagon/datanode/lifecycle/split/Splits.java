@@ -1,0 +1,58 @@
+package io.diagon.datanode.lifecycle.split;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.base.admission.WorkerPool;
+import io.diagon.datanode.lifecycle.cluster.AppliedState;
+import io.diagon.datanode.lifecycle.replication.PrimaryGroup;
+import io.diagon.datanode.lifecycle.replication.PrimaryGroups;
+import io.diagon.datanode.storage.shard.DynamicMappingWriter;
+import io.diagon.datanode.storage.shard.IndexShard;
+import io.diagon.datanode.storage.shard.ShardRegistry;
+import io.diagon.index.DocumentRouter;
+import io.diagon.membership.LeaderClient;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.lifecycle.Split;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Runs a {@link ShardSplit} for each primary on this node whose index is being split. Thread-safe. */
+public final class Splits {
+    private final ShardSplit.Context context;
+    /** The new index and the number of the source shard. */
+    private final Set<ShardKey> started = new HashSet<>();
+
+    /** @param pool runs the calls into the engine */
+    public Splits(
+            AppliedState state,
+            LeaderClient master,
+            ShardRegistry shards,
+            PrimaryGroups groups,
+            DynamicMappingWriter writes,
+            WorkerPool pool) {
+        this.context = new ShardSplit.Context(state, master, shards, groups, writes, pool);
+    }
+
+    /** Called after each new cluster state, and about once a second. */
+    public synchronized void reconcile() {
+        ClusterState state = context.state().current();
+        started.removeIf(key -> !state.table().unlisted().containsKey(key.indexUuid()));
+        for (IndexMetadata target : state.table().unlisted().values()) {
+            IndexMetadata source =
+                    state.indexByUuid(target.getSplit().getPartnerUuid()).orElse(null);
+            if (source == null || target.getSplit().getPhase() != Split.Phase.TARGET) {
+                continue;
+            }
+            for (int number = 0; number < source.getNumberOfShards(); number++) {
+                IndexShard shard = context.shards().find(new ShardKey(source.getUuid(), number));
+                PrimaryGroup group = shard == null ? null : context.groups().find(shard);
+                if (shard != null && group != null && started.add(new ShardKey(target.getUuid(), number))) {
+                    Thread.ofVirtual()
+                            .name("diagon-split")
+                            .start(new ShardSplit(
+                                    context, shard, group, target, DocumentRouter.overlapping(source, number, target)));
+                }
+            }
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/** Shards whose segments are in a repository: uploads, idle shards, and the files that stay on the disk. */
-@NullMarked
-package io.diagon.datanode.remote;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The blobs of snapshot repositories, on a shared file system or in S3. Entry point:
- * {@link io.diagon.datanode.repository.BlobRepository}.
- */
-@NullMarked
-package io.diagon.datanode.repository;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The gRPC services of the node. They only translate between messages and the domain. */
-@NullMarked
-package io.diagon.datanode.rpc;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The shards on this node: their files, their lifecycle from opening to closing, and their maintenance. Entry point:
- * {@link io.diagon.datanode.shard.IndexShard}.
- */
-@NullMarked
-package io.diagon.datanode.shard;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,317 @@
+package io.diagon.datanode.storage.repository;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.diagon.cluster.ClusterState;
+import io.diagon.datanode.base.format.FileFormat;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.repository.SnapshotMetadata;
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.settings.RepositorySettings;
+import io.diagon.storage.BlobStore;
+import io.diagon.storage.DurableFiles;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The snapshots and the uploads in a repository. Thread-safe.
+ *
+ * <pre>
+ * snapshots/UUID                     a Snapshot; it is written last and deleted first, so it decides whether the
+ *                                    snapshot exists
+ * metadata/UUID                      its SnapshotMetadata
+ * shards/INDEX/SHARD/manifest-RANDOM small files of a view, and its ShardManifest; see {@link ShardFiles}
+ * shards/INDEX/SHARD/segment-RANDOM  a large segment
+ * indices/…                          the same for uploads; see {@link UploadName}
+ * owners/…                           claims; see {@link Ownership}
+ * deleted/INDEX                      the tombstone of an uploaded index
+ * garbage/…                          see {@link GarbageRecords}
+ * </pre>
+ *
+ * Only a repair writes a blob again, and no blob lists the snapshots. So a crash at any point leaves only blobs that no
+ * snapshot uses. A message is stored with a byte before it, and the CRC-32C of both after it. The lowest bit of the
+ * byte tells whether the message is compressed, and the others are its version.
+ */
+public final class BlobRepository {
+    static final String SNAPSHOTS = "snapshots";
+    static final String METADATA = "metadata";
+    static final String SHARDS = "shards";
+    private static final String TESTS = "tests";
+    private static final int READ_ATTEMPTS = 5;
+    /** A fenced cluster deletes at most so many more blobs. */
+    private static final int DELETIONS_PER_CHECK = 100;
+
+    private final Repository definition;
+    private final BlobStore store;
+    private final ShardFiles files;
+    private final Ownership ownership;
+    private final RangeReads reads;
+    final RepositoryCounters counters;
+    final ManifestBlobs manifestBlobs = new ManifestBlobs();
+    private final Map<String, Snapshot> snapshots = new ConcurrentHashMap<>();
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    BlobRepository(
+            Repository definition,
+            BlobStore store,
+            RangeReads reads,
+            RepositoryCounters counters,
+            Supplier<ClusterState> state) {
+        this.ownership = new Ownership(this, state);
+        this.reads = reads;
+        this.counters = counters;
+        this.definition = definition;
+        this.store = store;
+        this.files = new ShardFiles(this, store, definition.getSettingsMap());
+    }
+
+    public String name() {
+        return definition.getName();
+    }
+
+    /** Reads a few megabytes at most. The result fails with {@code REPOSITORY}, at the latest after eight seconds. */
+    public CompletableFuture<ByteString> readRange(String blob, long offset, long length) {
+        CompletableFuture<ByteString> result = new CompletableFuture<>();
+        var _ = reads.read(store, blob, offset, length).whenComplete((bytes, cause) -> {
+            if (cause == null) {
+                counters.readBytes.add(length);
+                result.complete(bytes);
+            } else {
+                result.completeExceptionally(failure(
+                        blob,
+                        cause instanceof IOException known
+                                ? known
+                                : new IOException(
+                                        cause instanceof TimeoutException ? "no answer in time" : cause.toString(),
+                                        cause)));
+            }
+        });
+        return result;
+    }
+
+    /** Every change of the repository begins with {@link Ownership#require}. */
+    public Ownership ownership() {
+        return ownership;
+    }
+
+    public ShardFiles files() {
+        return files;
+    }
+
+    @FunctionalInterface
+    interface StoreCall<T extends @Nullable Object> {
+        T call(BlobStore store) throws IOException;
+    }
+
+    <T extends @Nullable Object> T call(String name, StoreCall<T> call) {
+        try {
+            return call.call(store);
+        } catch (IOException e) {
+            throw failure(name, e);
+        }
+    }
+
+    SearchException failure(String name, IOException cause) {
+        counters.failures.increment();
+        return new SearchException(
+                ErrorCode.REPOSITORY,
+                "[" + definition.getName() + "] blob [" + name + "] "
+                        + (cause instanceof NoSuchFileException ? "is missing" : "failed: " + cause.getMessage()),
+                cause);
+    }
+
+    /** Lists a directory, without the repositories within it. Not for uploads: their names may look nested. */
+    List<BlobStore.Blob> blobs(String directory) {
+        return call(
+                directory,
+                store -> store.list(directory, blob -> !isNested(blob.name().substring(directory.length()))));
+    }
+
+    static boolean isNested(String path) {
+        return path.contains("/" + Repositories.DIRECTORY + "/");
+    }
+
+    /** Oldest first. A snapshot that can not be read has failed, and has its uuid as its name. */
+    public List<Snapshot> list() {
+        List<String> uuids = blobs(SNAPSHOTS).stream()
+                .map(blob -> blob.name().substring(SNAPSHOTS.length() + 1))
+                .filter(uuid -> !uuid.contains("."))
+                .toList();
+        snapshots.keySet().retainAll(Set.copyOf(uuids));
+        List<Snapshot> all = new ArrayList<>();
+        for (String uuid : uuids) {
+            try {
+                Snapshot known = snapshots.get(uuid);
+                all.add(known == null ? snapshot(uuid) : known);
+                snapshots.put(uuid, all.getLast());
+            } catch (SearchException failure) {
+                if (!(failure.getCause() instanceof NoSuchFileException)) { // otherwise it was deleted meanwhile
+                    all.add(Snapshot.newBuilder()
+                            .setName(uuid)
+                            .setUuid(uuid)
+                            .setState(Snapshot.State.FAILED)
+                            .setReason(failure.toFailure().getReason())
+                            .build());
+                }
+            }
+        }
+        all.sort(Comparator.comparingLong(Snapshot::getStartMillis).thenComparing(Snapshot::getName));
+        return all;
+    }
+
+    Snapshot snapshot(String uuid) {
+        return read(SNAPSHOTS + "/" + uuid, Snapshot.parser());
+    }
+
+    public SnapshotMetadata metadata(String uuid) {
+        return read(METADATA + "/" + uuid, SnapshotMetadata.parser());
+    }
+
+    /** Makes a snapshot exist, whose shards are in the repository. */
+    public void add(Snapshot snapshot, SnapshotMetadata metadata) {
+        ownership.require();
+        write(METADATA + "/" + snapshot.getUuid(), metadata);
+        write(SNAPSHOTS + "/" + snapshot.getUuid(), snapshot);
+    }
+
+    /**
+     * Returns a token by which other nodes find the blob that this node has written. It is empty if this cluster only
+     * reads.
+     */
+    public String beginVerification() {
+        if (RepositorySettings.READONLY.in(definition.getSettingsMap())
+                || ownership.describe().hasRefusal()) {
+            call(SNAPSHOTS, store -> store.list(SNAPSHOTS));
+            return "";
+        }
+        String token = UUID.randomUUID().toString();
+        write(TESTS + "/" + token, Snapshot.getDefaultInstance());
+        return token;
+    }
+
+    public void verify(String token) {
+        read(TESTS + "/" + token, Snapshot.parser());
+    }
+
+    public void endVerification(String token) {
+        remove(List.of(new BlobStore.Blob(TESTS + "/" + token, 0, "")));
+    }
+
+    void delete(List<BlobStore.Blob> blobs) {
+        blobs.stream().gather(Gatherers.windowFixed(DELETIONS_PER_CHECK)).forEach(part -> {
+            ownership.require();
+            remove(part);
+        });
+    }
+
+    private void remove(List<BlobStore.Blob> blobs) {
+        call(blobs.getFirst().name(), store -> {
+            store.delete(blobs);
+            return blobs;
+        });
+    }
+
+    void write(String name, MessageLite message) {
+        call(name, store -> {
+            store.write(name, encode(message, RepositorySettings.COMPRESS.in(definition.getSettingsMap())));
+            return name;
+        });
+    }
+
+    static byte[] encode(MessageLite message, boolean compresses) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        bytes.write(FileFormat.REPOSITORY.written() << 1 | (compresses ? 1 : 0));
+        try (OutputStream out = compresses ? new GZIPOutputStream(bytes) : bytes) {
+            message.writeTo(out);
+        }
+        byte[] content = bytes.toByteArray();
+        return ByteBuffer.allocate(content.length + Integer.BYTES)
+                .put(content)
+                .putInt(DurableFiles.checksum(ByteBuffer.wrap(content)))
+                .array();
+    }
+
+    static <T> T decode(String name, byte[] content, Parser<T> parser) throws IOException {
+        int length = content.length - Integer.BYTES;
+        if (length < 1
+                || ByteBuffer.wrap(content).getInt(length)
+                        != DurableFiles.checksum(ByteBuffer.wrap(content, 0, length))) {
+            throw new IOException("checksum does not match");
+        }
+        FileFormat.REPOSITORY.requireKnown(Byte.toUnsignedInt(content[0]) >> 1, name);
+        InputStream message = new ByteArrayInputStream(content, 1, length - 1);
+        return (content[0] & 1) == 1
+                ? parser.parseFrom(readMetadata(new GZIPInputStream(message)))
+                : parser.parseFrom(message);
+    }
+
+    <T> T read(String name, Parser<T> parser) {
+        for (int attempt = 1; ; attempt++) {
+            ReadableByteChannel opened = call(name, store -> store.read(name, 0, Long.MAX_VALUE));
+            try (InputStream blob = Channels.newInputStream(opened)) {
+                return decode(name, readMetadata(blob), parser);
+            } catch (IOException e) {
+                if (attempt == READ_ATTEMPTS) { // a broken connection looks like a damaged blob
+                    throw failure(name, e);
+                }
+            }
+        }
+    }
+
+    /** Whoever can write to the repository decides on the size of a blob, also after it is decompressed. */
+    private static byte[] readMetadata(InputStream blob) throws IOException {
+        int limit = (int) Math.min(Runtime.getRuntime().maxMemory() / 16, 1 << 30);
+        byte[] content = blob.readNBytes(limit + 1);
+        if (content.length > limit) {
+            throw new IOException("metadata take more than a sixteenth of the heap [" + limit + "] bytes");
+        }
+        return content;
+    }
+
+    /** Waits, and fails if the repository is closed. */
+    void pause(long nanos) {
+        try {
+            if (closed.await(nanos, TimeUnit.NANOSECONDS)) {
+                throw stopping();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw stopping();
+        }
+    }
+
+    static SearchException stopping() {
+        return new SearchException(ErrorCode.NODE_NOT_CONNECTED, "node is stopping");
+    }
+
+    void close() {
+        closed.countDown();
+        store.close();
+    }
+}

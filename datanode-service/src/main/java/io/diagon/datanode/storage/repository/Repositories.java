@@ -1,0 +1,133 @@
+package io.diagon.datanode.storage.repository;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Snapshots;
+import io.diagon.datanode.base.settings.DataNodeSettings;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.settings.RepositorySettings;
+import io.diagon.storage.BlobStore;
+import io.diagon.storage.FileBlobStore;
+import io.diagon.storage.S3BlobStore;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The repositories that this node has opened. Thread-safe. */
+public final class Repositories implements AutoCloseable {
+    /** All blobs are below this directory, so that a cleanup never deletes the files of others. */
+    static final String DIRECTORY = "diagon";
+
+    private static final Duration UNREGISTERED_LIFE = Duration.ofMinutes(10);
+
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(https?://)?[\\w.-]+(:\\d+)?/?");
+
+    private record Open(BlobRepository repository, long nanos) {}
+
+    private final Supplier<ClusterState> state;
+    private final List<Path> directories;
+    private final List<String> s3Endpoints;
+    private final Map<Repository, Open> open = new HashMap<>();
+    private final RepositoryCounters counters = new RepositoryCounters();
+    private final RangeReads reads = new RangeReads();
+    private boolean closed;
+
+    public Repositories(DataNodeSettings.SnapshotStorage storage, Supplier<ClusterState> state) {
+        this.state = state;
+        this.s3Endpoints = storage.s3Endpoints();
+        this.directories = storage.directories().stream()
+                .map(directory -> directory.toAbsolutePath().normalize())
+                .toList();
+    }
+
+    public synchronized BlobRepository get(Repository definition) {
+        if (closed) {
+            throw BlobRepository.stopping();
+        }
+        return open.computeIfAbsent(
+                        definition,
+                        _ -> new Open(
+                                new BlobRepository(definition, store(definition), reads, counters, state),
+                                System.nanoTime()))
+                .repository();
+    }
+
+    /** Fails with {@code REPOSITORY_MISSING} if it is not registered. */
+    public BlobRepository get(ClusterState state, String name) {
+        return get(Snapshots.repository(state, name));
+    }
+
+    public RepositoryCounters counters() {
+        return counters;
+    }
+
+    private void count(BlobStore.Request kind) {
+        counters.requests(kind).increment();
+    }
+
+    private BlobStore store(Repository definition) {
+        RepositorySettings.check(definition);
+        try {
+            if (definition.getType().equals("s3")) {
+                String endpoint = RepositorySettings.ENDPOINT.in(definition.getSettingsMap());
+                if (!endpoint.isEmpty() && !isAllowed(endpoint)) {
+                    throw RepositorySettings.invalid(
+                            definition,
+                            "endpoint [" + endpoint
+                                    + "] doesn't match any of those specified by diagon.path.s3-endpoints");
+                }
+                return new S3BlobStore(definition.getSettingsMap(), DIRECTORY, this::count);
+            }
+            String location = RepositorySettings.LOCATION.in(definition.getSettingsMap());
+            return directories.stream()
+                    .flatMap(directory -> Stream.of(directory.resolve(location).normalize())
+                            .filter(path -> path.startsWith(directory)))
+                    .map(path -> new FileBlobStore(path.resolve(DIRECTORY), this::count))
+                    .findFirst()
+                    .orElseThrow(() -> RepositorySettings.invalid(
+                            definition,
+                            "location [" + location
+                                    + "] doesn't match any of the locations specified by diagon.path.repo"));
+        } catch (IllegalArgumentException malformed) {
+            throw RepositorySettings.invalid(definition, String.valueOf(malformed.getMessage()));
+        }
+    }
+
+    /**
+     * Closes the repositories that are not registered. A new one is verified before it is registered, so it stays open
+     * for a while.
+     */
+    public synchronized void retain(Map<String, Repository> registered) {
+        open.entrySet().removeIf(entry -> {
+            boolean isGone = !registered.containsValue(entry.getKey())
+                    && System.nanoTime() - entry.getValue().nanos() > UNREGISTERED_LIFE.toNanos();
+            if (isGone) {
+                entry.getValue().repository().close();
+            }
+            return isGone;
+        });
+    }
+
+    /** Running transfers fail at their next part. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        reads.close();
+        open.values().forEach(each -> each.repository().close());
+    }
+
+    /**
+     * Wildcards match only a plain host and port. In any other URL, a user name or a path could pose as the allowed
+     * host.
+     */
+    private boolean isAllowed(String endpoint) {
+        return s3Endpoints.contains(endpoint)
+                || (HOST_AND_PORT.matcher(endpoint).matches()
+                        && s3Endpoints.stream().anyMatch(allowed -> Wildcards.matches(allowed, endpoint)));
+    }
+}

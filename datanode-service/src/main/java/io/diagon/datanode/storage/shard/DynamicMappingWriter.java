@@ -1,0 +1,172 @@
+package io.diagon.datanode.storage.shard;
+
+import io.diagon.datanode.base.format.FileFormat;
+import io.diagon.engine.ShardEngine;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.common.Failure;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.write.WriteBatch;
+import io.diagon.protocol.write.WriteBatchResult;
+import io.diagon.protocol.write.WriteOperation;
+import io.diagon.protocol.write.WriteOrigin;
+import io.diagon.protocol.write.WriteResult;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Writes batches to an engine, and adds new fields to the mapping. The engine stops at every document with new fields
+ * until the mapping has them.
+ */
+public final class DynamicMappingWriter {
+    private final BiFunction<ShardId, IndexMapping, IndexMapping> mappings;
+
+    /** @param mappings adds fields to the mapping of the index of a shard, and returns the new mapping */
+    public DynamicMappingWriter(BiFunction<ShardId, IndexMapping, IndexMapping> mappings) {
+        this.mappings = mappings;
+    }
+
+    /**
+     * Returns a result for each operation, in order. A document whose fields the master rejects fails alone. If no
+     * master answers, the document and all later ones fail. Documents with {@link WriteOrigin#HISTORY} are written
+     * without the rejected fields. If a later call of the engine fails, the operations that are in the engine keep
+     * their results, because the log needs them.
+     *
+     * @param write calls the engine
+     * @throws SearchException if the first call fails, or the engine is unusable
+     */
+    public List<WriteResult> write(
+            ShardId shard, ShardEngine engine, WriteBatch batch, Function<WriteBatch, WriteBatchResult> write) {
+        int count = batch.getOperationsCount();
+        List<WriteResult> results = new ArrayList<>(count);
+        boolean refused = false;
+        int stopped = -1;
+        Set<String> proposed = new HashSet<>();
+        while (results.size() < count) {
+            WriteBatch rest = results.isEmpty() && !refused ? batch : after(batch, results.size(), refused);
+            refused = false;
+            WriteBatchResult part;
+            try {
+                part = write.apply(rest);
+            } catch (SearchException e) {
+                if (results.isEmpty() || ShardMaintenance.fatal(e)) {
+                    throw e;
+                }
+                failRest(results, count, e.toFailure());
+                break;
+            }
+            results.addAll(part.getResultsList());
+            if (part.hasMappingUpdate()) {
+                if (results.size() != stopped) {
+                    stopped = results.size();
+                    proposed.clear();
+                }
+                try {
+                    propose(shard, engine, part.getMappingUpdate(), proposed);
+                } catch (SearchException e) {
+                    if (e.code().retryable()) {
+                        failRest(results, count, e.toFailure());
+                        break;
+                    }
+                    refused = batch.getOrigin() == WriteOrigin.HISTORY;
+                    if (!refused) {
+                        results.add(failed(e.toFailure()));
+                    }
+                }
+            } else if (part.getResultsCount() < rest.getOperationsCount()) {
+                throw new SearchException(
+                        ErrorCode.INTERNAL,
+                        "engine stopped without a reason, operations [" + count + "], results [" + results.size()
+                                + "]");
+            }
+        }
+        return results;
+    }
+
+    /**
+     * Writes operations from the log of a primary. Fails if one of them fails.
+     *
+     * @param write calls the engine
+     * @return the operations for the log of this shard, if they come from another one
+     */
+    public List<WriteOperation> replay(
+            IndexShard shard,
+            ShardEngine engine,
+            List<WriteOperation> operations,
+            Function<WriteBatch, WriteBatchResult> write) {
+        WriteBatch batch = WriteBatch.newBuilder()
+                .addAllOperations(operations)
+                .setOrigin(WriteOrigin.HISTORY)
+                .setPrimaryTerm(shard.assignment().primaryTerm())
+                .setGcDeletesMillis(shard.settings().gcDeletesMillis())
+                .setReturnsDefinitions(FileFormat.logsDefinitions())
+                .setNowMillis(System.currentTimeMillis())
+                .build();
+        List<WriteOperation> logged = new ArrayList<>(operations.size());
+        for (WriteResult result : write(shard.id(), engine, batch, write)) {
+            if (result.hasFailure()) {
+                throw new SearchException(result.getFailure());
+            }
+            WriteOperation operation = operations.get(logged.size());
+            logged.add(
+                    result.getDefinition().isEmpty()
+                            ? operation
+                            : operation.toBuilder()
+                                    .setDefinition(result.getDefinition())
+                                    .build());
+        }
+        return logged;
+    }
+
+    /** @param refused whether to write only the next operation, without the fields that the mapping lacks */
+    private static WriteBatch after(WriteBatch batch, int written, boolean refused) {
+        int end = refused ? written + 1 : batch.getOperationsCount();
+        return batch.toBuilder()
+                .clearOperations()
+                .addAllOperations(batch.getOperationsList().subList(written, end))
+                .setLeaveUnmapped(refused)
+                .build();
+    }
+
+    /**
+     * Adds the fields to the mapping. Fails if the engine still lacks a field that was already proposed for the same
+     * document: asking again would never end.
+     *
+     * @param proposed full names of the fields that were proposed for this document; kept for the next call
+     */
+    private void propose(ShardId shard, ShardEngine engine, IndexMapping needed, Set<String> proposed) {
+        addNames(needed.getPropertiesList(), "", proposed);
+        engine.applyMapping(mappings.apply(shard, needed));
+    }
+
+    private static void addNames(List<FieldMapping> fields, String prefix, Set<String> names) {
+        for (FieldMapping field : fields) {
+            String name = prefix + field.getName();
+            if (field.getPropertiesCount() > 0) {
+                addNames(field.getPropertiesList(), name + ".", names);
+            } else if (!names.add(name)) {
+                throw new SearchException(
+                        ErrorCode.MAPPER_PARSING, "Could not dynamically add mapping for field [" + name + "].");
+            }
+        }
+    }
+
+    private static void failRest(List<WriteResult> results, int count, Failure failure) {
+        while (results.size() < count) {
+            results.add(failed(failure));
+        }
+    }
+
+    public static WriteResult failed(Failure failure) {
+        return WriteResult.newBuilder()
+                .setOutcome(WriteResult.Outcome.FAILED)
+                .setFailure(failure)
+                .build();
+    }
+}

@@ -1,0 +1,465 @@
+package io.diagon.datanode.storage.shard;
+
+import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.base.recovery.RecoveryProgress;
+import io.diagon.datanode.storage.translog.Translog;
+import io.diagon.engine.ShardEngine;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.GrpcFailures;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.mapping.AnalysisSettings;
+import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.shard.CorruptionMarker;
+import io.diagon.protocol.shard.EngineStats;
+import io.diagon.protocol.shard.ShardRecord;
+import io.diagon.protocol.shard.ShardRecovery;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One opening of a shard: from its assignment to this node until it is closed or has failed. A shard that is reopened
+ * is a new object. Thread-safe.
+ *
+ * <p>The file has over 400 lines because each change of the state concerns all parts of the shard, and their order
+ * matters.
+ */
+public final class IndexShard {
+    private static final Logger LOG = LoggerFactory.getLogger(IndexShard.class);
+
+    /** Called once, when a shard has failed and is closed. Must not block. */
+    public interface FailureListener {
+        void failed(IndexShard shard, Throwable cause);
+    }
+
+    private final ShardId id;
+    private final ShardStore store;
+    private final FailureListener failureListener;
+    private final ShardCounters counters = new ShardCounters();
+    private final RefreshListeners refreshListeners = new RefreshListeners();
+    private final ShardLifecycle lifecycle;
+    private final ReplicationState replicationState;
+    private final ReplicaView replicaView = new ReplicaView(this);
+    private final RemoteState remote = new RemoteState(this);
+    private final RecoveryProgress recovery;
+    /**
+     * Held from the first write of a request to its last record in the log, so that the log is in the order of sequence
+     * numbers.
+     */
+    private final ReentrantLock writeLock = new ReentrantLock();
+
+    private volatile ShardSettings settings;
+    private volatile IndexMetadata appliedIndex;
+    private volatile @Nullable OpenedShard opened;
+    private volatile CompletableFuture<Void> wiped = CompletableFuture.completedFuture(null);
+    private volatile AnalysisSettings appliedAnalysis;
+    private volatile IndexMapping engineMapping;
+    private volatile IndexMapping appliedMapping;
+
+    private volatile ShardObserver observer = ShardObserver.NONE;
+    private volatile EngineStats recentStats = EngineStats.getDefaultInstance();
+
+    public IndexShard(
+            ShardId id,
+            ShardStore store,
+            IndexMetadata index,
+            ShardAssignment assignment,
+            RecoveryProgress recovery,
+            FailureListener failureListener) {
+        this.id = id;
+        this.store = store;
+        this.lifecycle = new ShardLifecycle(id, refreshListeners);
+        this.replicationState = new ReplicationState(id, store, assignment);
+        this.settings = ShardSettings.of(index);
+        this.appliedIndex = index;
+        this.appliedAnalysis = index.getAnalysis();
+        this.engineMapping = ShardSettings.engineMapping(index);
+        this.appliedMapping = engineMapping;
+        this.recovery = recovery;
+        this.failureListener = failureListener;
+        lifecycle.onClose(replicationState.globalCheckpoint()::close);
+    }
+
+    /**
+     * Opens the engine and the log. A primary replays the log and starts. A replica starts when its primary marks it as
+     * in sync.
+     *
+     * @param createEmpty whether a primary that has no files starts empty; otherwise it fails
+     */
+    public void open(
+            IndexMetadata index,
+            boolean createEmpty,
+            BiFunction<ShardId, IndexMapping, IndexMapping> mappings,
+            ShardSource source,
+            ShardObserver watching) {
+        if (!lifecycle.recover()) {
+            return;
+        }
+        observer = watching;
+        try {
+            DynamicMappingWriter writes = new DynamicMappingWriter(mappings);
+            ShardOpener opener = new ShardOpener(this, store, source, writes);
+            ShardRecord known = opener.findCopy(createEmpty);
+            if (known == null) {
+                recovery.empty();
+            }
+            recovery.stage(ShardRecovery.Stage.INDEX);
+            replicationState.begin(known);
+            new Salvage(this, source, writes).runIfBegun(index);
+            OpenedShard result = opener.open(index, createEmpty, replicationState.record());
+            writeLock.lock();
+            try {
+                replicationState.resetMaxSeqNo(result.maxSeqNo());
+                lifecycle.mappingApplied(index.getMapping().getVersion());
+                opened = result;
+                if (assignment().primary()) {
+                    becomePrimary(assignment());
+                } else if (assignment().searchOnly()
+                        && remote.isIdle()
+                        && result.maxSeqNo() >= remote.recorded().getSummary().getCheckpoint()) {
+                    markInSync(assignment().primaryTerm());
+                }
+            } finally {
+                writeLock.unlock();
+            }
+            if (lifecycle.isClosedOrFailed()) {
+                result.close(id);
+            }
+        } catch (RuntimeException | Error e) {
+            fail(e);
+        }
+    }
+
+    /**
+     * Applies the settings, the mapping and the assignment of the cluster state. A promotion needs {@link #promote}.
+     */
+    public void update(IndexMetadata index, ShardAssignment wanted) {
+        if (!index.equals(appliedIndex)) {
+            settings = ShardSettings.of(index);
+            engineMapping = ShardSettings.engineMapping(index);
+            appliedIndex = index;
+        }
+        if (!wanted.equals(assignment()) && !assignment().isPromotedBy(wanted)) {
+            assign(wanted);
+        }
+        OpenedShard open = opened;
+        boolean newer = index.getMapping().getVersion() > lifecycle.mappingVersion();
+        IndexMapping mapping = engineMapping;
+        if (open != null && !lifecycle.isClosedOrFailed() && (newer || !mapping.equals(appliedMapping))) {
+            if (!index.getAnalysis().equals(appliedAnalysis)) {
+                open.engine().applyAnalysis(index.getAnalysis()); // first, because the mapping may need it
+                appliedAnalysis = index.getAnalysis();
+            }
+            open.engine().applyMapping(mapping);
+            appliedMapping = mapping;
+            lifecycle.mappingApplied(index.getMapping().getVersion());
+        }
+    }
+
+    /** Waits for the batch that is being applied. Later ones see the write blocks that this node knows now. */
+    @SuppressWarnings("LockNotBeforeTry") // nothing runs under the lock
+    public void awaitRunningWrite() {
+        writeLock.lock();
+        writeLock.unlock();
+    }
+
+    /**
+     * @throws SearchException PROCESS_CLUSTER_EVENT_TIMEOUT if the engine does not have this version of the mapping in
+     *     time
+     */
+    public void awaitMapping(long version, Duration timeout) {
+        lifecycle.awaitMapping(version, timeout);
+    }
+
+    /**
+     * Changes the assignment under the write lock, so that operations of an older primary are either in the log before,
+     * or rejected afterwards.
+     */
+    private void assign(ShardAssignment wanted) {
+        if (wanted.sameCopy(assignment())) {
+            replicationState.renew(wanted);
+            return;
+        }
+        try {
+            if (!writeLock.tryLock(1, TimeUnit.SECONDS)) {
+                return; // the next run tries again
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return;
+        }
+        try {
+            if (opened != null && wanted.primary() && !lifecycle.isClosedOrFailed()) {
+                becomePrimary(wanted);
+            } else {
+                replicationState.reassign(wanted, opened != null);
+            }
+        } finally {
+            writeLock.unlock();
+        }
+    }
+
+    /**
+     * Makes an open replica the primary. It first indexes the operations after its view, which may take seconds.
+     * Searches go on meanwhile.
+     */
+    public void promote(ShardAssignment wanted, DynamicMappingWriter writes, ShardSource source) {
+        writeLock.lock();
+        try {
+            OpenedShard open = openedCopy();
+            if (!remote.recorded().getManifest().isEmpty()
+                    && wanted.needsManifest(open.engine().describe(), replicationState.maxSeqNo(), remote.recorded())) {
+                source.fetchIfNeeded(this, open.engine().describe(), store.incoming(key()))
+                        .ifPresent(uploaded -> open.maintenance().install(0, uploaded));
+            }
+            open.maintenance().withoutCommits(new LogReplay(this, open, writes)::run);
+            becomePrimary(wanted);
+            open.maintenance().written();
+            observer.promoted();
+        } catch (RuntimeException | Error e) {
+            fail(e);
+        } finally {
+            writeLock.unlock();
+        }
+    }
+
+    private void becomePrimary(ShardAssignment wanted) {
+        assert writeLock.isHeldByCurrentThread();
+        assert wanted.primary() && !wanted.searchOnly() : wanted;
+        replicationState.becomePrimary(wanted);
+        ShardStore.deleteUnused(store.incoming(key()));
+        if (lifecycle.start()) {
+            recovered();
+        }
+    }
+
+    /**
+     * Called when the primary of this term has marked this replica as in sync: it acknowledges no operation any more
+     * that this replica lacks.
+     */
+    public void markInSync(long term) {
+        replicationState.markInSync(term);
+        if (lifecycle.start()) {
+            store.deleteDamaged(key());
+            recovered();
+        }
+    }
+
+    private void recovered() {
+        if (recovery.done()) {
+            observer.recovered(recovery.describe());
+        }
+    }
+
+    /** Closes the shard and deletes its content, so that it is reopened empty. The caller holds the write lock. */
+    public void closeAndWipe() {
+        assert writeLock.isHeldByCurrentThread();
+        OpenedShard open = openedCopy();
+        if (!remote.recorded().getManifest().isEmpty()) {
+            store.keepSpare(key()); // the primary may have started from blobs that nobody has read
+        }
+        wiped = new CompletableFuture<>();
+        try {
+            lifecycle.stopServing(() -> opened = null);
+            replicationState.markInSync(0);
+            lifecycle.release();
+            open.close(id);
+            replicationState.forgetHistory();
+            store.wipe(key());
+        } finally {
+            wiped.complete(null);
+        }
+        close(false);
+    }
+
+    /** Closes the shard after a failure. It acknowledges nothing any more. */
+    public void fail(Throwable cause) {
+        if (lifecycle.fail(() -> noteFailure(cause))) {
+            try {
+                release();
+            } finally {
+                lifecycle.failureHandled().complete(null);
+            }
+            observer.failed();
+            failureListener.failed(this, cause);
+        }
+    }
+
+    /**
+     * Incomplete during {@link #closeAndWipe}, and while {@link #fail} closes the engine, which may still end a commit.
+     * No other engine may open the directory meanwhile: each would delete the segments that only the other names.
+     */
+    public CompletableFuture<Void> filesReleased() {
+        return CompletableFuture.allOf(lifecycle.failureHandled(), wiped);
+    }
+
+    /**
+     * Runs before the failure is visible: the master may assign the copy again as soon as it hears of it, and a corrupt
+     * copy must be marked by then.
+     */
+    private void noteFailure(Throwable cause) {
+        if (recovery.failed(GrpcFailures.toFailure(cause))) {
+            observer.recoveryFailed();
+        }
+        LOG.error("shard failed [{}][{}]", id.getIndexName(), id.getNumber(), cause);
+        if (cause instanceof SearchException e && e.code() == ErrorCode.CORRUPT_INDEX) {
+            store.mark(id, replicationState.record().allocationId(), CorruptionMarker.Cause.DAMAGED, e.getMessage());
+        }
+    }
+
+    /** Closes the shard. A commit before makes the next opening faster. */
+    public void close(boolean commit) {
+        OpenedShard open = opened;
+        if (commit && state() == ShardState.STARTED && open != null) {
+            open.finish(id);
+        }
+        if (lifecycle.close()) {
+            release();
+        }
+    }
+
+    private void release() {
+        lifecycle.release();
+        OpenedShard open = opened;
+        if (open != null) {
+            open.close(id);
+        }
+    }
+
+    /** Waits until the shard is started. */
+    public void awaitStarted(long timeoutMillis) {
+        lifecycle.awaitStarted(timeoutMillis);
+    }
+
+    private OpenedShard opened() {
+        OpenedShard open = opened;
+        if (open == null || state() != ShardState.STARTED) {
+            throw lifecycle.notStarted();
+        }
+        return open;
+    }
+
+    /**
+     * Adds a listener that runs when the shard closes or fails, before its engine closes. If that has happened already,
+     * the listener runs at once.
+     */
+    public void onClose(Runnable listener) {
+        lifecycle.onClose(listener);
+    }
+
+    /** Adds a listener that runs on a virtual thread when the shard has started. */
+    public void onStarted(Runnable listener) {
+        lifecycle.onStarted(listener);
+    }
+
+    /** Removes a listener of {@link #onClose}. */
+    public void removeCloseListener(Runnable listener) {
+        lifecycle.removeCloseListener(listener);
+    }
+
+    /** The parts of the open copy, even of a replica that has not started: its primary writes to it. */
+    public OpenedShard openedCopy() {
+        OpenedShard open = opened;
+        if (open == null || lifecycle.isClosedOrFailed()) {
+            throw lifecycle.notStarted();
+        }
+        return open;
+    }
+
+    public ShardEngine engine() {
+        return opened().engine();
+    }
+
+    /** Statistics of the engine, about a second old. */
+    public EngineStats recentStats() {
+        return recentStats;
+    }
+
+    public void readStats() {
+        recentStats = opened().engine().stats();
+    }
+
+    public Translog translog() {
+        return opened().translog();
+    }
+
+    public ShardMaintenance maintenance() {
+        return opened().maintenance();
+    }
+
+    public int writesAwaitingRefresh() {
+        return refreshListeners.size();
+    }
+
+    RefreshListeners refreshListeners() {
+        return refreshListeners;
+    }
+
+    public ShardId id() {
+        return id;
+    }
+
+    public ShardKey key() {
+        return ShardKey.of(id);
+    }
+
+    public ShardState state() {
+        return lifecycle.state();
+    }
+
+    public ShardAssignment assignment() {
+        return replicationState.assignment();
+    }
+
+    public ReplicationState replicationState() {
+        return replicationState;
+    }
+
+    public RemoteState remote() {
+        return remote;
+    }
+
+    /** As of the last {@link #update}. */
+    public IndexMetadata index() {
+        return appliedIndex;
+    }
+
+    public ReplicaView replicaView() {
+        return replicaView;
+    }
+
+    long retainedLogBytes() {
+        return assignment().primary() ? settings.retentionBytes() : 0;
+    }
+
+    public RecoveryProgress recovery() {
+        return recovery;
+    }
+
+    public ShardStore store() {
+        return store;
+    }
+
+    public ShardSettings settings() {
+        return settings;
+    }
+
+    public ShardObserver observer() {
+        return observer;
+    }
+
+    public ShardCounters counters() {
+        return counters;
+    }
+
+    public ReentrantLock writeLock() {
+        return writeLock;
+    }
+}

@@ -1,0 +1,96 @@
+package io.diagon.datanode.storage.shard;
+
+import com.google.protobuf.ByteString;
+import io.diagon.cluster.Uploads;
+import io.diagon.engine.NativeShardEngine;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.shard.MayMatchRequest;
+import io.diagon.protocol.upload.ShardUpload;
+import io.diagon.protocol.view.ViewFile;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The part of a copy that is in a repository. Without one it is empty. Thread-safe. */
+public final class RemoteState {
+    private final IndexShard shard;
+    private volatile Supplier<List<ViewFile>> recordedSegments = List::of;
+    private final AtomicReference<@Nullable SearchException> readFailure = new AtomicReference<>();
+
+    RemoteState(IndexShard shard) {
+        this.shard = shard;
+    }
+
+    /** As of the cluster state that the shard has applied. */
+    public ShardUpload recorded() {
+        return Uploads.of(shard.index(), shard.id().getNumber());
+    }
+
+    public boolean isIdle() {
+        return recorded().getMark().getIdle();
+    }
+
+    public void onReadFailure(SearchException failure) {
+        readFailure.set(failure);
+    }
+
+    /** The message of the last failure of the repository since the last call. */
+    public Optional<String> takeReadFailure() {
+        return Optional.ofNullable(readFailure.getAndSet(null)).map(SearchException::getMessage);
+    }
+
+    /**
+     * The segments that a new copy may read from the repository; none if that does not answer or is in doubt. An idle
+     * shard that moves takes its files along: no write waits for them, and no other disk has them.
+     */
+    public List<ViewFile> recordedSegments() {
+        try {
+            return isIdle() || recorded().hasCheck() ? List.of() : recordedSegments.get();
+        } catch (SearchException unavailable) {
+            return List.of();
+        }
+    }
+
+    public void setRecordedSegments(Supplier<List<ViewFile>> reader) {
+        recordedSegments = reader;
+    }
+
+    /** Whether the next request has to open the engine. */
+    public boolean isSuspended() {
+        return shard.openedCopy().engine() instanceof OnDemandEngine engine && engine.isSuspended();
+    }
+
+    public void resume() {
+        if (shard.openedCopy().engine() instanceof OnDemandEngine engine) {
+            engine.resume();
+        }
+    }
+
+    /**
+     * Whether a call of the engine may wait for a repository. It must then not take a thread that the calls of other
+     * shards need.
+     */
+    public boolean mayWait() {
+        return shard.state() == ShardState.STARTED
+                && !recorded().getManifest().isEmpty()
+                && (shard.settings().isPartial()
+                        || shard.recentStats().getRemoteBytes() > 0
+                        || shard.recentStats().getMappedBytes() == 0);
+    }
+
+    /**
+     * Returns false if the shard is suspended, and has no document in the time ranges of the search.
+     *
+     * @param search a {@code ShardSearchRequest} with a bool query of filters
+     */
+    public boolean mayMatch(ByteString search) {
+        return !(shard.engine() instanceof OnDemandEngine engine && engine.isSuspended())
+                || NativeShardEngine.mayMatch(MayMatchRequest.newBuilder()
+                        .setConfig(engine.config())
+                        .addAllRanges(engine.stats().getTimeRangesList())
+                        .setSearch(search)
+                        .build());
+    }
+}

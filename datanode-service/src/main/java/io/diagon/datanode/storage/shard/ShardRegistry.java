@@ -1,0 +1,68 @@
+package io.diagon.datanode.storage.shard;
+
+import io.diagon.cluster.ShardKey;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.common.ShardId;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
+
+/** The shards that are assigned to this node. Only the reconciler adds and removes them. */
+public final class ShardRegistry {
+    private final ConcurrentMap<ShardKey, IndexShard> shards = new ConcurrentHashMap<>();
+    private volatile boolean hasNodeLeft;
+
+    public void put(IndexShard shard) {
+        shards.put(shard.key(), shard);
+    }
+
+    public void remove(IndexShard shard) {
+        shards.remove(shard.key(), shard);
+    }
+
+    public @Nullable IndexShard find(ShardKey key) {
+        return shards.get(key);
+    }
+
+    /** The shard, in any state. */
+    public IndexShard get(ShardId id) {
+        IndexShard shard = shards.get(ShardKey.of(id));
+        if (shard == null) {
+            throw new SearchException(
+                    ErrorCode.SHARD_NOT_FOUND,
+                    "shard is not on this node [" + id.getIndexName() + "][" + id.getNumber() + "]");
+        }
+        return shard;
+    }
+
+    /** Waits until the shard is started. If it is reopened meanwhile, the methods of the returned object fail. */
+    public IndexShard awaitStarted(ShardId id, long timeoutMillis) {
+        IndexShard shard = get(id);
+        if (shard.state() != ShardState.STARTED) {
+            shard.awaitStarted(timeoutMillis);
+        }
+        return shard;
+    }
+
+    public Collection<IndexShard> all() {
+        return List.copyOf(shards.values());
+    }
+
+    /** See {@link RemoteState#mayWait}. */
+    public boolean mayWait(ShardId id) {
+        IndexShard shard = shards.get(ShardKey.of(id));
+        return shard != null && shard.remote().mayWait();
+    }
+
+    /** Called before the node tells the master that it is gone. */
+    public void markNodeLeft() {
+        hasNodeLeft = true;
+    }
+
+    public boolean hasNodeLeft() {
+        return hasNodeLeft;
+    }
+}

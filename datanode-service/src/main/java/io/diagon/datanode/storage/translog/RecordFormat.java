@@ -1,0 +1,109 @@
+package io.diagon.datanode.storage.translog;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnsafeByteOperations;
+import io.diagon.datanode.base.format.FileFormat;
+import io.diagon.protocol.replication.LogRecord;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * The format of a generation file, big endian. A header (magic, generation, checksum) is followed by records (length of
+ * the payload, checksum, payload) and, once the file is complete, by a seal (-1, checksum, number of operations). The
+ * checksum is the CRC-32C of the length and the payload; in the header, that of all bytes before it.
+ *
+ * <p>A payload is a {@link LogRecord}. The version is added to the magic. All versions have the same header, so its
+ * checksum tells an unknown version from damage.
+ */
+final class RecordFormat {
+    static final int HEADER_BYTES = 20;
+    static final int RECORD_HEADER_BYTES = 8;
+    static final int SEAL_BYTES = 16;
+    static final int SEAL_LENGTH = -1;
+
+    private static final long MAGIC = 0x44474E544C4F4730L; // "DGNTLOG0"
+
+    private RecordFormat() {}
+
+    static byte[] header(long generation) {
+        return header(generation, FileFormat.TRANSLOG.written());
+    }
+
+    /** @throws SearchException UNSUPPORTED_FORMAT if the header is intact, and has an unknown version */
+    static boolean isIntactHeader(byte[] header, long generation, Path file) {
+        int version =
+                header.length == HEADER_BYTES ? (int) (ByteBuffer.wrap(header).getLong() - MAGIC) : 0;
+        boolean isIntact = Arrays.equals(header, header(generation, version));
+        if (isIntact) {
+            FileFormat.TRANSLOG.requireKnown(version, file);
+        }
+        return isIntact;
+    }
+
+    static byte[] header(long generation, int version) {
+        ByteBuffer buffer =
+                ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC + version).putLong(generation);
+        return buffer.putInt(checksum(buffer.array(), 0, HEADER_BYTES - Integer.BYTES))
+                .array();
+    }
+
+    static byte[] seal(long operations) {
+        ByteBuffer buffer =
+                ByteBuffer.allocate(SEAL_BYTES).putInt(SEAL_LENGTH).putInt(0).putLong(operations);
+        return buffer.putInt(
+                        Integer.BYTES, recordChecksum(SEAL_LENGTH, buffer.array(), RECORD_HEADER_BYTES, Long.BYTES))
+                .array();
+    }
+
+    /** An array is enough, because the size of a gRPC message limits a batch. */
+    static byte[] encode(List<LogRecord> records) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(
+                records.stream().mapToInt(RecordFormat::bytes).reduce(0, Math::addExact));
+        for (LogRecord record : records) {
+            int length = record.getSerializedSize();
+            int start = bytes.position() + RECORD_HEADER_BYTES;
+            record.writeTo(CodedOutputStream.newInstance(bytes.array(), start, length));
+            bytes.putInt(length)
+                    .putInt(recordChecksum(length, bytes.array(), start, length))
+                    .position(start + length);
+        }
+        return bytes.array();
+    }
+
+    /** The size of the record in a file. */
+    static int bytes(LogRecord record) {
+        return RECORD_HEADER_BYTES + record.getSerializedSize();
+    }
+
+    /** The record shares the array, whose checksum is right. */
+    static LogRecord decode(byte[] payload) throws IOException {
+        CodedInputStream input = UnsafeByteOperations.unsafeWrap(payload).newCodedInput();
+        input.enableAliasing(true);
+        return LogRecord.parseFrom(input);
+    }
+
+    static int recordChecksum(int length, byte[] payload, int offset, int payloadLength) {
+        return recordChecksum(length, ByteBuffer.wrap(payload, offset, payloadLength));
+    }
+
+    static int recordChecksum(int length, ByteBuffer payload) {
+        CRC32C crc = new CRC32C();
+        crc.update(length >>> 24);
+        crc.update(length >>> 16);
+        crc.update(length >>> 8);
+        crc.update(length);
+        crc.update(payload);
+        return (int) crc.getValue();
+    }
+
+    private static int checksum(byte[] bytes, int offset, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, offset, length);
+        return (int) crc.getValue();
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The write-ahead log of a shard. Acknowledged operations survive a crash here until the engine has committed them.
- * Entry point: {@link io.diagon.datanode.translog.Translog}.
- */
-@NullMarked
-package io.diagon.datanode.translog;
-
-import org.jspecify.annotations.NullMarked;

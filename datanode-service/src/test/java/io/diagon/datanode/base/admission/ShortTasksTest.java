@@ -1,0 +1,52 @@
+package io.diagon.datanode.base.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.error.Attempt;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class ShortTasksTest {
+    private static final long SHORT = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final long LONG = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final ShortTasks tasks = new ShortTasks();
+    private final long kind = ShortTasks.kind(1, 2);
+
+    @Test
+    void onlyAKnownKindIsShort() {
+        tasks.record(kind, SHORT);
+
+        assertThat(tasks.areShort(kind, 1)).isTrue();
+        assertThat(tasks.areShort(kind, 10)).as("ten tasks in a row").isFalse();
+        assertThat(tasks.areShort(ShortTasks.kind(1, 3), 1)).isFalse();
+    }
+
+    @Test
+    void aKindThatNeedsAWorkerThreadIsLongForAWhile() {
+        assertThat(tasks.<String>tryOnEventLoop(kind, () -> {
+                    throw new SearchException(ErrorCode.WORKER_THREAD_REQUIRED, "");
+                }))
+                .isEqualTo(new Attempt.Again<>(Attempt.Threads.WORKERS));
+        for (int i = 0; i < 100; i++) {
+            assertThat(i < 30 && tasks.areShort(kind, 1)).isFalse();
+            tasks.record(kind, SHORT);
+        }
+
+        assertThat(tasks.areShort(kind, 1)).isTrue();
+    }
+
+    @Test
+    void aLongTimeCountsUntilEnoughShortOnesFollow() {
+        tasks.record(kind, SHORT);
+        tasks.record(kind, LONG);
+        assertThat(tasks.areShort(kind, 1)).isFalse();
+
+        for (int i = 0; i < 30; i++) {
+            tasks.record(kind, SHORT);
+        }
+        assertThat(tasks.areShort(kind, 1)).isTrue();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.diagon.datanode.base.disk;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.diagon.datanode.disk;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.diagon.datanode.quarantine;
-
-import org.jspecify.annotations.NullMarked;

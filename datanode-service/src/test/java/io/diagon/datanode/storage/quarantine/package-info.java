@@ -1,0 +1,4 @@
+@NullMarked
+package io.diagon.datanode.storage.quarantine;
+
+import org.jspecify.annotations.NullMarked;
