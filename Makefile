@@ -24,7 +24,7 @@ build:
 	scripts/build
 
 # OpenSearch, for the comparison of responses and speed
-OPENSEARCH = scripts/maven -q -f testing/benchmarks/opensearch/pom.xml package
+OPENSEARCH = ./mvnw -q -f testing/benchmarks/opensearch/pom.xml package
 
 # The short tests, or only TEST: a Java class or a C++ file
 test:
@@ -141,23 +141,23 @@ images: build
 
 # Writes the pages and manifests that come from declarations in the code. Needs `scripts/build --tests`
 generate:
-	scripts/maven --quiet test -Dnative.skip=true -Dchecks.skip -DskipTests=false -Dtests.unused=false -Dgenerated.write=true \
+	./mvnw --quiet test -Dnative.skip=true -Dchecks.skip -DskipTests=false -Dtests.unused=false -Dgenerated.write=true \
 	  -Dtest=$$(git grep --untracked -l 'GeneratedFile\.check' -- '*Test.java' | xargs basename -s .java | paste -sd,)
 
 # Formats Java and C++
 format:
 	scripts/prerequisites $(CLANG_FORMAT)
-	scripts/maven spotless:apply
+	./mvnw spotless:apply
 	$(CLANG_FORMAT) -i $(CPP)
 
 # Checks the format, and compiles with all checks of Error Prone
 check:
 	scripts/prerequisites $(CLANG_FORMAT)
-	scripts/maven spotless:check
+	./mvnw spotless:check
 	$(CLANG_FORMAT) --dry-run --Werror $(CPP)
 	scripts/columns
 	scripts/lint
 
 # Deletes the results of builds
 clean:
-	scripts/maven clean
+	./mvnw clean

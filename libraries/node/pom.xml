@@ -150,6 +150,9 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <skip>false</skip> <!-- the services resolve this jar even if the build skips the tests -->
+            </configuration>
           </execution>
         </executions>
       </plugin>
