@@ -18,18 +18,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Parameter<T> implements ParameterSet {
     private final String name;
+    private final String type;
     private final Function<String, T> parser;
     private final @Nullable String whyNoEffect;
 
-    private Parameter(String name, Function<String, T> parser, @Nullable String whyNoEffect) {
+    private Parameter(String name, String type, Function<String, T> parser, @Nullable String whyNoEffect) {
         this.name = name;
+        this.type = type;
         this.parser = parser;
         this.whyNoEffect = whyNoEffect;
     }
 
     /** @param parser throws a {@link SearchException} for a bad value */
     public static <T> Parameter<T> of(String name, Function<String, T> parser) {
-        return new Parameter<>(name, parser, null);
+        return typed(name, "string", parser);
+    }
+
+    private static <T> Parameter<T> typed(String name, String type, Function<String, T> parser) {
+        return new Parameter<>(name, type, parser, null);
     }
 
     public static Parameter<String> text(String name) {
@@ -38,7 +44,7 @@ public final class Parameter<T> implements ParameterSet {
 
     /** A boolean. It is true if it has no value. */
     public static Parameter<Boolean> flag(String name) {
-        return of(name, text -> switch (text) {
+        return typed(name, "boolean", text -> switch (text) {
             case "", "true" -> true;
             case "false" -> false;
             default ->
@@ -57,7 +63,7 @@ public final class Parameter<T> implements ParameterSet {
     }
 
     private static <T> Parameter<T> numeric(String name, Function<String, T> parser) {
-        return of(name, text -> {
+        return typed(name, "integer", text -> {
             try {
                 return parser.apply(text);
             } catch (NumberFormatException malformed) {
@@ -90,6 +96,7 @@ public final class Parameter<T> implements ParameterSet {
     public static Parameter<Void> withoutEffect(String name, String reason) {
         return new Parameter<>(
                 name,
+                "string",
                 _ -> {
                     throw new IllegalStateException("the parameter has no effect [" + name + "]");
                 },
@@ -108,6 +115,11 @@ public final class Parameter<T> implements ParameterSet {
     /** The reason of a parameter {@link #withoutEffect}. */
     public Optional<String> whyNoEffect() {
         return Optional.ofNullable(whyNoEffect);
+    }
+
+    /** As in JSON Schema. */
+    String type() {
+        return type;
     }
 
     T parse(String text) {

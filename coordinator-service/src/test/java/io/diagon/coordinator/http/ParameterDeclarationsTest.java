@@ -86,6 +86,11 @@ class ParameterDeclarationsTest {
         assertPage("endpoints.md", EndpointsPage.of(application.getBean(RestRoutes.class)));
     }
 
+    @Test
+    void theSpecificationHasAllEndpointsAndTypes() throws IOException {
+        assertPage("openapi.yaml", OpenApiDocument.of(application.getBean(RestRoutes.class)));
+    }
+
     private static void assertPage(String name, String page) throws IOException {
         GeneratedFile.check(Path.of("docs/reference", name), page);
     }
