@@ -40,6 +40,7 @@ public final class Diagon {
             description = "Shows this help.")
     boolean wantsHelp;
 
+    /** Runs one subcommand and exits the JVM. An exception becomes a message on standard error. */
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new Diagon())
                 .setExpandAtFiles(false)

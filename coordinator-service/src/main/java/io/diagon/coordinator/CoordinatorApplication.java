@@ -24,6 +24,7 @@ public class CoordinatorApplication {
      */
     private static final int CARRIERS_PER_CORE = 16;
 
+    /** Limits the DNS cache time and sets the default number of carrier threads before Spring starts. */
     public static void main(String[] args) {
         DnsCache.limitTtl();
         System.getProperties()

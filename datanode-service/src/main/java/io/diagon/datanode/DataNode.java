@@ -285,14 +285,17 @@ public final class DataNode implements AutoCloseable {
                 .build();
     }
 
+    /** The configured node name; {@link #id} identifies the node in the cluster state. */
     public String name() {
         return settings.name();
     }
 
+    /** Stays the same across restarts with the same data directory. */
     public String id() {
         return identity.id();
     }
 
+    /** The bound port once the server has started; before that, the configured port. */
     public int grpcPort() {
         Server started = server;
         return started != null && started.getPort() > 0 ? started.getPort() : settings.grpcPort();

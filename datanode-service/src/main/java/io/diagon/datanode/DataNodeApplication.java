@@ -8,6 +8,7 @@ import org.springframework.context.annotation.FullyQualifiedAnnotationBeanNameGe
 /** The Spring Boot application of a data node. */
 @SpringBootApplication(nameGenerator = FullyQualifiedAnnotationBeanNameGenerator.class)
 public class DataNodeApplication {
+    /** Limits the DNS cache time before Spring starts. */
     public static void main(String[] args) {
         DnsCache.limitTtl();
         SpringApplication.run(DataNodeApplication.class, args);

@@ -9,10 +9,12 @@ public final class Cancellation {
     private final ByteBuffer flag = ByteBuffer.allocateDirect(Integer.BYTES).order(ByteOrder.nativeOrder());
     private final long address = MemorySegment.ofBuffer(flag).address();
 
+    /** Sets the flag for good, and does not wait for the search to stop. */
     public void cancel() {
         flag.putInt(0, 1);
     }
 
+    /** Whether {@link #cancel} was called. The search may still be running. */
     public boolean cancelled() {
         return flag.getInt(0) != 0;
     }

@@ -56,6 +56,7 @@ public final class PageCache implements AutoCloseable {
         OPEN.put(id, this);
     }
 
+    /** The native handle for {@code ShardConfig.cache}. Do not use it after {@link #close}. */
     public long handle() {
         return handle;
     }
@@ -101,6 +102,7 @@ public final class PageCache implements AutoCloseable {
         }
     }
 
+    /** Lists the files under a blob prefix, and on request their hot chunks for {@link #warm}. */
     public CachedFiles files(CachedFilesRequest request) {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument argument = call.argument(request);

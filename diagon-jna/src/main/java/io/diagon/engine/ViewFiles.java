@@ -23,16 +23,19 @@ public final class ViewFiles {
                 .toList();
     }
 
+    /** Returns a copy of the view with the change applied to each segment and to the deletions file. */
     public static ShardView map(ShardView view, UnaryOperator<ViewFile> change) {
         ShardView.Builder changed = view.toBuilder().clearSegments();
         view.getSegmentsList().forEach(segment -> changed.addSegments(change.apply(segment)));
         return (view.hasDeletions() ? changed.setDeletions(change.apply(view.getDeletions())) : changed).build();
     }
 
+    /** Whether at least one segment has a blob location. The deletions file does not count. */
     public static boolean hasRemoteSegments(ShardView view) {
         return view.getSegmentsList().stream().anyMatch(ViewFile::hasLocation);
     }
 
+    /** Returns a copy in which neither the segments nor the deletions file have a blob location. */
     public static ShardView withoutLocations(ShardView view) {
         return map(view, file -> file.toBuilder().clearLocation().build());
     }

@@ -8,6 +8,7 @@ import org.springframework.context.annotation.FullyQualifiedAnnotationBeanNameGe
 /** Starts a master. Masters replicate the cluster state by Raft, detect failed nodes and allocate shards. */
 @SpringBootApplication(nameGenerator = FullyQualifiedAnnotationBeanNameGenerator.class)
 public class MasterApplication {
+    /** Limits the DNS cache time before Spring starts. */
     public static void main(String[] args) {
         DnsCache.limitTtl();
         SpringApplication.run(MasterApplication.class, args);

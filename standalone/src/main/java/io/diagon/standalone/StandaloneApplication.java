@@ -39,6 +39,7 @@ public final class StandaloneApplication implements AutoCloseable {
 
     private StandaloneApplication() {}
 
+    /** Returns when the cluster is ready. A shutdown hook stops it when the JVM exits. */
     public static void main(String[] args) {
         if (Boolean.getBoolean("diagon.trim-heap")) {
             HeapTrimmer.start();

@@ -9,10 +9,12 @@ public final class ConnectionStats {
     final LongAdder opened = new LongAdder();
     final LongAdder closed = new LongAdder();
 
+    /** The connections opened since the start, including the closed ones. */
     public long total() {
         return opened.sum();
     }
 
+    /** The number of connections that are open now; never negative. */
     public long open() {
         return -closed.sum() + opened.sum(); // in this order, the result is never negative
     }

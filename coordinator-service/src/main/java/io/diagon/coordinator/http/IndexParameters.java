@@ -46,6 +46,7 @@ public final class IndexParameters {
         return resolve(state, request, defaults, Names.ALL);
     }
 
+    /** Resolves the path variable {@code index}, or {@code _all} without it, with the options of the URL. */
     public static List<IndexMetadata> resolve(
             ClusterState state, RestRequest request, IndexOptions defaults, Names kinds) {
         return IndexResolver.resolve(state, request.variable("index", "_all"), read(request, defaults), kinds).stream()
@@ -53,10 +54,12 @@ public final class IndexParameters {
                 .toList();
     }
 
+    /** URL parameters override {@code otherwise}. The options are lenient for a user with restricted access. */
     public static IndexOptions read(RestRequest request, IndexOptions otherwise) {
         return read(request.parameters(), otherwise).lenientIf(!request.access().isUnrestricted());
     }
 
+    /** Takes each option from its URL parameter, or from {@code otherwise} if the parameter is absent. */
     public static IndexOptions read(ParameterValues values, IndexOptions otherwise) {
         IndexOptions options = new IndexOptions(
                 values.get(IGNORE_UNAVAILABLE, otherwise.ignoreUnavailable()),

@@ -38,6 +38,7 @@ public final class Parameter<T> implements ParameterSet {
         return new Parameter<>(name, type, parser, null);
     }
 
+    /** Accepts any value unchanged, including an empty one. */
     public static Parameter<String> text(String name) {
         return of(name, text -> text);
     }
@@ -54,10 +55,12 @@ public final class Parameter<T> implements ParameterSet {
         });
     }
 
+    /** A signed 64-bit integer. Reading any other value fails with {@code ILLEGAL_ARGUMENT}. */
     public static Parameter<Long> number(String name) {
         return numeric(name, Long::valueOf);
     }
 
+    /** A signed 32-bit integer. Reading any other value fails with {@code ILLEGAL_ARGUMENT}. */
     public static Parameter<Integer> integer(String name) {
         return numeric(name, Integer::valueOf);
     }
@@ -108,6 +111,7 @@ public final class Parameter<T> implements ParameterSet {
         return of(name, text -> text.equals(word) ? value : parse(text));
     }
 
+    /** The key in the query string. */
     public String name() {
         return name;
     }

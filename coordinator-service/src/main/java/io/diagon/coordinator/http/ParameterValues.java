@@ -17,16 +17,19 @@ public final class ParameterValues {
         this.texts = texts;
     }
 
+    /** Returns {@code otherwise} only if the parameter is absent. A malformed value throws. */
     public <T> T get(Parameter<T> parameter, T otherwise) {
         String text = texts.get(parameter.name());
         return text == null ? otherwise : parameter.parse(text);
     }
 
+    /** Empty if the URL lacks the parameter. A malformed value throws. */
     public <T> Optional<T> find(Parameter<T> parameter) {
         String text = texts.get(parameter.name());
         return text == null ? Optional.empty() : Optional.of(parameter.parse(text));
     }
 
+    /** Whether the URL has the parameter. Does not parse its value. */
     public boolean has(Parameter<?> parameter) {
         return texts.containsKey(parameter.name());
     }

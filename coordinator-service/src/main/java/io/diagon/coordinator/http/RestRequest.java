@@ -37,10 +37,12 @@ public record RestRequest(
         return parameters.get(parameter, otherwise);
     }
 
+    /** Empty if the URL lacks the parameter. A malformed value throws. */
     public <T> Optional<T> find(Parameter<T> parameter) {
         return parameters.find(parameter);
     }
 
+    /** Whether the URL has the parameter. Does not parse its value. */
     public boolean has(Parameter<?> parameter) {
         return parameters.has(parameter);
     }
@@ -64,6 +66,7 @@ public record RestRequest(
         return Objects.requireNonNullElse(parameters.variable(name), otherwise);
     }
 
+    /** Whether the path of the matched route has this variable. */
     public boolean hasVariable(String name) {
         return parameters.variable(name) != null;
     }
@@ -73,6 +76,7 @@ public record RestRequest(
         return Parameter.split(variable(name, ""));
     }
 
+    /** A body of zero bytes counts as no body. */
     public boolean hasBody() {
         return !body.isEmpty();
     }

@@ -47,6 +47,7 @@ public final class GrpcReplicaConnections implements ReplicaConnections, Scrubbe
                 .replicate(answers);
     }
 
+    /** Asks the node which blobs and pages its file cache uses. Blocks up to the timeout. */
     public CachedFiles listCachedFiles(Node node, CachedFilesRequest request, Duration timeout) {
         return call(node, timeout, peer -> peer.listCachedFiles(request));
     }
@@ -61,6 +62,7 @@ public final class GrpcReplicaConnections implements ReplicaConnections, Scrubbe
         return call(node, TIMEOUT, peer -> peer.verifyCopy(shard)).getIntact();
     }
 
+    /** Blocks until the primary knows the write blocks, and its in-sync copies have all earlier writes. */
     public AwaitWritesResponse awaitWrites(Node node, AwaitWritesRequest request) {
         return call(node, TIMEOUT, peer -> peer.awaitWrites(request));
     }

@@ -26,6 +26,7 @@ public final class TextExtractor {
 
     private TextExtractor() {}
 
+    /** Answers the requests on standard input, one at a time. The end of the input throws EOFException. */
     public static void main(String[] arguments) throws IOException {
         DataInputStream in = new DataInputStream(System.in);
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(System.out));

@@ -59,6 +59,7 @@ public record RemoteCluster(
         }
     }
 
+    /** Builds an HTTP/1.1 client. It opens no connection before its first request. */
     public static HttpClient connect(SSLContext tls, Duration connectTimeout) {
         return HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -93,18 +94,22 @@ public record RemoteCluster(
         return new RemoteCluster(http, url, headers, timeout, retryTime, other);
     }
 
+    /** Returns a copy that sends these headers instead of the current ones, over the same connections. */
     public RemoteCluster withHeaders(Map<String, String> others) {
         return new RemoteCluster(http, url, others, timeout, retryTime, listener);
     }
 
+    /** Returns a copy with a retry time of zero. It shares the connections with this client. */
     public RemoteCluster withoutRetries() {
         return new RemoteCluster(http, url, headers, timeout, Duration.ZERO, listener);
     }
 
+    /** Returns a new backoff for one request. It ends after the retry time, or when the listener cancels. */
     public Backoff backoff() {
         return new Backoff(retryTime, listener::isCancelled);
     }
 
+    /** Blocks for the JSON response. Fails unless the status is 2xx. */
     public JsonNode get(String path) {
         return call("GET", path, null);
     }

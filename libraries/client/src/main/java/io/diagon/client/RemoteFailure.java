@@ -20,6 +20,7 @@ public final class RemoteFailure extends RuntimeException {
         this.status = status;
     }
 
+    /** An HTTP status, or {@link #NO_RESPONSE}. */
     public int status() {
         return status;
     }

@@ -21,6 +21,7 @@ public record Response(String origin, int status, byte[] body) {
 
     private static final int MAX_QUOTED_BYTES = 200;
 
+    /** Whether the status is 2xx. */
     public boolean isOk() {
         return status / 100 == 2;
     }

@@ -29,6 +29,7 @@ public final class Scroll implements AutoCloseable {
         this.first = page.hits();
     }
 
+    /** The number of hits on all pages, as the first response reports it. */
     public long total() {
         return total;
     }

@@ -80,6 +80,7 @@ public final class DateFormat {
         return format;
     }
 
+    /** Returns a format with the same patterns in another locale. This format does not change. */
     public DateFormat withLocale(Locale other) {
         return other.equals(Locale.ROOT) && locale.equals(ROOT) ? this : new DateFormat(patterns, other);
     }
@@ -189,12 +190,14 @@ public final class DateFormat {
         return isUtc ? date.withZoneSameInstant(zone) : date;
     }
 
+    /** Writes epoch milliseconds in the first format, as a time in the zone. */
     public String format(long millis, ZoneId zone) {
         return writesIso && zone.equals(ZoneOffset.UTC) && IsoDate.canWrite(millis)
                 ? IsoDate.write(millis)
                 : format(Instant.ofEpochMilli(millis).atZone(zone));
     }
 
+    /** Uses the first format, or ISO 8601 with an offset if the time does not fit that format. */
     public String format(ZonedDateTime time) {
         try {
             return formatter().format(time);

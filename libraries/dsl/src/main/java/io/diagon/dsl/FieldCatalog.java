@@ -52,6 +52,7 @@ public final class FieldCatalog {
         return types().get(field);
     }
 
+    /** Registers the derived fields that the request defines, for {@link #isDerived}. */
     public void addDerived(Set<String> names) {
         derivedInRequest.addAll(names);
     }

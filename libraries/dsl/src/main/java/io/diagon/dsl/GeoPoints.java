@@ -157,6 +157,7 @@ public final class GeoPoints {
         return point(corner[1] + (isNorth ? extent[1] : 0), corner[0] + (isEast ? extent[0] : 0));
     }
 
+    /** Takes degrees, and does not validate their ranges; see {@link #check}. */
     public static GeoPoint point(double latitude, double longitude) {
         return GeoPoint.newBuilder()
                 .setLatitude(latitude)

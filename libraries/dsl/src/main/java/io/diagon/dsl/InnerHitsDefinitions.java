@@ -26,6 +26,7 @@ public final class InnerHitsDefinitions {
 
     private List<InnerHits> ofSearch = List.of();
 
+    /** Sets the parser. Without one, {@code inner_hits} are ignored and {@code top_hits} is rejected. */
     public void enable(Parser options) {
         parser = options;
     }

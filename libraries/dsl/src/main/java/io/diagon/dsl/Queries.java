@@ -15,12 +15,14 @@ public final class Queries {
 
     private Queries() {}
 
+    /** A {@code match_all} query without a boost or a name. */
     public static Query matchAll() {
         return Query.newBuilder()
                 .setMatchAll(MatchAllQuery.getDefaultInstance())
                 .build();
     }
 
+    /** A {@code match_none} query without a boost or a name. */
     public static Query matchNone() {
         return Query.newBuilder()
                 .setMatchNone(MatchNoneQuery.getDefaultInstance())
@@ -55,6 +57,7 @@ public final class Queries {
         return inner;
     }
 
+    /** Changes and returns the given builder. A missing boost counts as 1. */
     public static Query.Builder multiplyBoost(Query.Builder query, float boost) {
         return query.setBoost(query.hasBoost() ? query.getBoost() * boost : boost);
     }

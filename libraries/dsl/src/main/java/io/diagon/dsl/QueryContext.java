@@ -76,14 +76,17 @@ public final class QueryContext {
         return memory;
     }
 
+    /** The state with the stored scripts; {@link ClusterState#UNKNOWN} if they are looked up later. */
     public ClusterState state() {
         return state;
     }
 
+    /** Parses a script. If the cluster state is known, a stored script must exist, and its version is pinned. */
     public Script script(Json json, Script.Context context) {
         return pinned(ScriptParser.script(json, context));
     }
 
+    /** Parses a call of a WASM function. If the cluster state is known, the function must exist in it. */
     public Script udf(Json json, Script.Context context) {
         return pinned(ScriptParser.udf(json, context));
     }
@@ -92,26 +95,32 @@ public final class QueryContext {
         return state.known() ? Scripts.pinned(state, script) : script;
     }
 
+    /** Reads the documents that queries refer to. It throws ILLEGAL_ARGUMENT if the context allows no lookup. */
     public IndexedDocuments documents() {
         return documents;
     }
 
+    /** {@link VectorContext#NONE} if the query may not use a model. */
     public VectorContext vectors() {
         return vectors;
     }
 
+    /** Collects the {@code inner_hits} of all queries that are parsed with this context. */
     public InnerHitsDefinitions innerHits() {
         return innerHits;
     }
 
+    /** Whether query strings by default ignore values that do not fit the type of a field. */
     public boolean lenientQueryStrings() {
         return lenientQueryStrings;
     }
 
+    /** The fields of the searched indices, for type lookups and field name patterns. */
     public FieldCatalog fields() {
         return fields;
     }
 
+    /** The value of {@code now} in epoch milliseconds. It is the same for the whole request. */
     public long nowMillis() {
         return nowMillis;
     }
@@ -131,6 +140,7 @@ public final class QueryContext {
         return depth > 1;
     }
 
+    /** Must follow each successful {@link #enterQuery}, also if the query fails to parse. */
     public void leaveQuery() {
         depth--;
     }

@@ -65,6 +65,7 @@ public final class ScriptParser {
                 .build();
     }
 
+    /** Returns an object as JSON bytes. Any other value fails with X_CONTENT_PARSE, which names the key. */
     public static ByteString params(String key, Json value) {
         if (!value.isObject()) {
             throw value.error(

@@ -9,6 +9,7 @@ import java.util.Locale;
 public final class SpaceTypes {
     private SpaceTypes() {}
 
+    /** The name must be in lower case. An unknown name fails with the given error code. */
     public static SpaceType parse(String name, ErrorCode failure) {
         return switch (name) {
             case "l2", "cosinesimil", "l1", "linf", "innerproduct", "hamming" ->

@@ -16,6 +16,7 @@ public final class TimeZones {
 
     private TimeZones() {}
 
+    /** Accepts a zone id, an offset, or a number of hours. An unknown zone fails with ILLEGAL_ARGUMENT. */
     public static TimeZone parse(Json value) {
         try {
             if (value.isNumber()) {

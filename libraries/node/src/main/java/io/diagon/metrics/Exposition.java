@@ -31,6 +31,7 @@ public final class Exposition {
         this.nanoTime = nanoTime;
     }
 
+    /** Returns the cached UTF-8 bytes. The caller must not change the array. */
     public synchronized byte[] text() {
         byte[] current = text;
         if (current == null || nanoTime.getAsLong() - writtenNanos > CACHE_NANOS) {

@@ -26,6 +26,7 @@ public final class OpenSearchProcessMetrics {
         this.node = new String[] {"node", nodeName, "nodeid", nodeId};
     }
 
+    /** Adds the current values as {@code opensearch_*} metrics, labelled with the name and the id of the node. */
     public static void add(Samples samples, String nodeName, String nodeId, NodeRole role) {
         OpenSearchProcessMetrics names = new OpenSearchProcessMetrics(samples, nodeName, nodeId);
         names.role(role);

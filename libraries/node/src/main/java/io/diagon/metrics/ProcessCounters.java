@@ -43,6 +43,7 @@ public final class ProcessCounters {
                 .setTripped(breaker.tripped()));
     }
 
+    /** Takes a new sample at each call. The disk values are those of the working directory. */
     public static JvmAndHost.Builder read() {
         JvmAndHost.Builder host = JvmAndHost.newBuilder()
                 .setJvmVersion(Runtime.version().toString())

@@ -68,6 +68,7 @@ public final class Samples {
         return common.merge(Labels.of(own));
     }
 
+    /** Builds one metric family for each name from the values added so far. */
     public MetricSnapshots snapshots() {
         MetricSnapshots.Builder all = MetricSnapshots.builder();
         gauges.values().forEach(family -> all.metricSnapshot(family.build()));

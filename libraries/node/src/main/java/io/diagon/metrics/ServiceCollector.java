@@ -23,6 +23,7 @@ public final class ServiceCollector implements MultiCollector {
 
     /** The labels of the service that reports. */
     public record Labelled(String cluster, String node, String role) {
+        /** Starts an empty scrape whose values have the labels {@code cluster} and {@code node}, but no role. */
         public Samples samples() {
             return new Samples("cluster", cluster, "node", node);
         }

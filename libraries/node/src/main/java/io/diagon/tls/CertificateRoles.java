@@ -25,6 +25,7 @@ public final class CertificateRoles {
 
     private CertificateRoles() {}
 
+    /** Empty if the subject is malformed or names no role. It does not verify the certificate. */
     public static Set<NodeRole> of(X509Certificate certificate) {
         Set<NodeRole> roles = EnumSet.noneOf(NodeRole.class);
         try {

@@ -60,6 +60,7 @@ public final class Certificates implements MeterBinder, AutoCloseable {
         var _ = timer.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
     }
 
+    /** Always the same manager. It presents the key and the chain that were loaded last. */
     public X509ExtendedKeyManager keys() {
         return keys;
     }

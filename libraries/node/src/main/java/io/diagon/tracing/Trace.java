@@ -28,6 +28,7 @@ public record Trace(Tracing tracing, @Nullable Span span, String opaqueId) {
         return KEY.get();
     }
 
+    /** Whether there is neither a span nor an opaque id to pass on. */
     public boolean isEmpty() {
         return span == null && opaqueId.isEmpty();
     }
@@ -79,6 +80,7 @@ public record Trace(Tracing tracing, @Nullable Span span, String opaqueId) {
         return new Trace(tracing, other, opaqueId);
     }
 
+    /** Sets a string attribute of the span, if there is one, and returns this trace. */
     public Trace tag(String name, String value) {
         if (span != null) {
             span.tag(name, value);
@@ -86,6 +88,7 @@ public record Trace(Tracing tracing, @Nullable Span span, String opaqueId) {
         return this;
     }
 
+    /** Sets a numeric attribute of the span, if there is one, and returns this trace. */
     public Trace tag(String name, long value) {
         if (span != null) {
             span.tag(name, value);
@@ -101,6 +104,7 @@ public record Trace(Tracing tracing, @Nullable Span span, String opaqueId) {
         return this;
     }
 
+    /** Ends the span at the current time, if there is a span. */
     public void end() {
         if (span != null) {
             end(System.nanoTime());

@@ -39,6 +39,7 @@ public final class BlockColumn {
         return MemorySegment.ofAddress(address).reinterpret(bytes);
     }
 
+    /** Decides how to read a value: STRING and IP need {@link #bytes}, and all other kinds are 64-bit words. */
     public ValueFormat.Kind kind() {
         return kind;
     }
@@ -53,6 +54,7 @@ public final class BlockColumn {
         return offsets == null ? document : offsets[document];
     }
 
+    /** The number of the document's values; 0 if it lacks the field. */
     public int count(int document) {
         return first(document + 1) - first(document);
     }
@@ -62,10 +64,12 @@ public final class BlockColumn {
         return values[index];
     }
 
+    /** Appends the {@link #bits} of all values of the block. The buffer must have room for them. */
     public void copyBits(LongBuffer out) {
         out.put(values);
     }
 
+    /** Converts a numeric value, also an unsigned long. The index counts values, not documents. */
     public double asDouble(int index) {
         long bits = values[index];
         if (kind == ValueFormat.Kind.DOUBLE) {
@@ -74,6 +78,7 @@ public final class BlockColumn {
         return kind == ValueFormat.Kind.UNSIGNED_LONG && bits < 0 ? (double) bits + 0x1p64 : (double) bits;
     }
 
+    /** Copies a STRING or IP value from the memory of the engine, which must still hold the block. */
     public byte[] bytes(int index) {
         return at(values[2 * index], values[2 * index + 1]).toArray(ValueLayout.JAVA_BYTE);
     }

@@ -69,6 +69,7 @@ public record ClusterState(
         transientSettings = Collections.unmodifiableSortedMap(new TreeMap<>(transientSettings));
     }
 
+    /** The result has no history of changes. Fails if this version does not know the feature level. */
     public static ClusterState of(ClusterStateMessage message) {
         return new ClusterState(
                 message.getClusterName(),
@@ -89,6 +90,7 @@ public record ClusterState(
                 StateHistory.NONE);
     }
 
+    /** The full state, including the secret and the unlisted indices, but without the history of changes. */
     public ClusterStateMessage toMessage() {
         ClusterStateMessage.Builder message = ClusterStateMessage.newBuilder();
         objects.all().forEach(object -> object.addTo(message));
@@ -210,6 +212,7 @@ public record ClusterState(
         return update.getChangesCount() == 0 ? Optional.empty() : Optional.of(next);
     }
 
+    /** Returns null if no policy of this kind has the name. */
     public @Nullable Policy policy(Policy.Kind kind, String name) {
         return objects.value(StoredObject.kindOf(kind), name, Policy.class);
     }
@@ -279,6 +282,7 @@ public record ClusterState(
         return clusterUuid.equals(other.clusterUuid) ? newerThan(other) : known() && admits(other.clusterUuid);
     }
 
+    /** Whether the version is above 0. False for {@link #UNKNOWN}. */
     public boolean known() {
         return version > 0;
     }
@@ -290,6 +294,7 @@ public record ClusterState(
         return settings;
     }
 
+    /** Compares the terms and then the versions. Unlike {@link #replaces}, it ignores the cluster uuid. */
     public boolean newerThan(ClusterState other) {
         return !other.reaches(term, version);
     }
@@ -299,6 +304,7 @@ public record ClusterState(
         return term > otherTerm || (term == otherTerm && version >= otherVersion);
     }
 
+    /** Also finds the unlisted indices, which requests can not name. */
     public Optional<IndexMetadata> indexByUuid(String uuid) {
         return Optional.ofNullable(table.byUuid().get(uuid));
     }
@@ -309,12 +315,14 @@ public record ClusterState(
         return index == null ? List.of() : index.getShardsList();
     }
 
+    /** The primary copy in any state, also unassigned; empty if the index or the shard does not exist. */
     public Optional<ShardRouting> primary(String indexUuid, int shard) {
         return shards(indexUuid).stream()
                 .filter(copy -> copy.getPrimary() && copy.getShard() == shard)
                 .findFirst();
     }
 
+    /** Returns null if the node is not in the cluster. */
     public @Nullable Node node(String nodeId) {
         return nodes.get(nodeId);
     }
@@ -325,6 +333,7 @@ public record ClusterState(
         return map;
     }
 
+    /** Looks up an exact id, without wildcards; null if there is none. */
     public @Nullable StoredCode code(StoredCode.Kind kind, String id) {
         return objects.value(StoredObject.kindOf(kind), id, StoredCode.class);
     }

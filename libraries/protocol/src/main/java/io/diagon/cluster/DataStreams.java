@@ -20,10 +20,12 @@ public final class DataStreams {
                 .toList();
     }
 
+    /** Whether the index is a backing index of the data stream. */
     public static boolean isOf(IndexMetadata index, String dataStream) {
         return index.hasBacking() && index.getBacking().getDataStream().equals(dataStream);
     }
 
+    /** Whether the index is the newest backing index of its data stream, which must exist in the state. */
     public static boolean isWriteIndex(ClusterState state, IndexMetadata index) {
         return index.hasBacking()
                 && backingIndices(state, index.getBacking().getDataStream())
@@ -46,6 +48,7 @@ public final class DataStreams {
                 .filter(template -> !template.getTimestampField().isEmpty());
     }
 
+    /** The name of a backing index, such as {@code .ds-logs-000001}. */
     public static String indexName(String dataStream, long generation) {
         return String.format(Locale.ROOT, ".ds-%s-%06d", dataStream, generation);
     }

@@ -23,10 +23,12 @@ public final class Incarnations {
 
     private Incarnations() {}
 
+    /** Whether the feature level of the cluster is high enough to keep a lineage. */
     public static boolean isRecorded(ClusterState state) {
         return state.featureLevel() >= FEATURE_LEVEL;
     }
 
+    /** The cluster uuid, the version and the time of the last election; that time is 0 if none is recorded. */
     public static StatePosition position(ClusterState state) {
         return StatePosition.newBuilder()
                 .setClusterUuid(state.clusterUuid())

@@ -65,6 +65,7 @@ public final class IndexTemplates {
                 Stream.concat(components, Stream.of(template.getDefinition())).toList());
     }
 
+    /** Later definitions win. A setting that is null removes the value of the earlier definitions. */
     public static IndexDefinition merge(List<IndexDefinition> definitions) {
         IndexDefinition.Builder merged = IndexDefinition.newBuilder();
         for (IndexDefinition next : definitions) {

@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 
 /** Identifies a shard. Unlike {@link ShardId} it has no index name, which is for display only. */
 public record ShardKey(String indexUuid, int number) {
+    /** Drops the index name, so ids that differ only in that name have equal keys. */
     public static ShardKey of(ShardId id) {
         return new ShardKey(id.getIndexUuid(), id.getNumber());
     }
@@ -22,6 +23,7 @@ public record ShardKey(String indexUuid, int number) {
                 .build();
     }
 
+    /** One key for each shard, in the order of the indices and then of the shard numbers. */
     public static Set<ShardKey> allOf(Collection<IndexMetadata> indices) {
         Set<ShardKey> keys = new LinkedHashSet<>();
         indices.forEach(index -> IntStream.range(0, index.getNumberOfShards())

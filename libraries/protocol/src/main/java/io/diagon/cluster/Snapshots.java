@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 public final class Snapshots {
     private Snapshots() {}
 
+    /** Fails with REPOSITORY_MISSING if no repository has this exact name. */
     public static Repository repository(ClusterState state, String name) {
         Repository repository = state.snapshots().getRepositoriesMap().get(name);
         if (repository == null) {
@@ -29,10 +30,12 @@ public final class Snapshots {
         return repository;
     }
 
+    /** Creates a SNAPSHOT_MISSING error for the caller to throw. */
     public static SearchException missing(String repository, String snapshot) {
         return new SearchException(ErrorCode.SNAPSHOT_MISSING, "[" + repository + ":" + snapshot + "] is missing");
     }
 
+    /** Creates the INVALID_SNAPSHOT_NAME error for a name that the repository has already. */
     public static SearchException duplicate(String repository, String snapshot) {
         return new SearchException(
                 ErrorCode.INVALID_SNAPSHOT_NAME,
@@ -89,10 +92,12 @@ public final class Snapshots {
                 .toList();
     }
 
+    /** Whether the shard has a manifest or has failed. */
     public static boolean isDone(ShardSnapshot shard) {
         return !shard.getManifest().isEmpty() || !shard.getFailure().isEmpty();
     }
 
+    /** The shards of all indices of the snapshot, including unfinished and failed ones. */
     public static Stream<ShardSnapshot> shards(Snapshot snapshot) {
         return snapshot.getIndicesList().stream().flatMap(index -> index.getShardsList().stream());
     }

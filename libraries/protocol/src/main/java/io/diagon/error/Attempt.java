@@ -43,7 +43,9 @@ public sealed interface Attempt<T> {
         }
     }
 
-    /** A coordinator calls this before it blocks. Its event loops are the only threads of requests that are not virtual. */
+    /**
+     * A coordinator calls this before it blocks. Its event loops are the only threads of requests that are not virtual.
+     */
     static void requireVirtualThread() {
         if (!Thread.currentThread().isVirtual()) {
             throw new Abandoned();

@@ -127,14 +127,17 @@ public enum ErrorCode {
         return BY_NUMBER[number];
     }
 
+    /** The stable id between nodes and in the C ABI. It is not the ordinal. */
     public int number() {
         return number;
     }
 
+    /** The {@code error.type} of a response, such as {@code illegal_argument_exception}. */
     public String type() {
         return type;
     }
 
+    /** The HTTP status of a response with this error. */
     public int status() {
         return status;
     }

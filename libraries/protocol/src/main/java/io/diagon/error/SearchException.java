@@ -48,6 +48,7 @@ public final class SearchException extends RuntimeException {
         return validation(ErrorCode.ACTION_REQUEST_VALIDATION, problems);
     }
 
+    /** Numbers the problems as OpenSearch does: {@code Validation Failed: 1: first;2: second;}. */
     public static SearchException validation(ErrorCode code, List<String> problems) {
         StringBuilder reason = new StringBuilder("Validation Failed: ");
         for (int i = 0; i < problems.size(); i++) {
@@ -56,15 +57,18 @@ public final class SearchException extends RuntimeException {
         return new SearchException(code, reason.toString());
     }
 
+    /** Creates the SEARCH_CONTEXT_MISSING error for an unknown or expired reader. */
     public static SearchException noSearchContext(String readerId) {
         return new SearchException(
                 ErrorCode.SEARCH_CONTEXT_MISSING, "No search context found for id [" + readerId + "]");
     }
 
+    /** Creates an INDEX_NOT_FOUND error with the name in its reason. */
     public static SearchException noSuchIndex(String name) {
         return new SearchException(ErrorCode.INDEX_NOT_FOUND, "no such index [" + name + "]");
     }
 
+    /** Creates an INDEX_CLOSED error. Its reason is only "closed", and the index name is a separate field. */
     public static SearchException indexClosed(String name) {
         return new SearchException(Failure.newBuilder()
                 .setCode(ErrorCode.INDEX_CLOSED.number())
@@ -90,6 +94,7 @@ public final class SearchException extends RuntimeException {
         return code.status() >= 500;
     }
 
+    /** Determines the HTTP status, the error type, and whether a retry may succeed. */
     public ErrorCode code() {
         return code;
     }

@@ -6,6 +6,7 @@ import java.util.List;
 public final class Wildcards {
     private Wildcards() {}
 
+    /** Whether the text has a {@code *}. A question mark is no wildcard. */
     public static boolean isPattern(String text) {
         return text.indexOf('*') >= 0;
     }

@@ -18,10 +18,12 @@ public final class CurrentUser {
         return NAME.orElse(FairShare.NO_USER);
     }
 
+    /** Runs the work on this thread for the named user, and then restores the previous user. */
     public static <T> T call(String name, Supplier<T> work) {
         return name.equals(name()) ? work.get() : ScopedValue.where(NAME, name).call(work::get);
     }
 
+    /** Like {@link #call}, for work without a result. */
     public static void run(String name, Runnable work) {
         if (name.equals(name())) {
             work.run();

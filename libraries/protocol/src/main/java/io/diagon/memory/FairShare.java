@@ -45,6 +45,7 @@ public final class FairShare {
         return false;
     }
 
+    /** Frees an amount that the same user has acquired. It must not exceed the amount that the user holds. */
     public void release(String user, long amount) {
         long left = used.addAndGet(-amount);
         assert left >= 0 : "more was released than acquired";
@@ -53,6 +54,7 @@ public final class FairShare {
         }
     }
 
+    /** The total of all users. It may briefly include an amount that is being rejected. */
     public long used() {
         return used.get();
     }

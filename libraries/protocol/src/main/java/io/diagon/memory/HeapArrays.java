@@ -12,6 +12,7 @@ public final class HeapArrays {
 
     private HeapArrays() {}
 
+    /** The heap of a byte array, with its header. From half a G1 region on, it rounds up to whole regions. */
     public static long bytes(long length) {
         long bytes = length + HEADER_BYTES;
         return bytes < REGION_BYTES / 2 ? bytes : (bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;

@@ -50,10 +50,12 @@ public final class RequestBreaker {
         share.release(user, bytes);
     }
 
+    /** The sum of the current reservations of all users. It is no measurement of the heap. */
     public long usedBytes() {
         return share.used();
     }
 
+    /** The limit for all users together. It may change between calls. */
     public long limitBytes() {
         return limit.getAsLong();
     }

@@ -76,6 +76,7 @@ public final class RequestMemory implements MemoryAccount, AutoCloseable {
         return held + parts.stream().mapToLong(RequestMemory::totalBytes).sum();
     }
 
+    /** Whether the memory was released. {@link #add} then fails with TASK_CANCELLED. */
     public synchronized boolean isClosed() {
         return closed;
     }

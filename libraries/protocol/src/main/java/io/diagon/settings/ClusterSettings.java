@@ -298,6 +298,7 @@ public final class ClusterSettings {
         return portable;
     }
 
+    /** All accepted cluster settings, including the {@link OtherSettings}. */
     public static SettingCatalogue catalogue() {
         return ALL;
     }

@@ -15,6 +15,7 @@ public record HeapLimit(double percent, long bytes) {
         return new HeapLimit(Double.NaN, ValueType.size("0").parse(value, setting));
     }
 
+    /** The limit in bytes for a heap of this size. An absolute limit may exceed the heap. */
     public long of(long heapBytes) {
         return Double.isNaN(percent) ? bytes : (long) (heapBytes / 100.0 * percent);
     }

@@ -357,6 +357,7 @@ public final class IndexSettings {
         return ALL.dynamic("index.blocks." + name, "false", ValueType.bool(), description);
     }
 
+    /** All accepted index settings, including the {@link OtherSettings}, but without {@code index.analysis.*}. */
     public static SettingCatalogue catalogue() {
         return ALL;
     }

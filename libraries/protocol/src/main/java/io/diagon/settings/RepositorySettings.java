@@ -75,6 +75,7 @@ public final class RepositorySettings {
         return Setting.fixed(name, "", ValueType.text());
     }
 
+    /** Validates the type and the settings, and rejects unknown ones. It does not access the storage. */
     public static void check(Repository repository) {
         List<Setting<?>> own = BY_TYPE.get(repository.getType());
         if (own == null) {
@@ -95,6 +96,7 @@ public final class RepositorySettings {
                         .parse(value));
     }
 
+    /** Creates an INVALID_REPOSITORY error whose reason starts with the name of the repository. */
     public static SearchException invalid(Repository repository, String reason) {
         return new SearchException(ErrorCode.INVALID_REPOSITORY, "[" + repository.getName() + "] " + reason);
     }

@@ -69,6 +69,7 @@ public final class SettingCatalogue {
         return text;
     }
 
+    /** Tries the exact name and then the groups; empty for an unknown setting. */
     public Optional<Setting<?>> find(String name) {
         Setting<?> setting = settings.get(name);
         if (setting != null) {

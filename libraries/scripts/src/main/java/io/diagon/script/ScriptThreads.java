@@ -32,6 +32,7 @@ public final class ScriptThreads implements AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
+    /** The same instance that {@link #call} passes to its tasks. */
     public Scripts scripts() {
         return scripts;
     }

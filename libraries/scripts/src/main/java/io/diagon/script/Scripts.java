@@ -92,6 +92,7 @@ public final class Scripts {
                 : JsonMaps.readObject(script.getParams(), Sandbox.account());
     }
 
+    /** Resolves a stored script first. The result is cached by context, language and source. */
     public CompiledScript compile(Script script) {
         Script inline = script.hasId() ? inlined(state.apply(script.getStateVersion()), script) : script;
         return scripts.get(new Source(inline.getContext(), inline.getLang(), inline.getSource()), Scripts::compile);
@@ -119,6 +120,7 @@ public final class Scripts {
         };
     }
 
+    /** Compiles a stored WASM function, or takes it from the cache. Fails with RESOURCE_NOT_FOUND if unknown. */
     public WasmFunction function(Script script) {
         return functions.get(stored(state.apply(script.getStateVersion()), script), WasmFunction::compile);
     }

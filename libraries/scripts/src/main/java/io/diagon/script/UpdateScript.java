@@ -40,6 +40,7 @@ public final class UpdateScript {
         return ctx;
     }
 
+    /** Adds {@code _source} to the given map and runs the script. Fails unless the source stays an object. */
     public Result run(Script script, Map<String, @Nullable Object> ctx, ByteString source) {
         Sandbox.checkDeadline();
         ctx.put("_source", JsonMaps.readObject(source, Sandbox.account()));

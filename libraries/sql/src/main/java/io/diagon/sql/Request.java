@@ -74,6 +74,7 @@ public record Request(Language language, Json body, int fetchSize, String scroll
         return new Request(language, body, fetchSize, scrollId, returned, nowMillis);
     }
 
+    /** The SQL or PPL text. Fails with ILLEGAL_ARGUMENT if the body has no {@code query}. */
     public String query() {
         return body.required("query").asText();
     }

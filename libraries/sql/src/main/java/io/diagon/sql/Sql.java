@@ -36,6 +36,7 @@ import java.util.function.Supplier;
  * ILLEGAL_ARGUMENT for its meaning.
  */
 public record Sql(Request request, Cluster cluster) {
+    /** Parses, plans and runs a query. {@code SHOW} and {@code DESCRIBE} are answered from the metadata. */
     public Result run() {
         return switch (parse()) {
             case Statement.ShowTables(String tables) -> Metadata.show(new Execution(cluster, null), tables);

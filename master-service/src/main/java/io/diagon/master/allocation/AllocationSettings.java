@@ -26,6 +26,7 @@ public final class AllocationSettings {
         return new AllocationSettings(values);
     }
 
+    /** The effective value; the default of the setting if it is set nowhere. */
     public <T> T get(Setting<T> setting) {
         return setting.in(values);
     }

@@ -49,11 +49,13 @@ public final class Allocator {
 
     /** The new metadata and routing of one index. */
     public record Change(IndexMetadata index, IndexRouting routing) {
+        /** The record of the index metadata, then the record of its routing. */
         public List<ClusterRecord> records() {
             return List.of(Decision.put(index), Decision.put(routing));
         }
     }
 
+    /** Runs one round, and returns the changes by index. The caller commits them. */
     public List<Change> allocate(ClusterState state, ClusterReports reports, long nowMillis) {
         AllocationRound round = round(state, reports, nowMillis);
         PrimaryShardAllocator.run(round);
@@ -93,6 +95,7 @@ public final class Allocator {
     /** @param explanations one for each command if the request asks for them, else empty */
     public record Rerouted(List<Change> changes, List<RerouteResponse.Explanation> explanations) {}
 
+    /** Answers the allocation explain API. Changes nothing. */
     public ExplainAllocationResponse explain(
             ClusterState state, ClusterReports reports, ExplainAllocationRequest request, long nowMillis) {
         return AllocationExplanation.of(round(state, reports, nowMillis), request);

@@ -61,6 +61,7 @@ public record ClusterReports(
         private final Map<ShardKey, Long> maxSeqNos = new HashMap<>();
         private final List<CopyOnDisk> started = new ArrayList<>();
 
+        /** Adds the report of one node. Only started copies count for the highest sequence numbers. */
         public void add(String nodeId, DiskUsage disk, Iterable<LocalShard> shards) {
             disks.put(nodeId, disk);
             for (LocalShard shard : shards) {

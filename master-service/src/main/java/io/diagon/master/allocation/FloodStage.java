@@ -29,6 +29,7 @@ public final class FloodStage {
         this.configured = configured;
     }
 
+    /** Neither sets nor removes blocks while the disk thresholds are disabled. */
     public Decision decide(ClusterState state, ClusterReports reports) {
         AllocationSettings settings = AllocationSettings.of(state, configured.get());
         if (!settings.get(ClusterSettings.DISK_ENABLED)) {

@@ -18,6 +18,7 @@ import java.util.List;
 public final class HandoffDecider {
     private HandoffDecider() {}
 
+    /** A repeated command changes nothing. Fails with {@code STALE_PRIMARY} for an outdated primary or term. */
     public static Decision decide(ClusterState state, PrimaryHandoffCommand command, long nowMillis) {
         IndexMetadata index = state.indexByUuid(command.getShard().getIndexUuid())
                 .orElseThrow(

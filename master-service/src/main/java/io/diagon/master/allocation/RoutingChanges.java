@@ -23,6 +23,7 @@ public final class RoutingChanges {
 
     private RoutingChanges() {}
 
+    /** Builds the routing of the whole index, so the list must have the copies of all its shards. */
     public static IndexRouting routing(IndexMetadata index, List<ShardRouting> shards) {
         return IndexRouting.newBuilder()
                 .setIndexUuid(index.getUuid())
@@ -118,6 +119,7 @@ public final class RoutingChanges {
                 : unassigned.clearFailedAllocations().build();
     }
 
+    /** Returns the same instance if it has the allocation id already. */
     public static InSyncCopies addInSync(InSyncCopies copies, String allocationId) {
         return copies.getAllocationIdsList().contains(allocationId)
                 ? copies

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 public final class ShardEvents {
     private ShardEvents() {}
 
+    /** Applies the reports in order, and returns one metadata and one routing record for each changed index. */
     public static Decision started(ClusterState state, ShardsStartedCommand command) {
         Decision steps = Decision.inSequence(
                 state,

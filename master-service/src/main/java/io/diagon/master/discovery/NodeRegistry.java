@@ -122,6 +122,7 @@ public final class NodeRegistry {
                         : last);
     }
 
+    /** Forgets the last heartbeat. Does not remove the node from the cluster state. */
     public void remove(String nodeId) {
         heartbeats.remove(nodeId);
     }

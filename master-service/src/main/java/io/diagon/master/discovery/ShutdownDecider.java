@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShutdownDecider {
     private ShutdownDecider() {}
 
+    /** Fails with {@code UNAVAILABLE_SHARDS} if the node must wait. An unknown node may stop, but not drain. */
     public static Decision decide(ClusterState state, NodeShutdownCommand command, long nowMillis) {
         Node node = state.nodes().get(command.getNodeId());
         if (node == null || !node.getEphemeralId().equals(command.getEphemeralId())) {

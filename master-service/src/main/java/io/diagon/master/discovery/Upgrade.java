@@ -85,6 +85,7 @@ public final class Upgrade {
                 ClusterRecord.newBuilder().setFeatureLevelRaised(level).build());
     }
 
+    /** The version of this master, and the feature level of the cluster state that it has applied. */
     public MasterVersion ownVersion() {
         return MasterVersion.newBuilder()
                 .setFeatureLevel(raft.stateMachine().current().featureLevel())

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 public final class AliasChanges {
     private AliasChanges() {}
 
+    /** Removes indices first, so an alias can take the name of a removed index. Other actions keep their order. */
     public static Decision update(ClusterState state, UpdateAliasesCommand command) {
         Map<String, IndexMetadata> indices = new LinkedHashMap<>();
         state.indices().values().forEach(index -> indices.put(index.getUuid(), index));

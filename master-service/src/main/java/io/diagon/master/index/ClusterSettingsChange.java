@@ -15,6 +15,7 @@ import java.util.Map;
 public final class ClusterSettingsChange {
     private ClusterSettingsChange() {}
 
+    /** Validates the changes together with the other settings. Returns a record even if nothing changes. */
     public static Decision update(ClusterState state, UpdateClusterSettingsCommand command) {
         Map<String, String> persistent = withChanges(
                 "persistent",

@@ -60,6 +60,7 @@ public final class InPlaceSplit {
         return Decision.of(Decision.put(index.toBuilder().setSplit(split).build()));
     }
 
+    /** Fails with {@code ILLEGAL_INDEX_STATE} if the index is part of a split that has not failed. */
     public static void checkNotRunning(IndexMetadata index) {
         if (index.hasSplit() && index.getSplit().getPhase() != Split.Phase.FAILED) {
             throw Resize.illegalState("index " + index.getName() + " is being split");
@@ -79,6 +80,7 @@ public final class InPlaceSplit {
                 : index;
     }
 
+    /** Marks a shard as ready and advances the split, or fails the split. Ignores a repeated ready report. */
     public static Decision report(ClusterState state, SplitReport report, long nowMillis) {
         Optional<IndexMetadata> found = state.indexByUuid(report.getShard().getIndexUuid())
                 .filter(source -> source.getSplit().getPartnerUuid().equals(report.getTargetUuid())

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 public final class IndexChanges {
     private IndexChanges() {}
 
+    /** Merges the mapping into each index and its split target. Raises the version only if the mapping changes. */
     public static Decision putMapping(ClusterState state, PutMappingCommand command) {
         List<ClusterRecord> records = new ArrayList<>();
         long addedBytes = 0;
@@ -62,6 +63,7 @@ public final class IndexChanges {
         return new Decision(records);
     }
 
+    /** Skips unchanged indices. A setting that is invalid for one index fails the whole command. */
     public static Decision updateSettings(ClusterState state, UpdateIndexSettingsCommand command, long nowMillis) {
         List<ClusterRecord> records = new ArrayList<>();
         for (String uuid : command.getIndexUuidsList()) {
@@ -162,6 +164,7 @@ public final class IndexChanges {
         }
     }
 
+    /** Opens or closes indices. Rejects an index in a running split, and closing a data stream's write index. */
     public static Decision changeState(ClusterState state, ChangeIndexStateCommand command) {
         for (String uuid : command.getIndexUuidsList()) {
             IndexMetadata index = find(state, uuid);

@@ -80,6 +80,7 @@ public final class IndexCreation {
         return add(state, index, "INDEX_CREATED", nowMillis);
     }
 
+    /** Fails if the name is invalid, or if an index, a data stream or an alias has it. */
     public static void checkFreeName(ClusterState state, String name) {
         checkName(name);
         IndexMetadata existing = state.indices().get(name);
@@ -150,6 +151,7 @@ public final class IndexCreation {
         return Decision.of(Decision.put(index.build()), Decision.put(routing.build()));
     }
 
+    /** The maximum primary term over all shards; 0 if the index has no terms yet. */
     public static long highestTerm(IndexMetadataOrBuilder index) {
         return index.getPrimaryTermsList().stream().reduce(0L, Math::max);
     }

@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 public final class Resize {
     private Resize() {}
 
+    /** An empty target name starts an in-place split. Otherwise the source must block writes. */
     public static Decision decide(ClusterState state, ResizeCommand command, String uuid, long nowMillis) {
         IndexMetadata source = IndexChanges.find(state, command.getSourceUuid());
         boolean isInPlace = command.getTarget().getName().isEmpty();

@@ -15,6 +15,7 @@ import java.util.List;
 public final class Rollover {
     private Rollover() {}
 
+    /** Fails with {@code VERSION_CONFLICT} if the write index has changed. The uuid is for the new index. */
     public static Decision decide(ClusterState state, RolloverCommand command, String uuid, long nowMillis) {
         String name = command.getName();
         IndexMetadata old = state.writeIndex(name)

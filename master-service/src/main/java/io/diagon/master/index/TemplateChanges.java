@@ -20,6 +20,7 @@ import java.util.Locale;
 public final class TemplateChanges {
     private TemplateChanges() {}
 
+    /** Validates the composed template. Replaces one of the same kind and name, unless {@code create} is set. */
     public static Decision put(ClusterState state, PutTemplateCommand command) {
         IndexTemplate template = command.getTemplate();
         IndexTemplate known = state.template(template.getKind(), template.getName());
@@ -115,6 +116,7 @@ public final class TemplateChanges {
         }
     }
 
+    /** Takes a name or a pattern; only {@code *} may match nothing. Rejects components that are in use. */
     public static Decision delete(ClusterState state, DeleteTemplateCommand command) {
         List<IndexTemplate> removed = state.templates(command.getKind()).stream()
                 .filter(template -> Wildcards.matches(command.getName(), template.getName()))

@@ -140,6 +140,7 @@ public final class LeaderDuties implements AutoCloseable {
         defaultRepository = repository;
     }
 
+    /** Schedules the first run at once. The interval is the pause between two runs. */
     public void start(Duration interval) {
         var _ = timer.scheduleWithFixedDelay(this::runAll, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
     }

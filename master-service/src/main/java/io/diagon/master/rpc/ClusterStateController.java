@@ -47,6 +47,7 @@ public final class ClusterStateController {
         this.stateMachine = raft.stateMachine();
     }
 
+    /** Blocks during a long poll. Answers 503 without a usable state, and 400 for a malformed poll. */
     @GetMapping("/cluster/state")
     public ResponseEntity<byte[]> state(
             @RequestParam(name = "wait", defaultValue = "0s") String wait,

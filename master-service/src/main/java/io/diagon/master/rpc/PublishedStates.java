@@ -12,10 +12,12 @@ public final class PublishedStates {
         (isWhole ? whole : diffs).increment();
     }
 
+    /** How often a node got the full state since the start of this master. */
     public long whole() {
         return whole.sum();
     }
 
+    /** How often a node got only the changes since the start of this master. */
     public long diffs() {
         return diffs.sum();
     }

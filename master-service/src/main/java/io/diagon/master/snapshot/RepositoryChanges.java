@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 public final class RepositoryChanges {
     private RepositoryChanges() {}
 
+    /** Rejects a change of a repository in use. One with uploads cannot move or become read-only. */
     public static Decision put(ClusterState state, Repository repository) {
         RepositorySettings.check(repository);
         Repository known = state.snapshots().getRepositoriesMap().get(repository.getName());
@@ -57,6 +58,7 @@ public final class RepositoryChanges {
                                 next -> ClusterSettingsChange.update(next, command)));
     }
 
+    /** Fails if a matching repository is in use or has uploads. A pattern may match nothing; a name must exist. */
     public static Decision delete(ClusterState state, String pattern) {
         if (!Wildcards.isPattern(pattern)) {
             var _ = Snapshots.repository(state, pattern);

@@ -165,6 +165,7 @@ public final class RepositoryOperations {
         }
     }
 
+    /** Records a result, a claim or finished shards. Fails with {@code SNAPSHOT_MISSING} after the operation ends. */
     public static Decision report(ClusterState state, OperationReport report) {
         SnapshotState.Builder next = state.snapshots().toBuilder();
         int position = position(next, report.getId());

@@ -64,6 +64,7 @@ public final class CommandQueue implements AutoCloseable {
                 .register(registry);
     }
 
+    /** The number of queued commands, without the running one. */
     public int pending() {
         return executor.getQueue().size();
     }

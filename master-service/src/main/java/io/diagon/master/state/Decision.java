@@ -103,10 +103,12 @@ public record Decision(List<ClusterRecord> records, boolean isDivisible) {
                 state, RecordBatch.newBuilder().addAllRecords(records).build(), state.term());
     }
 
+    /** The records take effect together, in this order. */
     public static Decision of(ClusterRecord... records) {
         return new Decision(List.of(records));
     }
 
+    /** A record that removes the index by its uuid. */
     public static ClusterRecord remove(IndexMetadata index) {
         return ClusterRecord.newBuilder().setIndexRemoved(index.getUuid()).build();
     }
@@ -125,14 +127,17 @@ public record Decision(List<ClusterRecord> records, boolean isDivisible) {
         return new Decision(records);
     }
 
+    /** A record that adds or replaces the whole metadata of an index, without its routing. */
     public static ClusterRecord put(IndexMetadata index) {
         return ClusterRecord.newBuilder().setIndexPut(index).build();
     }
 
+    /** A record that replaces the routing of all shards of one index. */
     public static ClusterRecord put(IndexRouting routing) {
         return ClusterRecord.newBuilder().setRoutingPut(routing).build();
     }
 
+    /** A record that adds the node, or replaces the node with the same id. */
     public static ClusterRecord put(Node node) {
         return ClusterRecord.newBuilder().setNodePut(node).build();
     }

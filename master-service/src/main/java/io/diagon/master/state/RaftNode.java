@@ -78,6 +78,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         this.ratis = new RatisServer(peers, network, directory, electionTimeout, snapshotEvery, stateMachine);
     }
 
+    /** Starts the Raft server. Does not wait for the election of a leader. */
     public void start() throws IOException {
         ratis.start();
     }
@@ -159,10 +160,12 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         return info().map(DivisionInfo::getCurrentTerm).orElse(0L);
     }
 
+    /** The Raft role, such as {@code LEADER}; {@code STARTING} while the server has no group. */
     public String role() {
         return info().map(info -> info.getCurrentRole().name()).orElse("STARTING");
     }
 
+    /** The index of the last applied entry of the Raft log; -1 while the server has no group. */
     public long appliedIndex() {
         return info().map(DivisionInfo::getLastAppliedIndex).orElse(-1L);
     }

@@ -16,6 +16,7 @@ import org.apache.ratis.protocol.RaftPeer;
  */
 public record RaftPeers(Peer self, List<Peer> peers) {
     public record Peer(String id, String host, int raftPort, int grpcPort) {
+        /** {@code host:port} for Raft traffic between masters. */
         public String raftAddress() {
             return host + ":" + raftPort;
         }
@@ -24,6 +25,7 @@ public record RaftPeers(Peer self, List<Peer> peers) {
             return RaftPeer.newBuilder().setId(id).setAddress(raftAddress()).build();
         }
 
+        /** {@code host:port} of the gRPC services that other nodes call. */
         public String grpcAddress() {
             return host + ":" + grpcPort;
         }

@@ -18,6 +18,7 @@ public final class SecurityChanges {
 
     private SecurityChanges() {}
 
+    /** Fails with {@code VERSION_CONFLICT} after a concurrent change. Rejects a result above the size limit. */
     public static Decision decide(SecurityState state, SecurityChange change) {
         if (change.getExpectedVersion() != state.getVersion()) {
             throw new SearchException(ErrorCode.VERSION_CONFLICT, "the security configuration has changed meanwhile");

@@ -49,6 +49,7 @@ public final class Comparison {
         dropped.incrementAndGet();
     }
 
+    /** Blocks for both responses and records the outcome. It repeats the request to confirm a difference. */
     public synchronized void compare(Request original) throws InterruptedException {
         String shape = original.shape();
         shape = shapes.size() < MAX_SHAPES || shapes.containsKey(shape) ? shape : "all other shapes";
@@ -117,6 +118,7 @@ public final class Comparison {
                         .allMatch(shape -> shape.count(Outcome.Verdict.DIFFERENT, Outcome.Verdict.REFUSED) == 0);
     }
 
+    /** The results so far, with the worst verdict first. It blocks to read the index sizes of both clusters. */
     public synchronized Page page() {
         String sizes = "/_stats/docs,store?expand_wildcards=open,hidden";
         return new Page(

@@ -112,6 +112,7 @@ public final class Page {
         return text + "\n" + summary();
     }
 
+    /** Writes the HTML page in UTF-8, and overwrites an existing file. */
     public void write(Path file) throws IOException {
         Map<String, String> parts = Map.of(
                 "old", escape(oldUrl),

@@ -73,6 +73,7 @@ public final class Proxy implements RequestSource {
         server.start();
     }
 
+    /** The bound port, which the system has chosen if the requested port was 0. */
     public int port() {
         return server.getAddress().getPort();
     }

@@ -27,6 +27,7 @@ public final class Check {
         this.target = target;
     }
 
+    /** Adds the findings for the definitions and the indices to the report. It changes only the trial cluster. */
     public void run(Catalog catalog, Report report) {
         if (target != null) {
             copyTemplates(target);

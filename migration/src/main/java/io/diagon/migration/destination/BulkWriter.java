@@ -70,6 +70,7 @@ public final class BulkWriter {
         return line;
     }
 
+    /** Queues a deletion by id and routing, without a version check. It flushes first if the batch is full. */
     public void delete(Document document) {
         add(deletion(document));
     }
@@ -105,6 +106,7 @@ public final class BulkWriter {
         return created;
     }
 
+    /** The number of operations that Diagon has rejected, over all flushes of this writer. */
     public long rejected() {
         return rejected;
     }

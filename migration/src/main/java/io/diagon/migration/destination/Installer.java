@@ -23,6 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 public record Installer(RemoteCluster diagon) {
     public static final String KEPT = "Diagon keeps its own definition of this name";
 
+    /** Asks Diagon. The statuses 400 and 404 mean false, and any other error status throws. */
     public boolean exists(Kind kind, String name) {
         Response response = diagon.send("GET", kind.path(name), null);
         if (response.status() != 404 && response.status() != 400) {

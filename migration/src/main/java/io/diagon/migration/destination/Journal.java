@@ -93,10 +93,12 @@ public final class Journal implements AutoCloseable {
                 .toList();
     }
 
+    /** Stores the value as JSON, replaces an earlier one, and blocks until the change is on disk. */
     public void put(String key, Object value) {
         append(List.of(key, value));
     }
 
+    /** Removes all keys with the prefix in one atomic change, and blocks until it is on disk. */
     public void removeAll(String prefix) {
         append(List.of(prefix));
     }

@@ -27,6 +27,7 @@ public record Target(RemoteCluster diagon, Journal journal) {
     private static final String POLICIES = "plugins.index_state_management.enabled";
     private static final String PAUSED = "paused-policies";
 
+    /** Returns a handle and sends no request. The index need not exist. */
     public TargetIndex index(String name) {
         return new TargetIndex(diagon, journal, name);
     }
@@ -38,6 +39,7 @@ public record Target(RemoteCluster diagon, Journal journal) {
                 .toList();
     }
 
+    /** Stores the selection in the journal, so that later commands can read it with {@link #selection}. */
     public void remember(Selection selection) {
         journal.put(SELECTION, selection);
     }
@@ -145,6 +147,7 @@ public record Target(RemoteCluster diagon, Journal journal) {
         diagon.call("PUT", "/_cluster/settings", Map.of("persistent", Map.of(POLICIES, false)));
     }
 
+    /** Restores the setting that {@link #pausePolicies} has saved. Does nothing if it has saved none. */
     public void resumePolicies() {
         if (!journal.get(PAUSED).isMissingNode()) {
             diagon.call("PUT", "/_cluster/settings", Map.of("persistent", journal.get(PAUSED)));

@@ -63,10 +63,12 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
             List<ShardPosition> shards,
             Finding finding) {}
 
+    /** Reads from the journal how the copy began; empty if it has not begun. It starts nothing. */
     public Optional<Start> start() {
         return journal.get(STARTS + name + "/").asOptional().map(json -> Response.JSON.treeToValue(json, Start.class));
     }
 
+    /** Reads a journal entry of this index; a missing node for an unknown key. */
     public JsonNode get(String key) {
         return journal.get("index/" + name + "/" + key);
     }
@@ -78,10 +80,12 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
                 .toList();
     }
 
+    /** Writes a journal entry of this index, and blocks until it is on disk. */
     public void put(String key, Object value) {
         journal.put("index/" + name + "/" + key, value);
     }
 
+    /** Removes the journal entries of this index. The index itself stays in Diagon. */
     public void forget() {
         journal.removeAll(STARTS + name + "/");
         journal.removeAll("index/" + name + "/");
@@ -106,6 +110,7 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
                 .isPresent();
     }
 
+    /** Reads the copy in Diagon from its primaries, without a search pipeline. */
     public LiveIndex reader() {
         return new LiveIndex(
                 diagon, name, settings().path("index.max_result_window").asInt(10_000), true, true);
@@ -182,6 +187,7 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
         return get("earlier").asBoolean(false);
     }
 
+    /** Records {@link #isOfEarlierCopy} in the journal, but only if the value changes. */
     public void setOfEarlierCopy(boolean isEarlier) {
         if (isEarlier != isOfEarlierCopy()) {
             put("earlier", isEarlier);
@@ -211,6 +217,7 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
         return get("suspended").asObjectOpt().orElseGet(Response.JSON::createObjectNode);
     }
 
+    /** Restores the settings and then the blocks that {@link #suspend} has saved, if the index is intact. */
     public void resume() {
         if (suspended().isEmpty() || !isIntact()) {
             return;

@@ -38,6 +38,7 @@ public record Catalog(String cluster, List<Definition> definitions, List<OldInde
         return new Catalog(cluster, wanted, wantedIndices, List.of());
     }
 
+    /** Whether the definitions include an Index State Management policy. */
     public boolean hasPolicies() {
         return definitions.stream().anyMatch(definition -> definition.kind() == Kind.POLICY);
     }

@@ -19,10 +19,12 @@ import tools.jackson.databind.node.ObjectNode;
 public record ClusterMetadata(JsonNode global) {
     private static final Pattern GENERATION = Pattern.compile(".*-(\\d{6,18})");
 
+    /** The cluster uuid; empty for a snapshot without the global state. */
     public String uuid() {
         return global.path("cluster_uuid").asString("");
     }
 
+    /** A new mutable list of the stored scripts, the ingest and search pipelines, and all templates. */
     public List<Definition> definitions() {
         List<Definition> all = new ArrayList<>();
         global.path("stored_scripts")

@@ -30,10 +30,12 @@ public enum Kind {
         this.path = path;
     }
 
+    /** The REST path of the thing with this name. It escapes the name. */
     public String path(String name) {
         return path + RemoteCluster.escape(name);
     }
 
+    /** Whether the API of the security plugin manages this kind. */
     public boolean needsSecurity() {
         return path.contains("/_security/");
     }

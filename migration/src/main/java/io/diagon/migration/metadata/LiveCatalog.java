@@ -17,6 +17,7 @@ public final class LiveCatalog {
 
     private LiveCatalog() {}
 
+    /** Blocks for several requests. It uses only the users file of the selection; {@link Catalog#select} filters. */
     public static Catalog read(RemoteCluster cluster, Selection selection) {
         JsonNode metadata =
                 cluster.get("/_cluster/state/metadata?expand_wildcards=all").path("metadata");

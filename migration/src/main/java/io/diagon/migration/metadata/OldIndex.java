@@ -16,6 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 public record OldIndex(Definition definition, JsonNode settings, JsonNode aliases, boolean isOpen, JsonNode policy) {
     private static final int DEFAULT_RESULT_WINDOW = 10_000;
 
+    /** The name of the concrete index, also if it backs a data stream. */
     public String name() {
         return definition.name();
     }
@@ -30,10 +31,12 @@ public record OldIndex(Definition definition, JsonNode settings, JsonNode aliase
         return definition.body().at("/history/data_stream/name").asString("");
     }
 
+    /** The old cluster's value for a full name such as {@code index.uuid}; empty if it is not set. */
     public String setting(String name) {
         return settings.path(name).asString("");
     }
 
+    /** The uuid in the old cluster. Use {@link #identity} to detect a restore too. */
     public String uuid() {
         return setting("index.uuid");
     }
@@ -43,14 +46,17 @@ public record OldIndex(Definition definition, JsonNode settings, JsonNode aliase
         return uuid() + "/" + setting("index.history.uuid");
     }
 
+    /** The number of primary shards. */
     public int shards() {
         return settings.path("index.number_of_shards").asInt();
     }
 
+    /** The most hits that one search may return: {@code index.max_result_window}, by default 10,000. */
     public int resultWindow() {
         return settings.path("index.max_result_window").asInt(DEFAULT_RESULT_WINDOW);
     }
 
+    /** The mappings without a type name around them. The node belongs to the definition, and is no copy. */
     public JsonNode mappings() {
         return definition.body().path("mappings");
     }

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 public final class Report {
     private final Map<List<Object>, Finding> findings = new LinkedHashMap<>();
 
+    /** Merges with an earlier finding of the same kind and name: the worse verdict wins, and both reasons stay. */
     public void add(Finding finding) {
         findings.merge(List.of(finding.kind(), finding.name()), finding, (first, second) -> {
             Finding worst = second.verdict().compareTo(first.verdict()) > 0 ? second : first;
@@ -22,6 +23,7 @@ public final class Report {
         });
     }
 
+    /** Sorted by verdict with the worst last, then by kind and name. */
     public Stream<Finding> stream() {
         return findings.values().stream()
                 .sorted(Comparator.comparing(Finding::verdict)
@@ -29,11 +31,13 @@ public final class Report {
                         .thenComparing(Finding::name));
     }
 
+    /** Whether the thing has the verdict BLOCKS; false if it has no finding. */
     public boolean blocks(Kind kind, String name) {
         Finding finding = findings.get(List.of(kind, name));
         return finding != null && finding.isBlocking();
     }
 
+    /** Whether at least one finding has the verdict BLOCKS. */
     public boolean isBlocking() {
         return stream().anyMatch(Finding::isBlocking);
     }

@@ -54,6 +54,7 @@ public record Selection(List<String> indices, List<String> excluded, List<String
                 && index.names().allMatch(name -> skips(Kind.INDEX, name).isEmpty());
     }
 
+    /** Whether a pattern of {@link #partial} matches the index or its data stream. */
     public boolean allowsPartial(OldIndex index) {
         return index.names().anyMatch(name -> matches(partial, name));
     }

@@ -64,14 +64,17 @@ public final class Snapshot {
         return repository.readMetadata(repository.basePath() + blob + ".dat");
     }
 
+    /** The uuid of the snapshot, which is part of the names of its blobs. */
     public String uuid() {
         return entry.path("uuid").asString();
     }
 
+    /** Looks up an exact index name; empty if the snapshot lacks it. */
     public Optional<OldIndex> index(String name) {
         return Optional.ofNullable(indices.get(name));
     }
 
+    /** Has the indices sorted by name, but no policies or security definitions. It reads no further blobs. */
     public Catalog catalog() {
         List<Finding> findings = new ArrayList<>();
         if (global.uuid().isEmpty()) {

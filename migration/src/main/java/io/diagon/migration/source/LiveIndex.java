@@ -28,6 +28,7 @@ public record LiveIndex(
     private static final int MAX_PAGE = 5000;
     private static final long PAGE_BYTES = 4 << 20;
 
+    /** Takes its options from the index settings. It prefers primaries if the index uses segment replication. */
     public static LiveIndex of(RemoteCluster cluster, OldIndex index) {
         return new LiveIndex(
                 cluster,
@@ -41,6 +42,7 @@ public record LiveIndex(
         return "/" + RemoteCluster.escape(name) + "/" + endpoint;
     }
 
+    /** Blocks and retries until no shard fails. Throws {@link MigrationFailure} if the backoff ends first. */
     public void refresh() {
         for (Backoff backoff = cluster.backoff(); ; ) {
             JsonNode shards = cluster.call("POST", path("_refresh"), null).path("_shards");
@@ -54,11 +56,13 @@ public record LiveIndex(
         }
     }
 
+    /** The exact number of searchable documents, without nested ones. It does not refresh. */
     public long count() {
         return search(prefersPrimary ? "_primary" : "_local", Map.of("size", 0, "track_total_hits", true))
                 .total();
     }
 
+    /** Searches one shard, without the request cache and search pipelines. A partial result fails. */
     public SearchPage search(int shard, Map<String, ?> body) {
         return search("_shards:" + shard + (prefersPrimary ? "|_primary" : ""), body);
     }

@@ -24,6 +24,7 @@ public record ShardPosition(
         this(checkpoint, maxSeqNo, documents, null);
     }
 
+    /** Whether the history uuids differ; false if either is unknown. */
     public boolean hasOtherHistory(ShardPosition other) {
         return history != null && other.history != null && !history.equals(other.history);
     }

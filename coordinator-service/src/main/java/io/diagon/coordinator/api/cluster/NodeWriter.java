@@ -13,6 +13,7 @@ import tools.jackson.core.JsonGenerator;
 public final class NodeWriter {
     private NodeWriter() {}
 
+    /** Writes into an open object. The coordinator role is not listed in {@code roles}. */
     public static void write(ClusterState state, Node node, JsonGenerator json) {
         json.writeStringProperty("name", node.getName());
         json.writeStringProperty("transport_address", node.getHost() + ":" + node.getGrpcPort());

@@ -56,6 +56,7 @@ public final class AliasActions {
         return parser.actions;
     }
 
+    /** Returns one action for each index of the expression. Sends nothing to the master. */
     public static List<UpdateAliasesCommand.Action> add(
             ClusterState state, Access access, String expression, String alias, AliasMetadata metadata) {
         AliasActions parser = new AliasActions(state, access);

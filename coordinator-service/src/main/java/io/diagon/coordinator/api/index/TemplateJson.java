@@ -29,6 +29,7 @@ public final class TemplateJson {
 
     private TemplateJson() {}
 
+    /** Rejects unknown keys. Only a component template may have no index patterns. */
     public static IndexTemplate parse(Kind kind, String name, Json body) {
         if (!body.isObject()) {
             throw body.error(ErrorCode.PARSING, "expected the definition of a template, an object");

@@ -10,6 +10,7 @@ import tools.jackson.core.JsonGenerator;
 public final class IngestStatsWriter {
     private IngestStatsWriter() {}
 
+    /** Writes the {@code ingest} member of the nodes info API into an open object. */
     public static void writeTypes(IngestPipelines pipelines, JsonGenerator json) {
         json.writeObjectPropertyStart("ingest");
         json.writeArrayPropertyStart("processors");
@@ -22,6 +23,7 @@ public final class IngestStatsWriter {
         json.writeEndObject();
     }
 
+    /** Writes the {@code ingest} member of the node stats: the total, then each used pipeline with its processors. */
     public static void writeStats(IngestPipelines pipelines, JsonGenerator json) {
         json.writeObjectPropertyStart("ingest");
         json.writeObjectPropertyStart("total");

@@ -95,6 +95,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
         }
     }
 
+    /** Parses the stored definition on every call. */
     public static IndexPolicy of(Policy policy) {
         return parse(Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition()));
     }
@@ -147,6 +148,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
         return parsed;
     }
 
+    /** Rejects unknown keys, duplicate or undefined states, and {@code error_notification}. */
     public static IndexPolicy parse(Json policy) {
         policy.allowOnly(
                 "policy",
@@ -207,6 +209,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
         return states.values().stream().anyMatch(state -> state.has("delete"));
     }
 
+    /** Fails with {@code ILLEGAL_ARGUMENT} if the policy has no such state. */
     public State state(String name) {
         State state = states.get(name);
         if (state == null) {

@@ -20,6 +20,7 @@ public final class Policies {
         this.commands = commands;
     }
 
+    /** Reads the local cluster state. Fails with {@code RESOURCE_NOT_FOUND} if the policy is missing. */
     public Policy get(Policy.Kind kind, String name) {
         Policy policy = commands.state().policy(kind, name);
         if (policy == null) {
@@ -57,6 +58,7 @@ public final class Policies {
         });
     }
 
+    /** Deletes by kind and name, and waits for the master. Retries after a concurrent change. */
     public void delete(Policy policy) {
         change(policy.getKind(), policy.getName(), known -> known.toBuilder().clearDefinition());
     }

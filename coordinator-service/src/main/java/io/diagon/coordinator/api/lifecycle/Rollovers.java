@@ -50,11 +50,13 @@ public final class Rollovers {
      */
     public record Plan(
             RolloverCommand command, IndexMetadata oldIndex, String newIndex, Map<String, Boolean> conditions) {
+        /** True if at least one condition is met, or if there are no conditions. */
         public boolean isDue() {
             return conditions.isEmpty() || conditions.containsValue(true);
         }
     }
 
+    /** Takes the condition names of the rollover API, such as {@code max_age} and {@code max_docs}. */
     public static List<IndexCondition> parseConditions(Json conditions) {
         return IndexCondition.parse(conditions, CONDITIONS);
     }

@@ -94,10 +94,12 @@ public record SnapshotPolicy(
                 .with(STOP_MARK, isEnabled ? null : Json.scalar(Json.Kind.NULL, "null"));
     }
 
+    /** Parses the stored definition on every call. */
     public static SnapshotPolicy of(Policy policy) {
         return parse(policy.getName(), Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition()));
     }
 
+    /** Rejects unknown keys, {@code notification}, and a name or date format that gives invalid snapshot names. */
     public static SnapshotPolicy parse(String name, Json policy) {
         policy.allowOnly(
                 "sm_policy",

@@ -294,6 +294,7 @@ public final class Authenticator implements AutoCloseable {
         return COORDINATOR;
     }
 
+    /** An {@code UNAUTHENTICATED} error that does not reveal the reason. */
     public static SearchException unauthorized() {
         return new SearchException(ErrorCode.UNAUTHENTICATED, "Unauthorized");
     }

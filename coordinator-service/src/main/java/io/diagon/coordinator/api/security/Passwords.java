@@ -88,6 +88,7 @@ public final class Passwords implements AutoCloseable {
                 Thread.ofPlatform().name(name).daemon().factory());
     }
 
+    /** Fails with {@code ILLEGAL_ARGUMENT} unless the password has 8 to 72 bytes in UTF-8. */
     public static void checkLength(String password) {
         int bytes = password.getBytes(UTF_8).length;
         if (bytes < MIN_BYTES || bytes > MAX_BYTES) {
@@ -95,6 +96,7 @@ public final class Passwords implements AutoCloseable {
         }
     }
 
+    /** Checks the length, then runs bcrypt with a new salt on the calling thread. */
     public static String hash(String password) {
         checkLength(password);
         return BCrypt.hashpw(password, BCrypt.gensalt(COST));

@@ -49,6 +49,7 @@ public final class RepositoryClient {
         this.client = client;
     }
 
+    /** Checks the name and the settings. Does not contact the storage. */
     public static Repository parse(String name, Json body) {
         body.allowOnly("repository", "type", "settings");
         Repository.Builder repository = Repository.newBuilder()
@@ -110,6 +111,7 @@ public final class RepositoryClient {
         return nodes;
     }
 
+    /** Reads the local cluster state. Fails with {@code REPOSITORY_MISSING} if the name is not registered. */
     public Repository get(String name) {
         return Snapshots.repository(commands.state(), name);
     }
@@ -136,6 +138,7 @@ public final class RepositoryClient {
                 : OwnerResponse.getDefaultInstance();
     }
 
+    /** Blocks while a data node checks the checksums of all snapshot blobs, which can take hours. */
     public IntegrityResponse verifyIntegrity(String name) {
         return call(RepositoryServiceGrpc.getVerifyIntegrityMethod(), get(name), INTEGRITY_TIMEOUT);
     }

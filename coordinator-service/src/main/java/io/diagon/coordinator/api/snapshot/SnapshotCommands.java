@@ -76,6 +76,7 @@ public final class SnapshotCommands {
         return start(RepositoryOperation.newBuilder().setRepository(repository).setCreate(creation), timeout);
     }
 
+    /** Copies the indices that the body selects into a new snapshot, and waits for the end of the operation. */
     public void clone(String repository, String source, String name, Json body, Duration timeout) {
         body.allowOnly("clone", "indices", "ignore_unavailable", "allow_no_indices", "expand_wildcards");
         if (body.find("indices").isEmpty()) {
@@ -149,6 +150,7 @@ public final class SnapshotCommands {
         return result;
     }
 
+    /** Checks only the syntax of a snapshot name. Fails with {@code INVALID_SNAPSHOT_NAME}. */
     public static void checkName(String repository, String name) {
         if (!name.matches(RepositoryClient.NAME) || !name.equals(name.toLowerCase(Locale.ROOT))) {
             throw new SearchException(

@@ -33,10 +33,12 @@ public record Access(Identity user, String tenant, Action action, Consumer<Strin
         return access;
     }
 
+    /** The access of the same user and request for another action. Checks no permission. */
     public Access to(Action other) {
         return new Access(user, tenant, other, denials, targets);
     }
 
+    /** Whether the user may do the action on all documents and fields of all indices. */
     public boolean isUnrestricted() {
         return user.privileges().isUnrestricted(action);
     }
@@ -59,6 +61,7 @@ public record Access(Identity user, String tenant, Action action, Consumer<Strin
         return user.privileges().tenants().aliasFor(tenant, user.name());
     }
 
+    /** Fails with {@code FORBIDDEN} if the user lacks the action. For an index action, any index is enough. */
     public void require(Action other) {
         if (!user.privileges().permits(other)) {
             throw to(other).denied("");

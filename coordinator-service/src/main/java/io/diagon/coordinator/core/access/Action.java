@@ -185,10 +185,12 @@ public enum Action {
         this.permission = permission;
     }
 
+    /** Decides which kind of permission in a role grants this action. */
     public Scope scope() {
         return scope;
     }
 
+    /** The name in roles, such as {@code indices:data/read/search}. */
     public String permission() {
         return permission;
     }

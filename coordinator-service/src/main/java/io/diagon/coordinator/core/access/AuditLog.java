@@ -84,6 +84,7 @@ public final class AuditLog implements AutoCloseable {
                 (_, _) -> dropped.increment());
     }
 
+    /** Logs the user name that the client sent, which need not exist, with the HTTP status. */
     public void failedLogin(Request request, String claimedName, int status) {
         write(Category.FAILED_LOGIN, request, claimedName, status, Map.of());
     }

@@ -95,6 +95,7 @@ public final class Privileges {
         }
     }
 
+    /** Expands action groups and user variables, and adds the permissions on the indices of the user's tenants. */
     public static Privileges of(
             List<String> clusterPermissions,
             List<Resource.IndexPermission> indexPermissions,
@@ -136,10 +137,12 @@ public final class Privileges {
         return new Grant(own, false, actions, IndexRules.NONE, own.negate()); // an alias opens no other index
     }
 
+    /** Permits these cluster actions, and no index or tenant. */
     public static Privileges of(Set<Action> cluster) {
         return new Privileges(cluster, List.of(), Tenants.NONE, ByteString.EMPTY);
     }
 
+    /** The Dashboards tenants that the user may read or write. */
     public Tenants tenants() {
         return tenants;
     }

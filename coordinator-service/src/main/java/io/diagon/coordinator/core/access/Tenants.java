@@ -24,6 +24,7 @@ public record Tenants(Tenancy tenancy, boolean isServer, SortedMap<String, Boole
 
     static final Tenants NONE = none(Tenancy.DEFAULT);
 
+    /** For a user who may read no tenant, not even a private one. */
     public static Tenants none(Tenancy tenancy) {
         return new Tenants(tenancy, false, Collections.emptySortedMap(), "");
     }

@@ -33,10 +33,12 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
             };
         }
 
+        /** The lowercase name, as in the REST API. */
         public String text() {
             return name().toLowerCase(Locale.ROOT);
         }
 
+        /** Whether this status is equally healthy or healthier: green is at least yellow. */
         public boolean atLeast(Status minimum) {
             return compareTo(minimum) <= 0;
         }
@@ -69,6 +71,7 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
             return indices.stream().map(IndexHealth::counts).reduce(NONE, Counts::plus);
         }
 
+        /** From 0 to 100; 100 if there are no copies. */
         public double activePercent() {
             int all = active + initializing + unassigned;
             return all == 0 ? 100.0 : 100.0 * active / all;
@@ -79,6 +82,7 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
 
     public record IndexHealth(IndexMetadata index, Status status, Counts counts, List<ShardHealth> shards) {}
 
+    /** The status is the worst among the indices; green for none. The node counts cover the whole cluster. */
     public static ClusterHealth of(ClusterState state, List<IndexMetadata> indices) {
         Status status = Status.GREEN;
         Counts counts = Counts.NONE;
@@ -95,6 +99,7 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
         return new ClusterHealth(status, state.nodes().size(), dataNodes, counts, indexHealths);
     }
 
+    /** The status is the worst among the shards. The shards are in the order of their numbers. */
     public static IndexHealth index(ClusterState state, IndexMetadata index) {
         List<ShardHealth> shards = new ArrayList<>();
         Status status = Status.GREEN;

@@ -35,6 +35,7 @@ public final class ClusterMetrics {
         this.maxIndices = maxIndices;
     }
 
+    /** Includes health and index metrics only if a cluster state is known. */
     public MetricSnapshots collect() {
         Samples samples = new Samples("cluster", self.cluster());
         OpenSearchProcessMetrics.add(samples, self.name(), self.id(), NodeRole.COORDINATOR);

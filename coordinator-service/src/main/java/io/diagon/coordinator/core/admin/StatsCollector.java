@@ -79,10 +79,12 @@ public final class StatsCollector {
             ShardRecovery progress,
             @Nullable Node source,
             Node target) {
+        /** Whether the recovery has neither finished nor failed. */
         public boolean isActive() {
             return progress.getStage() != ShardRecovery.Stage.DONE && !progress.hasFailure();
         }
 
+        /** The duration of the recovery; until now if it still runs. */
         public long millis() {
             long end = progress.getStopMillis() > 0 ? progress.getStopMillis() : System.currentTimeMillis();
             return Math.max(0, end - progress.getStartMillis());
@@ -94,6 +96,7 @@ public final class StatsCollector {
         return ofIndices(state, List.of(index)).byIndex().getOrDefault(index.getUuid(), List.of());
     }
 
+    /** Requests the statistics of all active copies, with one call for each node, and waits for the responses. */
     public Collected ofIndices(ClusterState state, List<IndexMetadata> indices) {
         Map<Node, NodeStatsRequest> requests = new LinkedHashMap<>();
         ShardBroadcast.shardsByNode(state, indices, ShardBroadcast.Copies.ACTIVE)
@@ -181,6 +184,7 @@ public final class StatsCollector {
                 SHORT_TIMEOUT);
     }
 
+    /** Asks all data nodes for their load samples after this epoch time, and waits for the responses. */
     public Map<Node, NodeClient.Outcome<NodeSamples>> samples(ClusterState state, long afterMillis) {
         NodeSamplesRequest request =
                 NodeSamplesRequest.newBuilder().setAfterMillis(afterMillis).build();
@@ -259,6 +263,7 @@ public final class StatsCollector {
                 .sum();
     }
 
+    /** Returns a new list in the same order. */
     public static List<ShardStats> primaries(List<ShardStats> shards) {
         List<ShardStats> primaries = new ArrayList<>(shards);
         primaries.removeIf(shard -> !shard.getPrimary());

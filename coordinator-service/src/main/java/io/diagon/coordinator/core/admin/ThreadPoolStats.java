@@ -10,6 +10,7 @@ import java.util.List;
  * @param rejected the number of tasks that found the queue full since the start of the node
  */
 public record ThreadPoolStats(String name, long threads, long queue, long active, long rejected, long completed) {
+    /** Returns the search pool, then the write pool. */
     public static List<ThreadPoolStats> of(JvmAndHost host) {
         return List.of(
                 new ThreadPoolStats(

@@ -31,15 +31,18 @@ public final class Cancellation {
         }
     }
 
+    /** The live counters, which grow while the request runs. */
     public RequestCost cost() {
         return cost;
     }
 
+    /** Marks the request, and cancels its running calls on the calling thread. */
     public void cancel() {
         cancelled = true;
         inFlight.forEach(Runnable::run);
     }
 
+    /** Stays true after {@link #cancel}, also while nodes still work on the request. */
     public boolean isCancelled() {
         return cancelled;
     }

@@ -61,6 +61,7 @@ public final class ClusterStateWatcher implements AutoCloseable {
         this.poller = Thread.ofVirtual().name("cluster-state-poller").unstarted(this::poll);
     }
 
+    /** Starts the polling thread, and does not wait for the first state. */
     public void start() {
         poller.start();
     }
@@ -70,6 +71,7 @@ public final class ClusterStateWatcher implements AutoCloseable {
         interval = next;
     }
 
+    /** Never blocks. {@link ClusterState#UNKNOWN} until the first state arrives. */
     public ClusterState current() {
         return current;
     }

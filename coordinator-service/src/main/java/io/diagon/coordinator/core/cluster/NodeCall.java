@@ -17,6 +17,7 @@ public record NodeCall<R>(CompletableFuture<R> response, Runnable cancellation) 
         return new NodeCall<>(CompletableFuture.failedFuture(failure), () -> {});
     }
 
+    /** Tells the node to stop working on the call. */
     public void cancel() {
         cancellation.run();
     }

@@ -31,18 +31,22 @@ public final class NodeCallMetrics {
         return known == null ? nodes.computeIfAbsent(node, name -> new NodeMeters(registry, name)) : known;
     }
 
+    /** Adds the duration of a call to the timer of the node with this name. */
     public void recordResponse(String node, long nanos) {
         of(node).calls.record(nanos, TimeUnit.NANOSECONDS);
     }
 
+    /** Counts a failed call by node name and error code. */
     public void recordFailure(String node, ErrorCode code) {
         of(node).recordFailure(code);
     }
 
+    /** Counts a call that was not sent, because the node has too many concurrent calls. */
     public void recordBulkheadRejection(String node) {
         of(node).bulkheadRejections.increment();
     }
 
+    /** Counts a call that was not sent, because the circuit breaker of the node rejected it. */
     public void recordBreakerRejection(String node) {
         of(node).breakerRejections.increment();
     }

@@ -101,10 +101,12 @@ public final class NodeClient {
         return limits.callTimeout().toMillis() * 4 / 5;
     }
 
+    /** Starts the query phase on shards of the node. The response also updates the node's load estimate. */
     public NodeCall<NodeResponse> query(Node node, NodeQueryRequest request) {
         return search(node, QUERY, request, limits.callTimeout(), NodeClient::loadReport);
     }
 
+    /** Starts the fetch phase on shards of the node. Adds the time limit for scripts to the request. */
     public NodeCall<NodeResponse> fetch(Node node, NodeFetchRequest request) {
         return search(
                 node, FETCH, request.toBuilder().setScriptMillis(scriptMillis()).build());
@@ -115,10 +117,12 @@ public final class NodeClient {
         return search(node, GET, request, limit, response -> null);
     }
 
+    /** Starts a call that collects term statistics for {@code dfs_query_then_fetch}. */
     public NodeCall<NodeResponse> statistics(Node node, NodeStatisticsRequest request) {
         return search(node, ShardSearchServiceGrpc.getCollectStatisticsMethod(), request);
     }
 
+    /** Starts a call that opens the readers of a scroll or a point in time. */
     public NodeCall<NodeResponse> openReaders(Node node, OpenReadersRequest request) {
         return search(node, ShardSearchServiceGrpc.getOpenReadersMethod(), request);
     }

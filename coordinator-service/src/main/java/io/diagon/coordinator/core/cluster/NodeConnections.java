@@ -53,6 +53,7 @@ public final class NodeConnections implements AutoCloseable {
         this.loop = loop;
     }
 
+    /** Returns a shared channel. Closes and replaces a channel to an earlier process of the node. */
     public Channel channel(Node node) {
         Route route = new Route(node.getId(), loop.getAsInt());
         Connection connection = connections.get(route);

@@ -45,6 +45,7 @@ public final class NodeLoad {
         nodes.computeIfAbsent(nodeId, id -> new NodeEstimate()).sent();
     }
 
+    /** Ends a call in flight, and updates the moving averages. Ignores an unknown node. */
     public void recordResponse(String nodeId, long nanos, Report report) {
         NodeEstimate node = nodes.get(nodeId);
         if (node != null) {
@@ -68,6 +69,7 @@ public final class NodeLoad {
         }
     }
 
+    /** Ends a call in flight, and counts a miss instead of a response time. Ignores an unknown node. */
     public void recordFailure(String nodeId) {
         NodeEstimate node = nodes.get(nodeId);
         if (node != null) {

@@ -108,6 +108,7 @@ public final class PendingResult<T> {
         return rest.value;
     }
 
+    /** Maps the result: at once if it is finished, otherwise on the thread that takes the last step. */
     public <R> PendingResult<R> then(Function<T, R> next) {
         return value != null ? done(next.apply(value)) : with(() -> advance().then(next));
     }

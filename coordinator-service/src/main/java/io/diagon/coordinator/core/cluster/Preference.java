@@ -49,6 +49,7 @@ public record Preference(Set<Integer> shardNumbers, Kind kind, List<String> node
      */
     public static final Preference PRIMARY_FIRST = of(Set.of(), Kind.PRIMARY_FIRST);
 
+    /** Takes OpenSearch's syntax. {@code _shards:0,1} comes first; another preference may follow after a bar. */
     public static Preference parse(String text) {
         if (!text.startsWith(SHARDS)) {
             return parse(text, Set.of());

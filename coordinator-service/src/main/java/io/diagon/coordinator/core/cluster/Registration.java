@@ -33,6 +33,7 @@ public final class Registration implements AutoCloseable {
         this.interval = interval;
     }
 
+    /** The node id, a random UUID. */
     public String id() {
         return id;
     }

@@ -10,12 +10,14 @@ public final class RequestCost {
     private long queryNanos;
     private long fetchNanos;
 
+    /** Adds the engine time, the CPU time and the allocated bytes that the shard reports. */
     public synchronized void add(ShardResult shard) {
         engineNanos += shard.getTookNanos();
         cpuNanos += shard.getCpuNanos();
         allocatedBytes += shard.getAllocatedBytes();
     }
 
+    /** Adds the elapsed times of both phases, in nanoseconds. */
     public synchronized void addPhases(long query, long fetch) {
         queryNanos += query;
         fetchNanos += fetch;
@@ -26,18 +28,22 @@ public final class RequestCost {
         return engineNanos;
     }
 
+    /** The CPU time of all engine threads, summed over the shards that have responded. */
     public synchronized long cpuNanos() {
         return cpuNanos;
     }
 
+    /** The sum over the shards that have responded; not a peak. */
     public synchronized long allocatedBytes() {
         return allocatedBytes;
     }
 
+    /** Elapsed time on the coordinator; 0 before {@link #addPhases}. */
     public synchronized long queryNanos() {
         return queryNanos;
     }
 
+    /** Elapsed time on the coordinator; 0 before {@link #addPhases}. */
     public synchronized long fetchNanos() {
         return fetchNanos;
     }

@@ -32,6 +32,7 @@ public record RequestFingerprint(List<Key> keys) {
     /** @param blockTime how long requests with this key are rejected */
     record Key(String text, Duration blockTime) {}
 
+    /** Ignores the order of the indices and the value of {@code now}. */
     public static RequestFingerprint ofSearch(Collection<String> indices, SearchBody body) {
         String names = digest(StringValue.of(String.join("/", new TreeSet<>(indices))));
         SearchBody sent = SearchBody.newBuilder()

@@ -178,6 +178,7 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
         }
     }
 
+    /** Reads the counters one by one, so they are not an atomic snapshot. */
     public Progress progress() {
         return new Progress(
                 chunks.sum(),

@@ -10,6 +10,7 @@ import io.diagon.protocol.cluster.IndexHistory;
 public final class CreateIndexParser {
     private CreateIndexParser() {}
 
+    /** Also checks the index name and the alias filters. Does not apply templates. */
     public static CreateIndexCommand.Builder parse(String name, Json body) {
         IndexNames.check(name);
         if (!body.isObject()) {

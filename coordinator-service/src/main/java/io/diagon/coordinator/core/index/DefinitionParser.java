@@ -44,6 +44,7 @@ public final class DefinitionParser {
         }
     }
 
+    /** Fails with {@code ILLEGAL_ARGUMENT} if an alias filter is not a valid query for the definition's mapping. */
     public static void checkFilters(IndexDefinition.Builder definition) {
         definition
                 .getAliasesMap()

@@ -39,6 +39,7 @@ public final class IndexCommands {
         this.master = master;
     }
 
+    /** The newest state that this coordinator knows. Does not ask the master. */
     public ClusterState state() {
         return watcher.current();
     }
@@ -106,6 +107,7 @@ public final class IndexCommands {
         return true;
     }
 
+    /** Checks the index blocks, then waits for the master. Does nothing for an empty list. */
     public void delete(List<IndexMetadata> indices, Duration timeout) {
         indices.forEach(index -> IndexBlocks.check(state(), index, IndexBlocks.Level.DELETE));
         if (!indices.isEmpty()) {
@@ -129,6 +131,7 @@ public final class IndexCommands {
         }
     }
 
+    /** Checks the metadata blocks, then waits until the master has merged the mapping into each index. */
     public void putMapping(List<IndexMetadata> indices, IndexMapping mapping, Duration timeout) {
         indices.forEach(index -> IndexBlocks.check(state(), index, IndexBlocks.Level.METADATA));
         PutMappingCommand command = PutMappingCommand.newBuilder()
@@ -138,6 +141,7 @@ public final class IndexCommands {
         master.execute(ClusterCommand.newBuilder().setPutMapping(command).build(), timeout);
     }
 
+    /** Waits for the master. A metadata block rejects all settings except {@code index.blocks.*}. */
     public void putSettings(
             List<IndexMetadata> indices, SettingsParser.Parsed settings, boolean preserveExisting, Duration timeout) {
         // A blocked index must still accept changes of its blocks.
@@ -157,6 +161,7 @@ public final class IndexCommands {
                 ClusterCommand.newBuilder().setUpdateIndexSettings(command).build(), timeout);
     }
 
+    /** Waits for the master, which applies all actions or none. */
     public void updateAliases(List<UpdateAliasesCommand.Action> actions, Duration timeout) {
         UpdateAliasesCommand command =
                 UpdateAliasesCommand.newBuilder().addAllActions(actions).build();
@@ -179,6 +184,7 @@ public final class IndexCommands {
         master.execute(ClusterCommand.newBuilder().setDeleteTemplate(command).build(), timeout);
     }
 
+    /** Waits for the master. Fails with {@code ILLEGAL_ARGUMENT} if the id is too long. */
     public void putCode(StoredCode code, Duration timeout) {
         int bytes = code.getIdBytes().size();
         if (bytes > MAX_ID_BYTES) {

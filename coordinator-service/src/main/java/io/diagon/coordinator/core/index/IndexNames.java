@@ -12,6 +12,7 @@ public final class IndexNames {
 
     private IndexNames() {}
 
+    /** An index name must be a valid alias name in lowercase. Fails with {@code INVALID_INDEX_NAME}. */
     public static void check(String name) {
         checkAlias(name);
         if (!name.toLowerCase(Locale.ROOT).equals(name)) {

@@ -36,6 +36,7 @@ public record IndexOptions(
         this(ignoreUnavailable, allowNoIndices, expandOpen, expandClosed, expandHidden, expandClosed, false);
     }
 
+    /** A copy that accepts closed indices, or treats them as unavailable. Keeps {@code expandClosed}. */
     public IndexOptions allowingClosed(boolean allows) {
         return new IndexOptions(
                 ignoreUnavailable, allowNoIndices, expandOpen, expandClosed, expandHidden, allows, lenient);

@@ -12,10 +12,12 @@ import java.util.Set;
  * @param names by which it is selected: its own, that of its data stream, or those of aliases; at least one
  */
 public record ResolvedIndex(IndexMetadata index, Set<String> names) {
+    /** Only the aliases by which the expression selects the index, sorted. */
     public List<String> aliases() {
         return names.stream().filter(index::containsAliases).sorted().toList();
     }
 
+    /** Whether this is a backing index that the expression selects by the name of its data stream. */
     public boolean isNamedByDataStream() {
         return index.hasBacking() && names.contains(index.getBacking().getDataStream());
     }

@@ -26,6 +26,7 @@ public final class SettingsParser {
      */
     public record Parsed(SortedMap<String, String> values, TreeSet<String> removed, AnalysisSettings analysis) {}
 
+    /** Validates index settings, and adds a missing {@code index.} prefix. A null value removes a setting. */
     public static Parsed parse(Json settings) {
         if (!settings.isObject()) {
             throw settings.error(ErrorCode.PARSING, "key [settings] must be an object");
@@ -58,6 +59,7 @@ public final class SettingsParser {
         return flat;
     }
 
+    /** Joins the elements of an array with commas; returns a scalar as text. */
     public static String text(Json value) {
         if (value.isArray()) {
             return String.join(",", value.elements().stream().map(Json::asText).toList());

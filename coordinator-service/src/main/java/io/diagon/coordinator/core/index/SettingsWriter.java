@@ -50,6 +50,7 @@ public final class SettingsWriter {
 
     private SettingsWriter() {}
 
+    /** The flat settings by name, including the analysis and the settings that are explicitly null. */
     public static SortedMap<String, List<String>> of(IndexDefinition definition) {
         SortedMap<String, List<String>> settings = of(definition.getSettingsMap(), definition.getAnalysis());
         definition.getNullSettingsList().forEach(name -> settings.putIfAbsent(name, new NullValue()));

@@ -57,6 +57,7 @@ public final class SearchContexts {
         random.nextBytes(ownSecret);
     }
 
+    /** Returns URL-safe Base64 without padding. Uses a new salt if the context has none. */
     public String encode(SearchContext context, Kind kind) {
         byte[] salt = (context.getSalt().isEmpty() ? newSalt() : context.getSalt()).toByteArray();
         try {

@@ -150,6 +150,7 @@ public final class Searches {
         close(access, contexts.decode(id, Kind.POINT_IN_TIME));
     }
 
+    /** The encrypted id for the client. Every coordinator of the cluster can read it. */
     public String idOf(PointsInTime.Opened pointInTime) {
         return contexts.encode(pointInTime.context(), Kind.POINT_IN_TIME);
     }

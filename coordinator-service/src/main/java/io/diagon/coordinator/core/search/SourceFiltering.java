@@ -32,6 +32,7 @@ public final class SourceFiltering {
         this.excludes = filter.getExcludesList();
     }
 
+    /** Returns an empty JSON object if no field is left. An empty input stays empty. */
     public ByteString apply(ByteString source) {
         if (source.isEmpty()) {
             return source;

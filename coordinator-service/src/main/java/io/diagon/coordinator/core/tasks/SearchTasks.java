@@ -42,6 +42,7 @@ public final class SearchTasks implements AutoCloseable {
                         .toList());
     }
 
+    /** Runs search backpressure once a second in the background. */
     public void start() {
         var _ = timer.scheduleWithFixedDelay(this::cancelExpensive, 1, 1, TimeUnit.SECONDS);
     }
@@ -88,6 +89,7 @@ public final class SearchTasks implements AutoCloseable {
         return tasks.register("indices:data/read/scroll", () -> "scrollId[" + scrollId + "]", memory, parent);
     }
 
+    /** The statistics of search backpressure on this coordinator. */
     public SearchStats stats() {
         return backpressure.stats();
     }

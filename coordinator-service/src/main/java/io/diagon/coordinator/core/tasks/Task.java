@@ -96,6 +96,7 @@ public final class Task implements RunningSearch {
         return parent == null ? "" : parent.id();
     }
 
+    /** The name of the operation in OpenSearch, such as {@code indices:data/write/reindex}. */
     public String action() {
         return action;
     }

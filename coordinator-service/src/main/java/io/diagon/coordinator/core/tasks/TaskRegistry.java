@@ -31,6 +31,7 @@ public final class TaskRegistry {
         this.node = node;
     }
 
+    /** The node id of this coordinator. */
     public String node() {
         return node;
     }
@@ -99,6 +100,7 @@ public final class TaskRegistry {
         }
     }
 
+    /** A snapshot of the running tasks, in the order of their numbers. */
     public List<Task> all() {
         return List.copyOf(running.values());
     }

@@ -406,6 +406,7 @@ public final class BulkExecutor {
                     other, index, id, itsResult, forcedRefresh, totalCopies, successfulCopies, failedCopies);
         }
 
+        /** True only for the outcome {@code FAILED}, not for a no-op. */
         public boolean hasFailed() {
             return result.getOutcome() == WriteResult.Outcome.FAILED;
         }

@@ -32,6 +32,7 @@ public final class WriteMetrics {
                 .register(registry);
     }
 
+    /** Counts one operation. Ignores an outcome that this version does not know. */
     public void recordWrite(Outcome outcome) {
         Counter counter = outcomes.get(outcome);
         if (counter != null) {
@@ -39,6 +40,7 @@ public final class WriteMetrics {
         }
     }
 
+    /** Counts the items and the body size of one bulk request. */
     public void recordBulk(int items, int bytes) {
         bulkItems.increment(items);
         bulkBytes.increment(bytes);

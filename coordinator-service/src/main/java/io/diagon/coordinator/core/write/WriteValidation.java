@@ -15,6 +15,7 @@ public final class WriteValidation {
 
     private WriteValidation() {}
 
+    /** Returns one validation error that lists all problems; empty if the operation is valid. */
     public static Optional<SearchException> check(WriteOperation operation, String index) {
         List<String> problems = new ArrayList<>();
         boolean needsId =

@@ -84,6 +84,7 @@ public final class NodeMetrics implements ShardObserver {
         this.failures = counter("diagon.shard.failures", "copies that failed");
     }
 
+    /** Has the load samples of the last ten minutes. */
     public NodeSampler sampler() {
         return sampler;
     }
@@ -149,6 +150,7 @@ public final class NodeMetrics implements ShardObserver {
         fetch.record(nanos, TimeUnit.NANOSECONDS);
     }
 
+    /** Records how long the node took to apply one cluster state. */
     public void stateApplied(long nanos) {
         stateApply.record(nanos, TimeUnit.NANOSECONDS);
     }

@@ -66,6 +66,7 @@ public final class NodeSampler {
         }
     }
 
+    /** The load samples that are newer than this epoch time, oldest first. */
     public synchronized List<NodeSample> after(long millis) {
         return samples.stream().filter(sample -> sample.getMillis() > millis).toList();
     }

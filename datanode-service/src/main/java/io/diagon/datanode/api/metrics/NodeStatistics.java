@@ -43,6 +43,7 @@ public final class NodeStatistics {
         return NodeSample.Usage.newBuilder().setUsedBytes(used).setLimitBytes(limit);
     }
 
+    /** The load samples that are newer than this epoch time, oldest first. */
     public List<NodeSample> samplesAfter(long millis) {
         return sampler.after(millis);
     }
@@ -57,6 +58,7 @@ public final class NodeStatistics {
         return sources.crashes().uncleanShutdown();
     }
 
+    /** Reads the current values of the process, the search and write pools, indexing pressure and the disk. */
     public JvmAndHost host() {
         WorkerPool search = sources.pools().search();
         WorkerPool write = sources.pools().write();

@@ -28,6 +28,7 @@ public final class OpenSearchMetrics {
         this.statistics = statistics;
     }
 
+    /** Reads the process, shard, pool, memory and disk metrics, and labels them with the cluster name. */
     public MetricSnapshots gather(String cluster) {
         Samples samples = new Samples("cluster", cluster);
         OpenSearchProcessMetrics.add(samples, name, id, NodeRole.DATA);

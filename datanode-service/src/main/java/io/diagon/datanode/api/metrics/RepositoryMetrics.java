@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 public final class RepositoryMetrics {
     private RepositoryMetrics() {}
 
+    /** Adds counters and gauges that read their values from these objects. */
     public static void register(
             NodeGauges meters,
             ShardRegistry shards,

@@ -110,6 +110,7 @@ public final class FetchPhase {
         }
     }
 
+    /** Collects term statistics. Returns one future for each target, in the order of the request. */
     public List<CompletableFuture<ShardResult>> statistics(NodeStatisticsRequest request) {
         return request.getTargetsList().stream()
                 .map(target -> answer(

@@ -153,6 +153,7 @@ public final class OpenReaders {
         return get(id).scrollPosition;
     }
 
+    /** Stores where the scroll continues. Fails if the reader is closed or its index is deleted. */
     public void setScrollPosition(String id, ByteString position) {
         get(id).scrollPosition = position;
     }
@@ -180,6 +181,7 @@ public final class OpenReaders {
         return closed;
     }
 
+    /** Returns the ids of the closed readers. Points in time stay open. */
     public List<String> closeScrolls() {
         return close(readers.entrySet().stream()
                 .filter(entry -> entry.getValue().pointInTime.isEmpty())
@@ -187,6 +189,7 @@ public final class OpenReaders {
                 .toList());
     }
 
+    /** Closes scrolls and points in time. Returns the ids of the closed readers. */
     public List<String> closeAll() {
         return close(List.copyOf(readers.keySet()));
     }
@@ -208,6 +211,7 @@ public final class OpenReaders {
                 .toList());
     }
 
+    /** The number of open shard readers, of scrolls and points in time together. */
     public int size() {
         return readers.size();
     }

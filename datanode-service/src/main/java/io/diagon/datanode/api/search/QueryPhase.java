@@ -97,6 +97,7 @@ public final class QueryPhase {
         backpressure.run();
     }
 
+    /** The statistics of search backpressure on this data node. */
     public SearchStats stats() {
         return backpressure.stats();
     }

@@ -44,10 +44,12 @@ public final class ReaderLeases {
             this.keepUntil = nanoTime.getAsLong();
         }
 
+        /** Valid until the lease is closed. The caller must not close the searcher. */
         public EngineSearcher searcher() {
             return searcher;
         }
 
+        /** Identifies the reader, and the opening of its shard, for the fetch phase. */
         public long generation() {
             return generation;
         }

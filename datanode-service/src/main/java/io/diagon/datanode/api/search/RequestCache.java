@@ -111,6 +111,7 @@ public final class RequestCache {
         return bytes;
     }
 
+    /** The number of evicted entries since the start, over all shards. */
     public long evictions() {
         return entries.stats().evictionCount();
     }

@@ -49,6 +49,7 @@ public final class IndexingPressure {
         return 2 * diskSpace.reservedBytes() + bytes;
     }
 
+    /** The limit for all running writes together. A request that runs alone may exceed it. */
     public long limitBytes() {
         return limitBytes;
     }
@@ -58,10 +59,12 @@ public final class IndexingPressure {
         return total.sum();
     }
 
+    /** The size of the write requests that are in flight now. */
     public long currentBytes() {
         return inFlight.used();
     }
 
+    /** Requests rejected at the memory limit since the start. Rejections for a full disk do not count. */
     public long rejected() {
         return rejected.sum();
     }

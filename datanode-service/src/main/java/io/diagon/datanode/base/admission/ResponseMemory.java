@@ -29,6 +29,7 @@ public final class ResponseMemory implements AutoCloseable {
         documents.addAndGet(bytes);
     }
 
+    /** The heap that is charged to this response so far. */
     public long bytes() {
         return memory.bytes();
     }

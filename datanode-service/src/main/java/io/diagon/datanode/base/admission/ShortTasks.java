@@ -40,7 +40,9 @@ public final class ShortTasks {
         return isOf(kind, entry) && (entry & MAX_MICROS) * count < LIMIT_MICROS;
     }
 
-    /** Runs a task on the calling event loop. If it needs Lucene or the disk, the next ones of its kind go to a pool. */
+    /**
+     * Runs a task on the calling event loop. If it needs Lucene or the disk, the next ones of its kind go to a pool.
+     */
     public <T> Attempt<T> tryOnEventLoop(long kind, Supplier<T> task) {
         Attempt<T> attempt = Attempt.of(() -> NativeTexts.onEventLoop(task));
         if (attempt.needs(Attempt.Threads.WORKERS)) {
@@ -49,6 +51,7 @@ public final class ShortTasks {
         return attempt;
     }
 
+    /** Updates the moving average of the kind without a lock, so a concurrent update may be lost. */
     public void record(long kind, long nanos) {
         long entry = entries.get(index(kind));
         long micros = Math.min(nanos / 1000 + 1, MAX_MICROS);

@@ -50,6 +50,7 @@ public record ThreadPools(
      */
     private static final int REMOTE_THREADS = 16;
 
+    /** The limits give the threads of search and write. Other pools are fixed, or scale with the processors. */
     public static ThreadPools of(DataNodeSettings.Limits limits) {
         int processors = Runtime.getRuntime().availableProcessors();
         int half = Math.max(2, processors / 2);
@@ -82,6 +83,7 @@ public record ThreadPools(
                 new WorkerPool("upload", 4, SHARD_TASKS));
     }
 
+    /** Lists each pool once, including the remote ones. */
     public List<WorkerPool> all() {
         return List.of(
                 search,
@@ -108,6 +110,7 @@ public record ThreadPools(
                 upload);
     }
 
+    /** Closes the pools one by one, and waits up to 10 seconds for the tasks of each. */
     public void close() {
         all().forEach(WorkerPool::close);
     }

@@ -110,18 +110,22 @@ public final class WorkerPool implements AutoCloseable {
         });
     }
 
+    /** The name in metrics and rejection messages, such as {@code search}. */
     public String name() {
         return name;
     }
 
+    /** The configured size, without spare threads. */
     public int threads() {
         return executor.getCorePoolSize();
     }
 
+    /** The number of tasks that may wait. Further ones fail with {@code REJECTED_EXECUTION}. */
     public int queueCapacity() {
         return queueCapacity;
     }
 
+    /** The number of tasks that wait for a thread now. */
     public int queued() {
         return executor.getQueue().size();
     }
@@ -131,14 +135,17 @@ public final class WorkerPool implements AutoCloseable {
         executor.waiting().forEach(action);
     }
 
+    /** The approximate number of threads that run a task now, without spare threads. */
     public int active() {
         return executor.getActiveCount();
     }
 
+    /** The number of tasks since the start that found the queue full or the pool closed. */
     public long rejected() {
         return rejected.sum();
     }
 
+    /** The approximate number of tasks that have ended since the start, without those on spare threads. */
     public long completed() {
         return executor.getCompletedTaskCount();
     }

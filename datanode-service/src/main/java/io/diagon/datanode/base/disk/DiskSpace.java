@@ -35,6 +35,7 @@ public final class DiskSpace {
         return directory.getFreeSpace();
     }
 
+    /** The directory as it was given, not the mount point of its disk. */
     public String path() {
         return directory.getPath();
     }
@@ -48,10 +49,12 @@ public final class DiskSpace {
         }
     }
 
+    /** Asks the file system on every call. Includes the {@link #reservedBytes}. */
     public long freeBytes() {
         return directory.getUsableSpace();
     }
 
+    /** A tenth of the disk, at most 128 MiB. */
     public long reservedBytes() {
         return Math.min(totalBytes() / RESERVED_FRACTION, MAX_RESERVED_BYTES);
     }

@@ -45,6 +45,7 @@ public final class CommitSnapshot implements Closeable {
         }
     }
 
+    /** Contains the hard links to the files of the commit. */
     public Path directory() {
         return directory;
     }

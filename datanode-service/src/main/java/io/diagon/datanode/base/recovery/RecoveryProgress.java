@@ -42,6 +42,7 @@ public final class RecoveryProgress {
         return underWay() && content.getType() != ShardRecovery.Type.PEER;
     }
 
+    /** Stops the timer of the current stage and enters the given one. */
     public synchronized void stage(Stage stage) {
         if (underWay()) {
             long now = System.nanoTime();
@@ -93,6 +94,7 @@ public final class RecoveryProgress {
         content.addAllLosses(losses);
     }
 
+    /** One sentence for each part of the copy that a salvage has dropped; empty if it dropped nothing. */
     public synchronized List<String> losses() {
         return List.copyOf(content.getLossesList());
     }
@@ -111,6 +113,7 @@ public final class RecoveryProgress {
         }
     }
 
+    /** Adds to the recovered operations, and raises the expected total if they exceed it. */
     public synchronized void replayed(long operations) {
         if (underWay()) {
             long done = content.getOperationsRecovered() + operations;
@@ -168,10 +171,12 @@ public final class RecoveryProgress {
         return underWay() ? Optional.of(content.getType()) : Optional.empty();
     }
 
+    /** When the recovery began, in epoch milliseconds. */
     public synchronized long startMillis() {
         return content.getStartMillis();
     }
 
+    /** An immutable snapshot. Its times include the running stage until now. */
     public synchronized ShardRecovery describe() {
         long now = System.nanoTime();
         return underWay()

@@ -10,6 +10,7 @@ public final class AppliedState {
 
     private ClusterState current = ClusterState.UNKNOWN;
 
+    /** {@link ClusterState#UNKNOWN} until the first state is applied. */
     public synchronized ClusterState current() {
         return current;
     }

@@ -56,6 +56,7 @@ public final class ClusterStateWatcher implements AutoCloseable {
         this.onState = onState;
     }
 
+    /** Starts the polling thread, and does not wait for the first state. */
     public void start() {
         thread = Thread.ofPlatform().daemon().name("diagon-state-watch").start(this::run);
     }

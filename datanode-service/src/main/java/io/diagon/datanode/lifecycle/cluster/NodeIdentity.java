@@ -62,6 +62,7 @@ public final class NodeIdentity implements Closeable {
         return id;
     }
 
+    /** Stays the same across restarts with the same data directory. */
     public String id() {
         return id;
     }

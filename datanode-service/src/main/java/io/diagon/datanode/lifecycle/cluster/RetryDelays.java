@@ -21,6 +21,7 @@ public final class RetryDelays {
 
     private final Map<ShardKey, Delay> delays = new HashMap<>();
 
+    /** Starts the next delay at {@code now}, in nanoseconds. A new allocation id starts again at 1 s. */
     public void failed(ShardKey key, String allocationId, long now) {
         Delay last = delays.get(key);
         int failures =
@@ -37,6 +38,7 @@ public final class RetryDelays {
         return delay == null || !delay.allocationId().equals(allocationId) || now - delay.until() >= 0;
     }
 
+    /** Resets the failure count, so the shard may open at once. */
     public void forget(ShardKey key) {
         delays.remove(key);
     }

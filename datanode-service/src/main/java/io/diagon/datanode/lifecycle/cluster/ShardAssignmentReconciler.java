@@ -117,6 +117,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         return keys;
     }
 
+    /** Handles only these shards, and logs their failures. Does nothing after the reconciler has stopped. */
     public synchronized void reconcile(Set<ShardKey> keys) {
         if (stopped) {
             return;

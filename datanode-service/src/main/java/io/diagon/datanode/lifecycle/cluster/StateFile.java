@@ -30,6 +30,7 @@ public final class StateFile {
         this.file = file;
     }
 
+    /** Returns the state up to the first damaged record; {@link ClusterState#UNKNOWN} if there is none. */
     public ClusterState read() {
         ClusterState state = ClusterState.UNKNOWN;
         try {
@@ -57,6 +58,7 @@ public final class StateFile {
         return isDamaged;
     }
 
+    /** True unless the state replaces the last one that this object wrote. Does not read the file. */
     public boolean has(ClusterState state) {
         return !state.replaces(written);
     }

@@ -18,6 +18,7 @@ public final class IdleTracker {
         this.mayBeIdle = isIdle;
     }
 
+    /** Whether the masters have the idle mark, or may still record it. The primary then takes no write. */
     public synchronized boolean mayBeIdle() {
         return mayBeIdle;
     }

@@ -448,10 +448,12 @@ public final class PrimaryGroup {
         return tracker.globalCheckpoint();
     }
 
+    /** The number in the cluster state, including the primary. */
     public int startedCopies() {
         return active.started();
     }
 
+    /** The number of copies that the shard should have, started or not, including the primary. */
     public int totalCopies() {
         return active.total();
     }
@@ -464,10 +466,12 @@ public final class PrimaryGroup {
         completeWaiters();
     }
 
+    /** Whether a view with this checkpoint has all operations of earlier primary terms. */
     public boolean coversEarlierTerms(long checkpoint) {
         return tracker.coversEarlierTerms(checkpoint);
     }
 
+    /** The primary term, which never changes for this object. */
     public long term() {
         return tracker.term();
     }
@@ -476,10 +480,12 @@ public final class PrimaryGroup {
         return shard;
     }
 
+    /** Marks the shard as idle, and wakes it for the next write. */
     public IdlePrimary idle() {
         return idle;
     }
 
+    /** Passes the views and the merged segments of this primary to its copies. */
     public PrimaryViews views() {
         return views;
     }

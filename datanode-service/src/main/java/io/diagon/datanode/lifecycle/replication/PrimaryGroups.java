@@ -176,6 +176,7 @@ public final class PrimaryGroups {
         return all().stream().mapToLong(PrimaryGroup::lag).max().orElse(0);
     }
 
+    /** The missing in-sync copies, summed over the primaries of this node. Idle shards do not count. */
     public long copiesMissing() {
         return all().stream().mapToLong(PrimaryGroup::copiesMissing).sum();
     }

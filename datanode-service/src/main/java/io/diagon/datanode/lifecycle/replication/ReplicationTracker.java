@@ -49,14 +49,17 @@ public final class ReplicationTracker {
         advanceCheckpoint(own, checkpoint);
     }
 
+    /** The primary term, which never changes for this object. */
     public long term() {
         return term;
     }
 
+    /** The allocation id of the primary. */
     public String ownId() {
         return own;
     }
 
+    /** All in-sync copies have the operations up to and including this sequence number. */
     public long globalCheckpoint() {
         return globalCheckpoint;
     }
@@ -135,10 +138,12 @@ public final class ReplicationTracker {
         globalCheckpoint = Math.max(globalCheckpoint, smallest);
     }
 
+    /** Whether the primary knows the copy with this allocation id, in sync or not. */
     public boolean isTracked(String id) {
         return copies.containsKey(id);
     }
 
+    /** Whether the copy with this allocation id counts for the global checkpoint; false if it is unknown. */
     public boolean isInSync(String id) {
         Copy copy = copies.get(id);
         return copy != null && copy.inSync;

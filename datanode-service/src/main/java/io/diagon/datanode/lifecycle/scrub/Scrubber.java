@@ -101,6 +101,7 @@ public final class Scrubber implements AutoCloseable {
         }
     }
 
+    /** Returns the scrub state of the copy, and creates it at first use. */
     public ScrubbedCopy of(ShardKey key) {
         return copies.computeIfAbsent(key, _ -> new ScrubbedCopy(node, threads, key));
     }
@@ -136,6 +137,7 @@ public final class Scrubber implements AutoCloseable {
         return copies.values().stream().filter(ScrubbedCopy::isDamaged).count();
     }
 
+    /** The number of damaged files that were written again since the start, on the disk or in a repository. */
     public long repairs() {
         return node.repairs.sum();
     }

@@ -91,6 +91,7 @@ public final class BlobRepository {
         this.files = new ShardFiles(this, store, definition.getSettingsMap());
     }
 
+    /** The name under which this cluster has registered the repository. */
     public String name() {
         return definition.getName();
     }
@@ -120,6 +121,7 @@ public final class BlobRepository {
         return ownership;
     }
 
+    /** Reads and writes the files of shards in this repository. */
     public ShardFiles files() {
         return files;
     }
@@ -189,6 +191,7 @@ public final class BlobRepository {
         return read(SNAPSHOTS + "/" + uuid, Snapshot.parser());
     }
 
+    /** Reads the metadata blob of the snapshot with this uuid on every call. Blocks. */
     public SnapshotMetadata metadata(String uuid) {
         return read(METADATA + "/" + uuid, SnapshotMetadata.parser());
     }
@@ -215,10 +218,12 @@ public final class BlobRepository {
         return token;
     }
 
+    /** Reads the test blob of the token, and fails if this node cannot read it. */
     public void verify(String token) {
         read(TESTS + "/" + token, Snapshot.parser());
     }
 
+    /** Deletes the test blob of the token. */
     public void endVerification(String token) {
         remove(List.of(new BlobStore.Blob(TESTS + "/" + token, 0, "")));
     }

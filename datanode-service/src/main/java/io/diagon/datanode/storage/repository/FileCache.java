@@ -81,6 +81,7 @@ public final class FileCache implements AutoCloseable {
         }
     }
 
+    /** The capacity of the cache, not its current size. */
     public long maxBytes() {
         return maxBytes;
     }
@@ -100,6 +101,7 @@ public final class FileCache implements AutoCloseable {
         }
     }
 
+    /** Returns an empty response if the node has no cache. */
     public CachedFiles files(CachedFilesRequest request) {
         return pages == null ? CachedFiles.getDefaultInstance() : pages.files(request);
     }

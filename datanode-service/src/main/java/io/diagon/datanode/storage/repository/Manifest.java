@@ -57,6 +57,7 @@ public record Manifest(String name, ShardManifest content) {
         return name.substring(0, Math.max(0, name.lastIndexOf('#')));
     }
 
+    /** The view that the shard had when it was uploaded. */
     public ShardView view() {
         return content.getView();
     }
@@ -85,6 +86,7 @@ public record Manifest(String name, ShardManifest content) {
         return shard == 0 && !definitionOf(uploaded).equals(definitionOf(index));
     }
 
+    /** Whether the definition of the index has changed since the upload. Always false except for shard 0. */
     public boolean lacksDefinition(IndexMetadata index, int shard) {
         return isRedefined(content.getIndex(), index, shard);
     }

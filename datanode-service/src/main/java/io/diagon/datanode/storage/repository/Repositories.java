@@ -45,6 +45,7 @@ public final class Repositories implements AutoCloseable {
                 .toList();
     }
 
+    /** Opens one shared instance for each definition. Fails with {@code NODE_NOT_CONNECTED} once the node stops. */
     public synchronized BlobRepository get(Repository definition) {
         if (closed) {
             throw BlobRepository.stopping();
@@ -62,6 +63,7 @@ public final class Repositories implements AutoCloseable {
         return get(Snapshots.repository(state, name));
     }
 
+    /** The live traffic counters, which all repositories of the node share. */
     public RepositoryCounters counters() {
         return counters;
     }

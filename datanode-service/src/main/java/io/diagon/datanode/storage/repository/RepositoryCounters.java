@@ -17,6 +17,7 @@ public final class RepositoryCounters {
 
     private final Map<BlobStore.Request, LongAdder> requests = new ConcurrentHashMap<>();
 
+    /** The live counter for this kind of request. It includes retries. */
     public LongAdder requests(BlobStore.Request kind) {
         return requests.computeIfAbsent(kind, _ -> new LongAdder());
     }

@@ -31,6 +31,7 @@ public record UploadName(String root, ShardKey shard, long term, long number, lo
     private static final Pattern BLOB = Pattern.compile(
             "(" + INDICES + "/[^/]+/[^/]+)/([^/]+)/(\\d{1,9})/(\\d{1,18})-(\\d{1,18})-[^/]+?(?:_(\\d{1,18}))?");
 
+    /** Returns {@code indices/CLUSTER/REPOSITORY}. The name is URL-encoded, including its dots. */
     public static String root(ClusterState state, String repository) {
         return INDICES + "/" + state.clusterUuid() + "/"
                 + URLEncoder.encode(repository, StandardCharsets.UTF_8).replace(".", "%2E");
@@ -41,6 +42,7 @@ public record UploadName(String root, ShardKey shard, long term, long number, lo
         return root + "/" + shard.indexUuid() + "/" + shard.number() + "/";
     }
 
+    /** Parses the full name of a blob; empty if it is not from an upload. A missing epoch is 0. */
     public static Optional<UploadName> of(String blob) {
         Matcher parts = BLOB.matcher(blob);
         return parts.matches()

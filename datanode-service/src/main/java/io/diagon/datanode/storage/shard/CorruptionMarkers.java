@@ -84,6 +84,7 @@ public final class CorruptionMarkers {
         return copy;
     }
 
+    /** A snapshot of the markers in memory. Does not read the disk. */
     public Collection<CorruptionMarker> all() {
         return List.copyOf(copies.values());
     }

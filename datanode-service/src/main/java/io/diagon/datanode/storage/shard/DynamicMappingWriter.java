@@ -163,6 +163,7 @@ public final class DynamicMappingWriter {
         }
     }
 
+    /** The result of one operation, with only the outcome {@code FAILED} and its failure. */
     public static WriteResult failed(Failure failure) {
         return WriteResult.newBuilder()
                 .setOutcome(WriteResult.Outcome.FAILED)

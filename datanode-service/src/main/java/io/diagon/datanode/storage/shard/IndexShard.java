@@ -373,6 +373,7 @@ public final class IndexShard {
         return open;
     }
 
+    /** Fails unless the shard is {@code STARTED}. */
     public ShardEngine engine() {
         return opened().engine();
     }
@@ -382,18 +383,22 @@ public final class IndexShard {
         return recentStats;
     }
 
+    /** Updates {@link #recentStats} from the engine. Fails unless the shard is {@code STARTED}. */
     public void readStats() {
         recentStats = opened().engine().stats();
     }
 
+    /** Fails unless the shard is {@code STARTED}. */
     public Translog translog() {
         return opened().translog();
     }
 
+    /** Fails unless the shard is {@code STARTED}. */
     public ShardMaintenance maintenance() {
         return opened().maintenance();
     }
 
+    /** The number of listeners that wait for the next refresh, as with {@code refresh=wait_for}. */
     public int writesAwaitingRefresh() {
         return refreshListeners.size();
     }
@@ -402,26 +407,32 @@ public final class IndexShard {
         return refreshListeners;
     }
 
+    /** The wire form, which also has the index name. Maps use {@link #key}. */
     public ShardId id() {
         return id;
     }
 
+    /** The index uuid and the shard number; equal for all openings of the shard. */
     public ShardKey key() {
         return ShardKey.of(id);
     }
 
+    /** Another thread may close or fail the shard right after this call. */
     public ShardState state() {
         return lifecycle.state();
     }
 
+    /** The current role and term of this copy, which can change while it is open. */
     public ShardAssignment assignment() {
         return replicationState.assignment();
     }
 
+    /** Anyone may read it. Most changes need the {@link #writeLock}. */
     public ReplicationState replicationState() {
         return replicationState;
     }
 
+    /** The part of this copy that is in a repository; empty, not null, without a repository. */
     public RemoteState remote() {
         return remote;
     }
@@ -431,6 +442,7 @@ public final class IndexShard {
         return appliedIndex;
     }
 
+    /** Tells which reads this copy can answer. A primary has one too. */
     public ReplicaView replicaView() {
         return replicaView;
     }
@@ -439,26 +451,32 @@ public final class IndexShard {
         return assignment().primary() ? settings.retentionBytes() : 0;
     }
 
+    /** The progress of the recovery, which stays available after its end. */
     public RecoveryProgress recovery() {
         return recovery;
     }
 
+    /** The store of the whole node, not only of this shard. */
     public ShardStore store() {
         return store;
     }
 
+    /** A snapshot. A change of the index metadata replaces it. */
     public ShardSettings settings() {
         return settings;
     }
 
+    /** Receives the work of this shard for the metrics of the node. */
     public ShardObserver observer() {
         return observer;
     }
 
+    /** The live counters, which start at zero with each opening. */
     public ShardCounters counters() {
         return counters;
     }
 
+    /** A writer holds it from its first write to its last log record, so the log is in sequence number order. */
     public ReentrantLock writeLock() {
         return writeLock;
     }

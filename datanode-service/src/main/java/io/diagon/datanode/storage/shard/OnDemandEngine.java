@@ -71,14 +71,17 @@ public final class OnDemandEngine implements ShardEngine {
         unused.run();
     }
 
+    /** Whether no native engine is open now. Does not open one. */
     public boolean isSuspended() {
         return current == null;
     }
 
+    /** The time since the last use or {@link #resume}; before any, since the creation of this object. */
     public Duration unusedFor() {
         return Duration.ofNanos(System.nanoTime() - lastUseNanos);
     }
 
+    /** The configuration for the next opening, with the latest mapping and analysis. */
     public synchronized ShardConfig config() {
         return config;
     }

@@ -28,10 +28,12 @@ public final class RemoteState {
         return Uploads.of(shard.index(), shard.id().getNumber());
     }
 
+    /** Whether the masters have recorded the idle mark of the shard. */
     public boolean isIdle() {
         return recorded().getMark().getIdle();
     }
 
+    /** Keeps only the latest failure, for {@link #takeReadFailure}. */
     public void onReadFailure(SearchException failure) {
         readFailure.set(failure);
     }
@@ -53,6 +55,7 @@ public final class RemoteState {
         }
     }
 
+    /** Sets the source of {@link #recordedSegments}. The reader does not run now. */
     public void setRecordedSegments(Supplier<List<ViewFile>> reader) {
         recordedSegments = reader;
     }
@@ -62,6 +65,7 @@ public final class RemoteState {
         return shard.openedCopy().engine() instanceof OnDemandEngine engine && engine.isSuspended();
     }
 
+    /** Opens a suspended engine and waits for it. Does nothing for an engine that cannot be suspended. */
     public void resume() {
         if (shard.openedCopy().engine() instanceof OnDemandEngine engine) {
             engine.resume();

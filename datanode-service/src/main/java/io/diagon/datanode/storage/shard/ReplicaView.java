@@ -28,6 +28,7 @@ public final class ReplicaView {
         this.shard = shard;
     }
 
+    /** The default instance until the first view is installed. */
     public ShardView installed() {
         return installed;
     }
@@ -48,10 +49,12 @@ public final class ReplicaView {
         refreshRequest = request;
     }
 
+    /** Whether the primary has reported that the view is too old for searches. */
     public boolean isStale() {
         return isStale;
     }
 
+    /** While a replica is stale, {@link #requireSearchable} fails with {@code REPLICA_BEHIND}. */
     public void setStale(boolean stale) {
         isStale = stale;
     }

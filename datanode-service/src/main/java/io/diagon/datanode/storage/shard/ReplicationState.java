@@ -106,6 +106,7 @@ public final class ReplicationState {
         record.repair();
     }
 
+    /** An immutable snapshot of the primary terms in which the log was written. */
     public TermHistory history() {
         return record.history();
     }

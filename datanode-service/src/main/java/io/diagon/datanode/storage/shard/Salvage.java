@@ -104,6 +104,7 @@ public final class Salvage {
         return Math.max(0, missing.get());
     }
 
+    /** Whether the directory of the copy has the record of an unfinished salvage. */
     public static boolean hasBegun(ShardStore store, ShardKey key) {
         return Files.exists(store.directory(key).resolve(RECORD));
     }

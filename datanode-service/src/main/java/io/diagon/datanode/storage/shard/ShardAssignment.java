@@ -68,6 +68,7 @@ public record ShardAssignment(
                         || ((primary || inSync || searchOnly) && Math.max(own.getCheckpoint(), maxSeqNo) < uploaded));
     }
 
+    /** Whether this is a replica and {@code next} is a primary. Compares neither terms nor allocation ids. */
     public boolean isPromotedBy(ShardAssignment next) {
         return next.primary && !primary;
     }

@@ -20,27 +20,33 @@ public final class ShardCounters {
             current.addAndGet(operations);
         }
 
+        /** Reverses {@link #begin}. Adds nothing to the count or the duration. */
         public void end(int operations) {
             current.addAndGet(-operations);
         }
 
+        /** The number of operations between {@link #begin} and {@link #end}. */
         public int current() {
             return current.get();
         }
 
+        /** Counts one finished operation. Does not change {@link #current}. */
         public void record(long elapsedNanos) {
             record(1, elapsedNanos);
         }
 
+        /** Counts several operations; the duration is their total. */
         public void record(long times, long elapsedNanos) {
             count.add(times);
             nanos.add(elapsedNanos);
         }
 
+        /** The number of recorded operations, without the running ones. */
         public long count() {
             return count.sum();
         }
 
+        /** The total duration of the recorded operations. */
         public long nanos() {
             return nanos.sum();
         }
@@ -90,6 +96,7 @@ public final class ShardCounters {
                 : new Operation();
     }
 
+    /** A live, read-only view, by the {@code stats} groups of the searches. */
     public Map<String, Operation> queryByGroup() {
         return Collections.unmodifiableMap(queryByGroup);
     }

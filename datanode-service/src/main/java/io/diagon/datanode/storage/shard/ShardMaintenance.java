@@ -62,6 +62,7 @@ public final class ShardMaintenance {
         this.translog = translog;
     }
 
+    /** Replaces the only listener. It runs on the threads that change, refresh or merge the shard. */
     public void setViewListener(ViewListener listener) {
         viewListener = listener;
     }
@@ -94,6 +95,7 @@ public final class ShardMaintenance {
                 && (dirty.get() || shard.refreshListeners().any());
     }
 
+    /** Counts from the opening of the shard if there was no write yet. */
     public long nanosSinceLastWrite() {
         return System.nanoTime() - lastWriteNanos;
     }
@@ -374,10 +376,12 @@ public final class ShardMaintenance {
         return segmentChanges.get() > committedSegmentChanges;
     }
 
+    /** Whether the log has operations, or the segments have changes, that the last commit lacks. */
     public boolean uncommitted() {
         return hasReplacedFiles() || translog.stats().uncommittedOperations() > 0;
     }
 
+    /** Blocks until all appended operations are on the disk. A failure of the disk fails the shard. */
     public void syncLog() {
         guarded(() -> {
             translog.syncAll();

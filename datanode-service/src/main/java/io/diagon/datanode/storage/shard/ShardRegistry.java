@@ -15,14 +15,17 @@ public final class ShardRegistry {
     private final ConcurrentMap<ShardKey, IndexShard> shards = new ConcurrentHashMap<>();
     private volatile boolean hasNodeLeft;
 
+    /** Replaces an earlier opening of the same shard, and does not close it. */
     public void put(IndexShard shard) {
         shards.put(shard.key(), shard);
     }
 
+    /** Removes only this opening, never a newer one. Does not close it. */
     public void remove(IndexShard shard) {
         shards.remove(shard.key(), shard);
     }
 
+    /** Returns the shard in any state; null if it is not registered. */
     public @Nullable IndexShard find(ShardKey key) {
         return shards.get(key);
     }
@@ -47,6 +50,7 @@ public final class ShardRegistry {
         return shard;
     }
 
+    /** An unordered snapshot, including shards that are not started. */
     public Collection<IndexShard> all() {
         return List.copyOf(shards.values());
     }
@@ -62,6 +66,7 @@ public final class ShardRegistry {
         hasNodeLeft = true;
     }
 
+    /** True after {@link #markNodeLeft}, even if the master does not know it yet. */
     public boolean hasNodeLeft() {
         return hasNodeLeft;
     }

@@ -107,14 +107,17 @@ public final class ShardStore {
         }
     }
 
+    /** A snapshot of the records of the copies on this disk, open or not. */
     public Map<ShardKey, ShardRecord> records() {
         return Map.copyOf(records);
     }
 
+    /** Reads from memory; null if the store has no record of the shard. */
     public @Nullable ShardRecord record(ShardKey key) {
         return records.get(key);
     }
 
+    /** Tells which copies on this disk must not be opened. */
     public CorruptionMarkers corruptionMarkers() {
         return markers;
     }
@@ -154,6 +157,7 @@ public final class ShardStore {
         }
     }
 
+    /** Writes the crash record of a known copy. An I/O failure is only logged. */
     public void crashes(ShardKey key, ShardCrashes crashes) {
         if (records.containsKey(key)) {
             try {
@@ -172,6 +176,7 @@ public final class ShardStore {
                 Integer.parseInt(engine.getName(names - 2).toString()));
     }
 
+    /** The directory for the files of the engine. Does not create it. */
     public Path engine(ShardKey key) {
         return directory(key).resolve("engine");
     }
@@ -184,6 +189,7 @@ public final class ShardStore {
         return Translog.open(translog(key), logFiles, listener);
     }
 
+    /** Returns {@code indices/<index uuid>/<shard>}, which need not exist. */
     public Path directory(ShardKey key) {
         return indices.resolve(key.indexUuid()).resolve(Integer.toString(key.number()));
     }
@@ -273,6 +279,7 @@ public final class ShardStore {
         return directory(key).resolve("spare");
     }
 
+    /** Whether the shard has a {@link #spare} directory. Does not read the disk. */
     public boolean hasSpare(ShardKey key) {
         return spares.containsKey(key);
     }

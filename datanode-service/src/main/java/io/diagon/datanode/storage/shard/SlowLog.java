@@ -53,6 +53,7 @@ public final class SlowLog {
                 .ifPresent(level -> log(QUERY, level, shard, trace, nanos, "source[" + describe(request) + "]"));
     }
 
+    /** Logs only if the duration passes a fetch threshold of the index. */
     public static void onFetch(IndexShard shard, Trace trace, long nanos, int documents) {
         shard.settings()
                 .slowLog()

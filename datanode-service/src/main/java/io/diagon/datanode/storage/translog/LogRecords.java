@@ -90,6 +90,7 @@ public final class LogRecords {
         return operations;
     }
 
+    /** Inclusive. Does not decompress the record. */
     public static long lastSeqNo(LogRecord record) {
         return record.getFirstSeqNo() + record.getOperations() - 1;
     }

@@ -76,6 +76,7 @@ public final class Translog implements Closeable {
         return open(directory, LogFile::open, listener);
     }
 
+    /** Recovers the log if the directory has a checkpoint file; otherwise creates an empty log. */
     public static Translog open(Path directory, LogFile.Opener files, SyncListener listener) {
         LogFile.Opener opener = path -> new ReopeningFile(path, files);
         try {
@@ -90,6 +91,7 @@ public final class Translog implements Closeable {
         }
     }
 
+    /** Looks only for the checkpoint file, and does not validate the log. */
     public static boolean exists(Path directory) {
         return Files.exists(directory.resolve(Checkpoint.FILE_NAME));
     }
@@ -144,6 +146,7 @@ public final class Translog implements Closeable {
         }
     }
 
+    /** Blocks until everything appended before this call is on the disk. */
     public void syncAll() {
         sync(position());
     }
@@ -322,14 +325,17 @@ public final class Translog implements Closeable {
         }
     }
 
+    /** Whether a generation that is not trimmed yet has the operation. */
     public boolean contains(long seqNo) {
         return generations.holding(seqNo) != null;
     }
 
+    /** A new reader for one thread. It needs no closing, and appends may continue meanwhile. */
     public LogCursor cursor() {
         return new LogCursor(generations);
     }
 
+    /** The current size of the log, and of its uncommitted part. */
     public TranslogStats stats() {
         return generations.stats();
     }

@@ -12,33 +12,40 @@ import java.util.regex.Pattern;
 public final class MeteredCalls {
     private MeteredCalls() {}
 
+    /** Like {@link #compile(String, int)} without flags. */
     public static Pattern compile(String expression) {
         return compile(expression, 0);
     }
 
+    /** Also throws IllegalArgumentException if the expression matches an empty text in too many ways. */
     public static Pattern compile(String expression, int flags) {
         return UserPatterns.compile(expression, flags);
     }
 
+    /** The matcher counts its character reads as steps of the {@link Meter}. */
     public static Matcher matcher(Pattern pattern, CharSequence text) {
         return pattern.matcher(metered(text));
     }
 
+    /** The matcher counts its reads of the new text as steps of the {@link Meter}. */
     public static Matcher reset(Matcher matcher, CharSequence text) {
         return matcher.reset(metered(text));
     }
 
+    /** Reports the estimated size of the grown buffer to the {@link Meter} before it appends. */
     @SuppressWarnings("JdkObsolete") // Lucene uses it
     public static Matcher appendReplacement(Matcher matcher, StringBuffer out, String replacement) {
         expect(matcher, out, replacement);
         return matcher.appendReplacement(out, replacement);
     }
 
+    /** Reports the estimated size of the grown builder to the {@link Meter} before it appends. */
     public static Matcher appendReplacement(Matcher matcher, StringBuilder out, String replacement) {
         expect(matcher, out, replacement);
         return matcher.appendReplacement(out, replacement);
     }
 
+    /** Resets the matcher, and meters the memory of each replacement before it appends it. */
     public static String replaceAll(Matcher matcher, String replacement) {
         StringBuilder out = new StringBuilder();
         matcher.reset();
@@ -48,6 +55,7 @@ public final class MeteredCalls {
         return matcher.appendTail(out).toString();
     }
 
+    /** Resets the matcher, and meters the memory of the replacement before it appends it. */
     public static String replaceFirst(Matcher matcher, String replacement) {
         StringBuilder out = new StringBuilder();
         if (matcher.reset().find()) {

@@ -147,6 +147,7 @@ public final class QueryParameters {
         };
     }
 
+    /** Reads an int. A value below 0 fails with ILLEGAL_ARGUMENT, which names the parameter. */
     public static int nonNegative(Json value, String parameter) {
         int number = value.asInt();
         if (number < 0) {
@@ -155,6 +156,7 @@ public final class QueryParameters {
         return number;
     }
 
+    /** Reads an int. A value below 1 fails with ILLEGAL_ARGUMENT, which names the parameter. */
     public static int positive(Json value, String parameter) {
         int number = value.asInt();
         if (number <= 0) {

@@ -18,6 +18,7 @@ public final class FieldValueWriter {
         this.json = json;
     }
 
+    /** Writes the member {@code fields} with one array for each field name, or nothing for an empty list. */
     public void write(List<FieldValues> fields) {
         if (fields.isEmpty()) {
             return;

@@ -26,6 +26,7 @@ public final class HumanReadable {
         return TIME.format(Instant.ofEpochMilli(epochMillis));
     }
 
+    /** Uses the largest unit that fits, in steps of 1024, and rounds down to one decimal. */
     public static String bytes(long bytes) {
         double value = bytes;
         int unit = 0;
@@ -53,6 +54,7 @@ public final class HumanReadable {
         throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown unit of bytes [" + unit + "]");
     }
 
+    /** Uses the largest unit that fits, up to days, and rounds down to one decimal. Zero is {@code 0s}. */
     public static String duration(long millis) {
         if (millis == 0) {
             return "0s";

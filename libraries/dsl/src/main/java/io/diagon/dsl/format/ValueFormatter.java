@@ -63,6 +63,7 @@ public final class ValueFormatter {
         }
     }
 
+    /** The kind of the field's values. The pattern of the request does not change it. */
     public ValueFormat.Kind kind() {
         return kind;
     }
@@ -72,6 +73,7 @@ public final class ValueFormatter {
         return decimal != null || date != null || kind == ValueFormat.Kind.BOOLEAN;
     }
 
+    /** Applies the decimal pattern if there is one. Otherwise a date or a boolean is truncated to a long. */
     public String text(double value) {
         if (decimal != null) {
             return decimal.format(value);
@@ -83,6 +85,7 @@ public final class ValueFormatter {
         };
     }
 
+    /** A date is in epoch milliseconds, or nanoseconds for DATE_NANOS. A geo point becomes {@code lat, lon}. */
     public String text(long value) {
         if (date != null) {
             return kind == ValueFormat.Kind.DATE

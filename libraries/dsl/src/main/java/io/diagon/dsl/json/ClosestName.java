@@ -13,6 +13,7 @@ public final class ClosestName {
         return find(name, known).map(meant -> " did you mean [" + meant + "]?").orElse("");
     }
 
+    /** The closest name by edit distance; empty if it needs more than {@code max(1, name.length() / 3)} edits. */
     public static Optional<String> find(String name, Collection<String> known) {
         return known.stream()
                 .filter(candidate -> distance(name, candidate) <= Math.max(1, name.length() / 3))

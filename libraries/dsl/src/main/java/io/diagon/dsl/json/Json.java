@@ -65,26 +65,32 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         return new Json(kind, Map.of(), List.of(), text, 0, 0);
     }
 
+    /** True also for an object without members. */
     public boolean isObject() {
         return kind == Kind.OBJECT;
     }
 
+    /** True also for an array without elements. */
     public boolean isArray() {
         return kind == Kind.ARRAY;
     }
 
+    /** Whether this is the JSON literal {@code null}. A missing member has no value at all. */
     public boolean isNull() {
         return kind == Kind.NULL;
     }
 
+    /** Whether the JSON type is string. A number in quotes is a string too. */
     public boolean isString() {
         return kind == Kind.STRING;
     }
 
+    /** True for integers and decimals, but not for a number in quotes. */
     public boolean isNumber() {
         return kind == Kind.INTEGER || kind == Kind.DECIMAL;
     }
 
+    /** True for strings, numbers, booleans and also null. */
     public boolean isScalar() {
         return !isObject() && !isArray();
     }
@@ -179,6 +185,7 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         return text;
     }
 
+    /** Accepts {@code true} and {@code false}, also in quotes. Other values fail with ILLEGAL_ARGUMENT. */
     public boolean asBoolean() {
         return switch (text) {
             case "true" -> true;
@@ -191,6 +198,7 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         };
     }
 
+    /** Like {@link #asLong()}, and fails if the value is outside the range of an int. */
     public int asInt() {
         long value = asLong(INT_RANGE);
         if (value != (int) value) {
@@ -199,6 +207,7 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         return (int) value;
     }
 
+    /** Accepts a number, also in quotes, and drops its fraction. Other strings fail with NUMBER_FORMAT. */
     public long asLong() {
         return asLong(LONG_RANGE);
     }
@@ -226,6 +235,7 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
                 "Numeric value (" + text + ") out of range of " + range);
     }
 
+    /** Accepts a number, also in quotes. Other strings fail with NUMBER_FORMAT, and other types with PARSING. */
     public double asDouble() {
         try {
             // For the many digits in vectors, this parser is several times faster than that of the JDK.
@@ -235,6 +245,7 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         }
     }
 
+    /** Rounds {@link #asDouble} to a float. A value beyond its range becomes infinite. */
     public float asFloat() {
         return (float) asDouble();
     }

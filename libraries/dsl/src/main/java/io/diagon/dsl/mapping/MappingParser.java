@@ -15,6 +15,7 @@ import java.util.Map;
 public final class MappingParser {
     private MappingParser() {}
 
+    /** Also accepts mappings that are wrapped in the type name {@code _doc}. */
     public static IndexMapping parse(Json mappings) {
         if (!mappings.isObject()) {
             throw FieldParser.failure("Failed to parse mapping: expected an object");

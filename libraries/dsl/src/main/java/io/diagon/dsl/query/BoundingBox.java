@@ -65,6 +65,7 @@ public record BoundingBox(double top, double left, double bottom, double right) 
         return new BoundingBox(top, left, bottom, right);
     }
 
+    /** Whether all four sides are given. It does not validate their ranges or their order. */
     public boolean isComplete() {
         return !Double.isNaN(top + left + bottom + right);
     }

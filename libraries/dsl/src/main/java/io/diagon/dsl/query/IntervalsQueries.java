@@ -101,8 +101,8 @@ final class IntervalsQueries {
                     each -> each.getFuzzyBuilder().setTranspositions(true).setFuzziness(QueryParameters.FUZZINESS_AUTO),
                     FUZZY,
                     IN_FIELD))
-            .refusing(
-                    "Unknown interval type [<key>], expecting one of [match, any_of, all_of, prefix, wildcard, regexp]");
+            .refusing("Unknown interval type [<key>], expecting one of "
+                    + "[match, any_of, all_of, prefix, wildcard, regexp]");
 
     static final QueryType TYPE = QueryType.onField(
             "intervals",

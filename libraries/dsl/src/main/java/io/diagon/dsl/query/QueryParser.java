@@ -69,6 +69,7 @@ public final class QueryParser {
         return QueryType.of(name, "{}", start, new Members<B>().refusing(QueryType.UNKNOWN));
     }
 
+    /** An unknown query type fails with PARSING. Unlike {@link #parseNested}, it adds no level of depth. */
     public static Query parse(Json body, QueryContext context) {
         if (!body.isObject()) {
             throw body.error(ErrorCode.PARSING, "[_na] query malformed, must start with start_object");

@@ -165,6 +165,7 @@ public final class AggregationReducer {
         return ranges.get(aggregation);
     }
 
+    /** Compiles and runs the scripts of the reduce phase. */
     public Scripts scripts() {
         return scripts;
     }

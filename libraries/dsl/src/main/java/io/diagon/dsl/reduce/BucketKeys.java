@@ -84,6 +84,7 @@ public final class BucketKeys {
         return aggregation.hasDateHistogram() || aggregation.getAutoHistogram().getDate();
     }
 
+    /** The key of a terms bucket as text, also of a grid cell or a composite key; empty if it has none. */
     public String term(TermsPartial.Bucket bucket) {
         if (TermsKind.of(aggregation.getTerms()).isGrid()) {
             return cell(aggregation.getTerms().getGrid(), bucket.getLongKey());
@@ -100,6 +101,7 @@ public final class BucketKeys {
         };
     }
 
+    /** Formats the key as a long in a date histogram, and as a double in other histograms. */
     public String histogram(double key) {
         return areDates(aggregation) ? formatter.text((long) key) : formatter.text(key);
     }

@@ -51,6 +51,7 @@ public final class SearchBodyParser {
         return body;
     }
 
+    /** Fills the builder. It reads derived fields and queries first, whatever the order of the members is. */
     public static void parse(Json json, SearchBody.Builder body, QueryContext context) {
         if (!json.isObject()) {
             throw json.error(
@@ -144,6 +145,7 @@ public final class SearchBodyParser {
         });
     }
 
+    /** Reads one top-level member, but skips some, such as {@code slice}. An unknown key fails with PARSING. */
     public static void readMember(String key, Json value, SearchBody.Builder body, QueryContext context) {
         ShardSearchRequest.Builder shard = body.getShardBuilder();
         switch (key) {
@@ -247,6 +249,7 @@ public final class SearchBodyParser {
         return from;
     }
 
+    /** Reads the number of hits to return. A negative number fails with ILLEGAL_ARGUMENT. */
     public static int size(Json value) {
         int size = value.asInt();
         if (size < 0) {
@@ -344,6 +347,7 @@ public final class SearchBodyParser {
         }
     }
 
+    /** Replaces any earlier filter, and turns on the fetch of {@code _source}. */
     public static void setSourceFilter(SearchBody.Builder body, List<String> includes, List<String> excludes) {
         body.getFetchBuilder().setSource(true);
         body.setSource(SourceFilter.newBuilder().addAllIncludes(includes).addAllExcludes(excludes));

@@ -53,6 +53,7 @@ public final class Template {
         return root == null;
     }
 
+    /** The original text, with its tags. */
     public String source() {
         return source;
     }

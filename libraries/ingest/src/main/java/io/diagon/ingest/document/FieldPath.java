@@ -15,6 +15,7 @@ public record FieldPath(String text, List<String> elements, boolean isOfIngest) 
     private static final String INGEST = "_ingest.";
     private static final String SOURCE = "_source.";
 
+    /** Splits at dots, after an optional {@code _source.} or {@code _ingest.}. Fails if empty or too deep. */
     public static FieldPath parse(String text) {
         if (text.isEmpty()) {
             throw invalid("path cannot be null nor empty");

@@ -40,6 +40,7 @@ public final class IngestDocument {
         return new IngestDocument(fields, ingest);
     }
 
+    /** Deeply copies the fields and the ingest metadata, but not the drop flag, pipelines or used limits. */
     public IngestDocument copy() {
         return new IngestDocument(Values.copy(fields), Values.copy(ingest));
     }
@@ -68,6 +69,7 @@ public final class IngestDocument {
         return pipelines;
     }
 
+    /** Marks the document so that no further processor runs and it is not indexed. */
     public void drop() {
         isDropped = true;
     }
@@ -102,11 +104,13 @@ public final class IngestDocument {
         return value;
     }
 
+    /** Returns null for a missing field too. An invalid path fails with ILLEGAL_ARGUMENT. */
     public @Nullable Object valueOrNull(String field) {
         FieldPath path = FieldPath.parse(field);
         return has(path) ? get(path) : null;
     }
 
+    /** True also for a field whose value is null. False for a position outside of a list. */
     public boolean has(FieldPath path) {
         return has(path, false);
     }
@@ -213,6 +217,7 @@ public final class IngestDocument {
         }
     }
 
+    /** Removes a map entry or a list element. Fails with ILLEGAL_ARGUMENT if it does not exist. */
     public void remove(FieldPath path) {
         String name = path.last();
         Object parent = parent(path, false);

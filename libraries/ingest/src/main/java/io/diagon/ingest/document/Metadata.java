@@ -21,6 +21,7 @@ public final class Metadata {
 
     private Metadata() {}
 
+    /** Whether the field is one of {@link #NAMES}. */
     public static boolean contains(String field) {
         return SET.contains(field);
     }

@@ -45,6 +45,7 @@ public final class Values {
         return length;
     }
 
+    /** Copies maps and lists at every level, and shares all other values. */
     public static @Nullable Object copy(@Nullable Object value) {
         return switch (value) {
             case Map<?, ?> map -> copy(JsonMaps.cast(map));
@@ -57,6 +58,7 @@ public final class Values {
         };
     }
 
+    /** Returns a mutable deep copy with the same order of keys. */
     public static Map<String, @Nullable Object> copy(Map<String, @Nullable Object> map) {
         Map<String, @Nullable Object> copy = LinkedHashMap.newLinkedHashMap(map.size());
         map.forEach((name, value) -> copy.put(name, copy(value)));

@@ -36,10 +36,12 @@ public final class FieldName {
         return template.source();
     }
 
+    /** Fills the template with the values of the document. The result may be an invalid path. */
     public String render(IngestDocument document) {
         return template.render(document::find);
     }
 
+    /** Renders and parses the name. An invalid path fails with ILLEGAL_ARGUMENT. */
     public FieldPath path(IngestDocument document) {
         return constant == null ? FieldPath.parse(render(document)) : constant;
     }

@@ -10,10 +10,12 @@ public final class OperationStats {
     private final LongAdder failed = new LongAdder();
     private final LongAdder nanos = new LongAdder();
 
+    /** Counts a document as in progress until {@link #end}. Thread-safe. */
     public void start() {
         started.increment();
     }
 
+    /** Must follow each {@link #start}. The duration is in nanoseconds. */
     public void end(long duration, boolean hasFailed) {
         ended.increment();
         nanos.add(duration);
@@ -22,18 +24,22 @@ public final class OperationStats {
         }
     }
 
+    /** The number of finished documents, including the failed ones. */
     public long count() {
         return ended.sum();
     }
 
+    /** The number of documents in progress. It is approximate during concurrent updates. */
     public long current() {
         return Math.max(0, started.sum() - ended.sum());
     }
 
+    /** The number of documents that ended with a failure. They are part of {@link #count}. */
     public long failed() {
         return failed.sum();
     }
 
+    /** The summed elapsed time of all finished documents. */
     public long millis() {
         return TimeUnit.NANOSECONDS.toMillis(nanos.sum());
     }

@@ -24,6 +24,7 @@ public record PipelineParser(Map<String, Operation.Factory> factories, Scripts s
     private static final int PROCESSOR_BYTES = 1024;
     private static final int MAX_ERRORS = 100;
 
+    /** Builds all processors. A missing or unknown option fails with PARSE. */
     public Pipeline parse(String id, Map<String, @Nullable Object> definition, OperationStats stats) {
         MemoryAccount memory = MemoryAccount.upTo(MAX_BYTES);
         ProcessorOptions options = new ProcessorOptions(null, null, definition);

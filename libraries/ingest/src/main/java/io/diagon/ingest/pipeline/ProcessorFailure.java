@@ -24,6 +24,7 @@ public final class ProcessorFailure extends RuntimeException {
         this.pipeline = pipelines.size() > 1 ? pipelines.getLast() : null;
     }
 
+    /** The error that the processor has thrown. It is also the cause of this exception. */
     public SearchException error() {
         return error;
     }

@@ -59,6 +59,7 @@ public final class ProcessorOptions {
         }
     }
 
+    /** Creates a PARSE error with the type and the tag of the processor. A null option names no property. */
     public SearchException error(@Nullable String option, String reason) {
         return error(type, tag, option, reason);
     }
@@ -93,10 +94,12 @@ public final class ProcessorOptions {
         return failure;
     }
 
+    /** Takes an option of any type; null if it is missing or null. */
     public @Nullable Object optional(String name) {
         return values.remove(name);
     }
 
+    /** Takes an option of any type. Fails with PARSE if it is missing or null. */
     public Object required(String name) {
         Object value = values.remove(name);
         if (value == null) {
@@ -121,24 +124,29 @@ public final class ProcessorOptions {
         return value;
     }
 
+    /** Takes a required string. Fails with PARSE if it is missing or has another type. */
     public String text(String name) {
         return required(name, String.class, "string");
     }
 
+    /** Takes a string, or returns the default if it is missing. Another type fails with PARSE. */
     public String text(String name, String otherwise) {
         String value = optionalText(name);
         return value == null ? otherwise : value;
     }
 
+    /** Takes a string; null if it is missing. Another type fails with PARSE. */
     public @Nullable String optionalText(String name) {
         return optional(name, String.class, "string");
     }
 
+    /** Takes a boolean, or returns the default if it is missing. Even the string "true" fails with PARSE. */
     public boolean flag(String name, boolean otherwise) {
         Boolean value = optional(name, Boolean.class, "boolean");
         return value == null ? otherwise : value;
     }
 
+    /** Takes an int, also in quotes, or returns the default if it is missing. Other values fail with PARSE. */
     public int number(String name, int otherwise) {
         Object value = values.remove(name);
         try {
@@ -148,10 +156,12 @@ public final class ProcessorOptions {
         }
     }
 
+    /** Takes a required list, without copying it. Fails with PARSE if it is missing or has another type. */
     public List<@Nullable Object> list(String name) {
         return JsonMaps.cast(required(name, List.class, "list"));
     }
 
+    /** Takes a list; null if it is missing. A single value fails with PARSE. */
     public @Nullable List<@Nullable Object> optionalList(String name) {
         List<?> list = optional(name, List.class, "list");
         return list == null ? null : JsonMaps.cast(list);
@@ -162,20 +172,24 @@ public final class ProcessorOptions {
         return list(name).stream().map(String::valueOf).toList();
     }
 
+    /** Takes a list and converts each element to a string; null if the option is missing. */
     public @Nullable List<String> optionalTexts(String name) {
         List<@Nullable Object> list = optionalList(name);
         return list == null ? null : list.stream().map(String::valueOf).toList();
     }
 
+    /** Like {@link #optionalTexts}, with a default for a missing option. An empty list stays empty. */
     public List<String> texts(String name, List<String> otherwise) {
         List<String> texts = optionalTexts(name);
         return texts == null ? otherwise : texts;
     }
 
+    /** Takes a required object, without copying it. Fails with PARSE if it is missing or has another type. */
     public Map<String, @Nullable Object> map(String name) {
         return JsonMaps.cast(required(name, Map.class, "map"));
     }
 
+    /** Takes an object; null if it is missing. Another type fails with PARSE. */
     public @Nullable Map<String, @Nullable Object> optionalMap(String name) {
         Map<?, ?> map = optional(name, Map.class, "map");
         return map == null ? null : JsonMaps.cast(map);
@@ -194,6 +208,7 @@ public final class ProcessorOptions {
         return template(text(name));
     }
 
+    /** Parses the text itself, and takes no option. A malformed template fails with SCRIPT. */
     public FieldName template(String text) {
         return new FieldName(Template.parse(text));
     }

@@ -40,6 +40,7 @@ public final class ProcessorTrace {
         this.memory = memory;
     }
 
+    /** The live list, in the order of execution. A pipeline call comes before the processors that it runs. */
     public List<Result> results() {
         return results;
     }

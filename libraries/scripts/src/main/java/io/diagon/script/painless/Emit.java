@@ -14,6 +14,7 @@ public final class Emit {
             this.script = script;
         }
 
+        /** Appends one value to the derived field of the current document. */
         public void emit(@Nullable Object value) {
             script.emitted.add(value);
         }
@@ -26,6 +27,7 @@ public final class Emit {
             this.script = script;
         }
 
+        /** Appends a geo point, as a map with {@code lat} and {@code lon}. */
         public void emit(double latitude, double longitude) {
             script.emitted.add(Map.of("lat", latitude, "lon", longitude));
         }

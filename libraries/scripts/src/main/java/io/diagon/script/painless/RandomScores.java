@@ -21,6 +21,7 @@ public final class RandomScores {
             this.field = field;
         }
 
+        /** A number in [0, 1) from the seed, the salt of the shard and the first value of the field. */
         public double randomScore() {
             Object value = Objects.requireNonNull(variables.doc.get(field)).get(0);
             return (StringHelper.murmurhash3_x86_32(new BytesRef(value.toString()), seed) & 0xFFFFFF) * 0x1p-24;
@@ -34,6 +35,7 @@ public final class RandomScores {
             scores = new ByField(script, seed, "_doc");
         }
 
+        /** A number in [0, 1) from the seed, the salt of the shard and the value of {@code _doc}. */
         public double randomScore() {
             return scores.randomScore();
         }

@@ -20,6 +20,7 @@ public abstract class ScriptBase {
 
     Variables variables = new Variables();
 
+    /** The variable {@code params}, which every context has; empty if there are no parameters. */
     public Map<String, @Nullable Object> getParams() {
         return variables.params;
     }
@@ -30,6 +31,7 @@ public abstract class ScriptBase {
         return (long) variables.values[argument];
     }
 
+    /** The base class for the scripts of a context; {@link Plain} for an unrecognized one. */
     public static Class<? extends ScriptBase> of(Script.Context context) {
         return switch (context) {
             case PAINLESS_TEST, UNRECOGNIZED -> Plain.class;
@@ -56,18 +58,21 @@ public abstract class ScriptBase {
     }
 
     public abstract static class OfDocument extends ScriptBase {
+        /** The variable {@code doc}: the doc values of the current document, by field name. */
         public Map<String, ScriptDocValues<?>> getDoc() {
             return variables.doc;
         }
     }
 
     public abstract static class OfHit extends OfDocument {
+        /** The variable {@code _score}: the relevance score of the current document. */
         public double get_score() {
             return variables.score;
         }
     }
 
     public abstract static class Plain extends ScriptBase {
+        /** The body of the script. It may return a value of any type. */
         public abstract @Nullable Object execute();
 
         @Override
@@ -78,6 +83,7 @@ public abstract class ScriptBase {
     }
 
     public abstract static class Filter extends OfDocument {
+        /** Returns whether the current document matches. */
         public abstract boolean execute();
 
         @Override
@@ -93,6 +99,7 @@ public abstract class ScriptBase {
             return null;
         }
 
+        /** Returns the score of the current document, or its key in a numeric script sort. */
         public abstract double execute();
 
         @Override
@@ -103,6 +110,7 @@ public abstract class ScriptBase {
     }
 
     public abstract static class StringSort extends OfHit {
+        /** Returns the sort key of the current document. */
         public abstract @Nullable String execute();
 
         @Override
@@ -113,6 +121,7 @@ public abstract class ScriptBase {
     }
 
     public abstract static class Field extends OfDocument {
+        /** Returns the value of a script field, or the number of terms that {@code terms_set} requires. */
         public abstract @Nullable Object execute();
 
         @Override
@@ -123,10 +132,12 @@ public abstract class ScriptBase {
     }
 
     public abstract static class AggregationValue extends OfHit {
+        /** The variable {@code _value}: the current value of the aggregated field in a value script. */
         public @Nullable Object get_value() {
             return variables.value;
         }
 
+        /** Returns the value or the values to aggregate. */
         public abstract @Nullable Object execute();
 
         @Override
@@ -137,10 +148,12 @@ public abstract class ScriptBase {
     }
 
     public abstract static class MetricInit extends ScriptBase {
+        /** The variable {@code state}, which this script prepares for the {@code map_script}. */
         public Map<String, @Nullable Object> getState() {
             return variables.state;
         }
 
+        /** Runs the {@code init_script} of a {@code scripted_metric} aggregation. */
         public abstract void execute();
 
         @Override
@@ -152,10 +165,12 @@ public abstract class ScriptBase {
     }
 
     public abstract static class MetricMap extends OfHit {
+        /** The variable {@code state}, which keeps its content from one document to the next. */
         public Map<String, @Nullable Object> getState() {
             return variables.state;
         }
 
+        /** Runs the {@code map_script} of a {@code scripted_metric} aggregation for one document. */
         public abstract void execute();
 
         @Override
@@ -167,18 +182,21 @@ public abstract class ScriptBase {
     }
 
     public abstract static class MetricCombine extends Plain {
+        /** The variable {@code state}, as the {@code map_script} has left it. */
         public Map<String, @Nullable Object> getState() {
             return variables.state;
         }
     }
 
     public abstract static class MetricReduce extends Plain {
+        /** The variable {@code states}: the results of the {@code combine_script}. */
         public List<@Nullable Object> getStates() {
             return variables.states;
         }
     }
 
     public abstract static class BucketValue extends ScriptBase {
+        /** Returns the value of a {@code bucket_script} aggregation for one bucket. */
         public abstract @Nullable Number execute();
 
         @Override
@@ -189,6 +207,7 @@ public abstract class ScriptBase {
     }
 
     public abstract static class Selector extends ScriptBase {
+        /** Returns whether the condition holds for the current bucket, token, document or interval. */
         public abstract boolean execute();
 
         @Override
@@ -199,10 +218,12 @@ public abstract class ScriptBase {
     }
 
     public abstract static class MovingFunction extends ScriptBase {
+        /** The variable {@code values}: the current window of {@code moving_fn}. */
         public double[] getValues() {
             return variables.values;
         }
 
+        /** Reduces the current window to the value of one bucket. */
         public abstract double execute();
 
         @Override
@@ -213,10 +234,12 @@ public abstract class ScriptBase {
     }
 
     public abstract static class Change extends ScriptBase {
+        /** The variable {@code ctx}: the document or the search request, which the script changes in place. */
         public Map<String, @Nullable Object> getCtx() {
             return variables.ctx;
         }
 
+        /** Runs an update, ingest or search pipeline script. Its result is the changed {@code ctx}. */
         public abstract void execute();
 
         @Override
@@ -228,12 +251,14 @@ public abstract class ScriptBase {
     }
 
     public abstract static class TokenCondition extends Selector {
+        /** The variable {@code token}: the token that the token filter tests. */
         public @Nullable AnalysisToken getToken() {
             return variables.token;
         }
     }
 
     public abstract static class Condition extends Selector {
+        /** The variable {@code ctx}: the input that the {@code if} of a processor tests. */
         public Map<String, @Nullable Object> getCtx() {
             return variables.ctx;
         }
@@ -243,6 +268,7 @@ public abstract class ScriptBase {
     public abstract static class DerivedField extends OfDocument {
         List<@Nullable Object> emitted = new ArrayList<>();
 
+        /** Runs for one document, and reports its values through {@link Emit}. */
         public abstract void execute();
 
         @Override
@@ -255,26 +281,32 @@ public abstract class ScriptBase {
 
     /** Reads its arguments in the order that {@link Script.Context#SIMILARITY} gives. */
     public abstract static class Similarity extends ScriptBase {
+        /** The variable {@code weight}: the part of the score that is the same for all documents. */
         public double getWeight() {
             return variables.values[0];
         }
 
+        /** The variable {@code query}. Its only member is the float {@code boost}. */
         public Map<String, Number> getQuery() {
             return Map.of("boost", (float) variables.values[1]);
         }
 
+        /** The variable {@code field}: the longs docCount, sumDocFreq and sumTotalTermFreq. */
         public Map<String, Number> getField() {
             return Map.of("docCount", count(2), "sumDocFreq", count(3), "sumTotalTermFreq", count(4));
         }
 
+        /** The variable {@code term}: the longs {@code docFreq} and {@code totalTermFreq}. */
         public Map<String, Number> getTerm() {
             return Map.of("docFreq", count(5), "totalTermFreq", count(6));
         }
 
+        /** The variable {@code doc}: the float {@code freq} of the term and the int {@code length} of the field. */
         public Map<String, Number> getDoc() {
             return Map.of("freq", (float) variables.values[7], "length", (int) count(8));
         }
 
+        /** Returns the score of one term in one document, or the weight in a {@code weight_script}. */
         public abstract double execute();
 
         @Override
@@ -299,6 +331,7 @@ public abstract class ScriptBase {
             return params;
         }
 
+        /** Returns the significance of a term. Its subset and superset counts are in {@code params}. */
         public abstract double execute();
 
         @Override
@@ -308,6 +341,7 @@ public abstract class ScriptBase {
     }
 
     public abstract static class IntervalFilter extends Selector {
+        /** The variable {@code interval}, with the members {@code start}, {@code end} and {@code gaps}. */
         public Map<String, Integer> getInterval() {
             return Map.of("start", (int) count(0), "end", (int) count(1), "gaps", (int) count(2));
         }

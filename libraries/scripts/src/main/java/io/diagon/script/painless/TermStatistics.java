@@ -21,6 +21,7 @@ public final class TermStatistics {
             this.script = script;
         }
 
+        /** How often the term occurs in the field of the current document. */
         public int termFreq(String field, String term) {
             return (int) read(script, "termFreq", field, term);
         }
@@ -33,6 +34,7 @@ public final class TermStatistics {
             this.script = script;
         }
 
+        /** How often the term occurs in the field, summed over the documents of the shard. */
         public long totalTermFreq(String field, String term) {
             return read(script, "totalTermFreq", field, term);
         }
@@ -45,6 +47,7 @@ public final class TermStatistics {
             this.script = script;
         }
 
+        /** The number of tokens in the field, summed over the documents of the shard. */
         public long sumTotalTermFreq(String field) {
             return read(script, "sumTotalTermFreq", field, "");
         }

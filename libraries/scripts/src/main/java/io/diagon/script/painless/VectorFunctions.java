@@ -13,18 +13,22 @@ public final class VectorFunctions {
 
     private VectorFunctions() {}
 
+    /** The Manhattan distance: the sum of the absolute differences. */
     public static float l1Norm(List<Number> query, ScriptDocValues.Doubles vector) {
         return (float) reduce(query, vector, (a, b) -> Math.abs(a - b), Double::sum);
     }
 
+    /** The sum of the squared differences: the Euclidean distance without its square root. */
     public static float l2Squared(List<Number> query, ScriptDocValues.Doubles vector) {
         return (float) reduce(query, vector, (a, b) -> (a - b) * (a - b), Double::sum);
     }
 
+    /** The Chebyshev distance: the largest absolute difference in one dimension. */
     public static float lInfNorm(List<Number> query, ScriptDocValues.Doubles vector) {
         return (float) reduce(query, vector, (a, b) -> Math.abs(a - b), Math::max);
     }
 
+    /** The dot product. It does not normalize the vectors, and may be negative. */
     public static float innerProduct(List<Number> query, ScriptDocValues.Doubles vector) {
         return (float) reduce(query, vector, (a, b) -> a * b, Double::sum);
     }

@@ -85,6 +85,7 @@ public final class JsonMaps {
         return (Map<String, @Nullable Object>) map;
     }
 
+    /** Returns the same list, without a copy or a check of its elements. */
     @SuppressWarnings("unchecked")
     public static List<@Nullable Object> cast(List<?> list) {
         return (List<@Nullable Object>) list;
@@ -133,6 +134,7 @@ public final class JsonMaps {
         }
     }
 
+    /** Returns UTF-8 JSON. Fails with ILLEGAL_ARGUMENT if the value is nested too deeply. */
     public static ByteString write(@Nullable Object value) {
         return write(value, 64);
     }

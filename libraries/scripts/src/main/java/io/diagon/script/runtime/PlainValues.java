@@ -49,6 +49,7 @@ public final class PlainValues {
         return plain(value);
     }
 
+    /** A deep copy. Fails with ILLEGAL_ARGUMENT if the map is too large, or if JSON can not hold a value. */
     public static Map<String, @Nullable Object> copy(Map<String, @Nullable Object> map) {
         return JsonMaps.cast((Map<?, ?>) Objects.requireNonNull(of(map)));
     }

@@ -22,6 +22,7 @@ public final class EmptyMatches {
         tokens = TOKEN.matcher(pattern);
     }
 
+    /** Whether a part of the pattern has, by estimate, more than 10,000 ways or steps to match an empty text. */
     public static boolean areTooMany(String pattern) {
         EmptyMatches matches = new EmptyMatches(pattern);
         while (matches.hasTokens) {

@@ -53,6 +53,7 @@ public final class Metering {
         return writer.toByteArray();
     }
 
+    /** Returns bytecode that calls {@link Sandbox#count} and leaves the operand stack unchanged. */
     public static InsnList count(int instructions) {
         return call("count", instructions);
     }

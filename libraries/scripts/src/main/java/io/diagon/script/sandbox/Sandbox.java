@@ -85,6 +85,7 @@ public final class Sandbox {
         return () -> System.nanoTime() - end > 0;
     }
 
+    /** Resets the limits of a run on this thread. Every 256th call also checks the deadline of the request. */
     public static void beginRun() {
         Sandbox sandbox = current();
         sandbox.instructions = 0;
@@ -97,6 +98,7 @@ public final class Sandbox {
         }
     }
 
+    /** Fails with SCRIPT if the request is overdue. Does nothing outside of {@link #until}. */
     public static void checkDeadline() {
         if (current().isOverdue.getAsBoolean()) {
             throw new SearchException(ErrorCode.SCRIPT, "the scripts of the request have run out of time");
@@ -120,6 +122,7 @@ public final class Sandbox {
         count(instructions);
     }
 
+    /** Called when a function returns or throws. It removes the level of depth that {@link #enter} has added. */
     public static void leave() {
         current().depth--;
     }

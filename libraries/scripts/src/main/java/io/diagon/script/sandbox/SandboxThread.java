@@ -24,6 +24,7 @@ public final class SandboxThread extends Thread {
         setDaemon(true);
     }
 
+    /** Makes daemon threads whose names are the prefix and a number from 0. */
     public static ThreadFactory factory(String prefix) {
         AtomicInteger count = new AtomicInteger();
         return task -> new SandboxThread(task, prefix + count.getAndIncrement());

@@ -53,6 +53,7 @@ public final class WasmCall {
         this.export = instance.export(function.signature().function());
     }
 
+    /** The current size of the instance's linear memory, including the pages added for columns. */
     public long memoryBytes() {
         return (long) memory.pages() * Memory.PAGE_SIZE;
     }

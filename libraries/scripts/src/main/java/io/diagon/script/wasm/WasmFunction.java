@@ -147,10 +147,12 @@ public final class WasmFunction {
         return module.memorySection().orElseThrow().getMemory(0).limits().initialPages();
     }
 
+    /** An estimate from the size of the module and its instruction count, without the memory of instances. */
     public int heapBytes() {
         return heapBytes;
     }
 
+    /** The export name, the parameters and the result type, as the stored definition declares them. */
     public UdfSignature signature() {
         return signature;
     }

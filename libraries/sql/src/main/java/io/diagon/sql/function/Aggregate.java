@@ -45,16 +45,19 @@ public enum Aggregate {
         this.otherNames = ImmutableList.copyOf(otherNames);
     }
 
+    /** Matches a name in any case, or an alias in lower case; empty if the function is no aggregate. */
     public static Optional<Aggregate> find(String name) {
         return Stream.of(values())
                 .filter(each -> each.name().equalsIgnoreCase(name) || each.otherNames.contains(name))
                 .findFirst();
     }
 
+    /** The number of arguments of a call: 1 or 2. {@link #COUNT} may also have none. */
     public int arguments() {
         return this == PERCENTILE || this == EARLIEST || this == LATEST || this == TAKE ? 2 : 1;
     }
 
+    /** The result type for the type of the first argument. For an array, it is the type of the elements. */
     public Type result(Type argument) {
         return switch (this) {
             case COUNT -> Type.LONG;
@@ -69,6 +72,7 @@ public enum Aggregate {
         return this == COUNT ? SqlStdOperatorTable.COUNT : operator(name(), result(argument));
     }
 
+    /** Declares a Calcite aggregate with any operands and a nullable result. It has no implementation. */
     public static SqlAggFunction operator(String name, Type result) {
         return SqlBasicAggFunction.create(
                 name, SqlKind.OTHER_FUNCTION, ReturnTypes.explicit(RelTypes.of(result)), OperandTypes.VARIADIC);

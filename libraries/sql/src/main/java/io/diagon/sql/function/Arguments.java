@@ -40,6 +40,7 @@ public final class Arguments {
         return Arrays.stream(values, position, values.length).filter(Objects::nonNull);
     }
 
+    /** Converts the argument at a position from 0 with {@link Values#toText}. It must not be null. */
     public String text(int position) {
         return Values.toText(get(position));
     }

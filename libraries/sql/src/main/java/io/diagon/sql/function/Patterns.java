@@ -59,6 +59,7 @@ public final class Patterns {
                 .matches();
     }
 
+    /** Caches the compiled pattern. A match that takes too many steps fails with ILLEGAL_ARGUMENT. */
     public static Matcher matcher(String regex, String text) {
         return compiled(REGULAR, regex, each -> UserPatterns.compile(each, 0)).matcher(LimitedText.of(text));
     }

@@ -68,23 +68,28 @@ public record ExpressionPlanner(
         return byName;
     }
 
+    /** Returns a planner for another clause with the same scope. A null grouping forbids aggregates. */
     public ExpressionPlanner with(
             Map<String, Expr> otherAliases, @Nullable Grouping otherGrouping, boolean hasWindows) {
         return new ExpressionPlanner(planning, scope, subqueries, otherAliases, otherGrouping, hasWindows);
     }
 
+    /** Plans comparisons, sorts and extremes of IP addresses in this clause. */
     public AddressOrder addresses() {
         return new AddressOrder(this);
     }
 
+    /** Plans the expression and converts it to a boolean; see {@link Expressions#condition}. */
     public RexNode condition(Expr expression) {
         return Expressions.condition(plan(expression));
     }
 
+    /** Returns one node for each expression, in the same order, as an unmodifiable list. */
     public List<RexNode> plan(List<Expr> expressions) {
         return expressions.stream().map(this::plan).toList();
     }
 
+    /** Resolves names and functions, and adds aggregates to the grouping. Fails for an unknown name. */
     public RexNode plan(Expr expression) {
         planning.countExpression(expression.offset());
         if (expression instanceof Expr.Literal(String text, int _)) {
@@ -116,10 +121,12 @@ public record ExpressionPlanner(
         };
     }
 
+    /** Creates an ILLEGAL_ARGUMENT error with the line and the column of the expression. */
     public SearchException invalid(Expr place, String reason) {
         return planning.text().invalid(place.offset(), reason);
     }
 
+    /** Fails with ILLEGAL_ARGUMENT unless the number of arguments is within both bounds, inclusive. */
     public void checkArguments(Expr.Call call, int min, int max) {
         int count = call.arguments().size();
         if (count < min || count > max) {

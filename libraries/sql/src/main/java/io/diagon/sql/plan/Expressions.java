@@ -40,10 +40,12 @@ public final class Expressions {
         return new BigDecimal(Values.toNumber(number).toString());
     }
 
+    /** A constant of the narrowest type. Fails with ILLEGAL_ARGUMENT if Calcite has no literal for the value. */
     public static RexNode literal(@Nullable Object value) {
         return RelTypes.literal(value, Type.of(value)).orElseThrow(() -> Values.invalid("the constant is not valid"));
     }
 
+    /** Folds a call with constant arguments. If its evaluation fails, the call stays and fails at run time. */
     public static RexNode call(Scalar function, List<RexNode> arguments) {
         RexNode call = function.of(arguments);
         if (arguments.stream().allMatch(RexLiteral.class::isInstance)
@@ -73,6 +75,7 @@ public final class Expressions {
         return call;
     }
 
+    /** Applies a cast function, or returns the same node if it has the type already. */
     public static RexNode convert(RexNode value, Type type) {
         return RelTypes.typeOf(value) == type ? value : call(Functions.get("to " + type), List.of(value));
     }
@@ -164,10 +167,12 @@ public final class Expressions {
                         .toList());
     }
 
+    /** Like {@link #call(Scalar, List)}, for the name of a built-in function, which must exist. */
     public static RexNode call(String function, RexNode... arguments) {
         return call(Functions.get(function), List.of(arguments));
     }
 
+    /** An expression that reads the value at a dotted path within an object. */
     public static RexNode member(RexNode object, String path) {
         return call("member of", object, literal(path));
     }

@@ -69,6 +69,7 @@ public final class Grouping {
         return new RexInputRef(inputWidth + positionIn(calls, call), call.type());
     }
 
+    /** Appends a grouping key, unless an equal one exists. Add all keys before {@link #rewrite}. */
     public void addKey(RexNode key) {
         positionIn(keys, key);
     }
@@ -81,10 +82,12 @@ public final class Grouping {
         return keys.isEmpty() && calls.isEmpty();
     }
 
+    /** Whether the expression reads the made-up column of an aggregate. Valid only before {@link #rewrite}. */
     public boolean hasAggregate(RexNode expression) {
         return RelOptUtil.InputFinder.bits(expression).length() > inputWidth;
     }
 
+    /** Builds the aggregation over the input. Its columns are the keys and then the aggregates. */
     public RelNode apply(RelNode input, Set<CorrelationId> correlations) {
         Map<RexNode, Integer> columns = new LinkedHashMap<>(keys);
         List<AggregateCall> aggregates = new ArrayList<>();

@@ -65,18 +65,22 @@ public final class Planning {
         calcite.setMetadataQuerySupplier(() -> new CancellableEstimates(execution));
     }
 
+    /** The text of the query, for errors with a line and a column. */
     public QueryText text() {
         return text;
     }
 
+    /** The Calcite context that all nodes of this plan share. It is not the search cluster. */
     public RelOptCluster calcite() {
         return calcite;
     }
 
+    /** The current time for date functions. It is the same for the whole query. */
     public LocalDateTime now() {
         return now;
     }
 
+    /** Charges memory and checks for cancellation. Fails at the text offset above 100,000 expressions. */
     public void countExpression(int offset) {
         execution.step();
         execution.memory().add(BYTES_OF_AN_EXPRESSION + BYTES_OF_A_CHARACTER * longestText, "plan");
@@ -106,10 +110,12 @@ public final class Planning {
         return hasSubqueries;
     }
 
+    /** Whether {@link #countTable} has run more than once so far. Two scans of one index count as two tables. */
     public boolean hasSeveralTables() {
         return scans > 1;
     }
 
+    /** Plans a scan of all fields. Each index expression is resolved once; the text offset is for errors. */
     public Relation scan(String indices, int offset) {
         countTable(offset);
         IndexTable table = tables.computeIfAbsent(
@@ -123,6 +129,7 @@ public final class Planning {
                         .toList());
     }
 
+    /** Creates an ILLEGAL_ARGUMENT error that suggests a similar known name, if there is one. */
     public SearchException unknown(String kind, String name, Collection<String> known, int offset) {
         String hint = name.length() > MAX_HINTED_LENGTH
                 ? ""
@@ -134,6 +141,7 @@ public final class Planning {
         return text.invalid(offset, "unknown " + kind + " [" + name + "]" + hint);
     }
 
+    /** Whether a PPL response has the column {@code _highlight}. */
     public boolean showsHighlights() {
         return highlight != null;
     }
@@ -147,6 +155,7 @@ public final class Planning {
         return dialect;
     }
 
+    /** Sets the dialect of all calls that are planned from now on. The default is SQL. */
     public void use(Dialect other) {
         dialect = other;
     }

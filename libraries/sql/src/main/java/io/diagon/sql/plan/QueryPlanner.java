@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param named the queries of {@code WITH}. Each use plans one again
  */
 public record QueryPlanner(Planning planning, Map<String, Supplier<Relation>> named) {
+    /** Plans a top-level query, and trims unused fields if a search would otherwise read all of them. */
     public static Relation plan(Planning planning, Select query) {
         Relation result = new QueryPlanner(planning, Map.of()).plan(query, null);
         return planning.needsTrimming()

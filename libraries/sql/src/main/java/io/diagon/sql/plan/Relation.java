@@ -52,6 +52,7 @@ public record Relation(RelNode node, List<Column> columns) {
         return IntStream.range(0, count).<RexNode>mapToObj(this::reference).toList();
     }
 
+    /** Calcite chooses the column names. Long text constants become short calls, so the plan stays small. */
     public static RelNode project(RelNode input, List<RexNode> expressions, Set<CorrelationId> correlations) {
         return LogicalProject.create(
                 input, List.of(), Expressions.withoutLongTexts(expressions), (List<String>) null, correlations);

@@ -79,6 +79,7 @@ public final class Scope {
         return result;
     }
 
+    /** Tries lambda variables, own columns, outer columns and object members, in this order; empty: unknown. */
     public Optional<RexNode> resolve(Expr.Name name) {
         RexNode variable = variables.get(name.parts().getFirst());
         if (variables.containsKey(name.toString())) {
@@ -114,6 +115,7 @@ public final class Scope {
         return Optional.empty();
     }
 
+    /** Creates the ILLEGAL_ARGUMENT error for an unknown field. It may suggest a column of this scope. */
     public SearchException unknown(Expr.Name name) {
         List<String> names = columns.stream()
                 .flatMap(column -> Stream.of(column.name(), column.table() + "." + column.name()))

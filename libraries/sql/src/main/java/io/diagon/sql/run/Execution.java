@@ -46,14 +46,17 @@ public final class Execution {
         }
     }
 
+    /** The cluster, with the permissions of the user of the query. */
     public Cluster cluster() {
         return cluster;
     }
 
+    /** Charges the request in steps; see {@link MemoryAccount#inSteps}. Not thread-safe. */
     public MemoryAccount memory() {
         return memory;
     }
 
+    /** The mutable scroll state; null if the query returns all its rows. */
     public @Nullable Paging paging() {
         return paging;
     }

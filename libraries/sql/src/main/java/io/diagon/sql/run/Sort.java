@@ -66,6 +66,7 @@ public record Sort(Operator input, List<RelFieldCollation> keys, int end) implem
                 : Boolean.compare(isFirstNull, isSecondNull);
     }
 
+    /** A sort key that puts nulls first. Columns count from 0. */
     public static RelFieldCollation ascending(int column) {
         return new RelFieldCollation(
                 column, RelFieldCollation.Direction.ASCENDING, RelFieldCollation.NullDirection.FIRST);

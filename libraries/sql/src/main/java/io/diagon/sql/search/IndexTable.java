@@ -163,6 +163,7 @@ public final class IndexTable extends RelOptAbstractTable {
         }
     }
 
+    /** In the order of the columns: the mapped fields, and then the metadata fields of hits. */
     public List<Field> fields() {
         return fields;
     }

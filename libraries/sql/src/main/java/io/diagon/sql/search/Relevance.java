@@ -62,6 +62,7 @@ public final class Relevance {
                 .filter(type -> hasOneField(type) || OF_MANY_FIELDS.contains(type));
     }
 
+    /** Whether a {@link #queryType} nests its options under one field name, as {@code match} does. */
     public static boolean hasOneField(String type) {
         return OF_ONE_FIELD.contains(type);
     }
@@ -101,6 +102,7 @@ public final class Relevance {
         return function.of(List.of(highlights));
     }
 
+    /** Whether the condition calls a relevance function at any depth. */
     public static boolean isIn(RexNode condition) {
         return condition instanceof RexCall call
                 && (FUNCTION.equals(Scalar.of(call))

@@ -100,6 +100,7 @@ public record Search(
         return Optional.of(new Search(table, pushdown, filters, scored, fields, limit));
     }
 
+    /** Returns a copy with the lower of the current limit and this one. */
     public Search limitedTo(int rows) {
         return new Search(table, pushdown, filters, scored, sort, Math.min(limit, rows));
     }

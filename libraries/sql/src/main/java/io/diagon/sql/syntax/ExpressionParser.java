@@ -30,6 +30,7 @@ public final class ExpressionParser {
         this.calls = new CallParser(tokens, this);
     }
 
+    /** Reads one whole expression, and stops before the first token that cannot continue it. */
     public Expr parse() {
         return tokens.nested(() -> chain("or", () -> chain("xor", () -> chain("and", this::negation))));
     }
@@ -110,6 +111,7 @@ public final class ExpressionParser {
         return !isPpl && (tokens.peek().is("select") || tokens.peek().is("with"));
     }
 
+    /** Reads an arithmetic expression, and stops before a comparison or a logical operator. */
     public Expr sum() {
         return tokens.nested(() -> arithmetic(0));
     }

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 public record QueryText(String text) {
     private static final int EXCERPT = 30;
 
+    /** Creates an error whose reason ends with the line, the column and an excerpt at the char offset. */
     public SearchException error(ErrorCode code, int offset, String reason) {
         long line = 1 + text.chars().limit(offset).filter(each -> each == '\n').count();
         int column = offset - text.lastIndexOf('\n', offset - 1);

@@ -21,10 +21,12 @@ public record Token(Kind kind, String text, int start, int end) {
         return (kind == Kind.WORD || kind == Kind.SYMBOL) && text.equalsIgnoreCase(keywordOrSymbol);
     }
 
+    /** True for a name in backticks and for any word, also a keyword. */
     public boolean isName() {
         return kind == Kind.WORD || kind == Kind.QUOTED_NAME;
     }
 
+    /** The text in lower case, independent of the default locale. */
     public String lowerCase() {
         return text.toLowerCase(Locale.ROOT);
     }

@@ -106,14 +106,17 @@ public final class Tokens {
         throw text.error(ErrorCode.PARSING, start, "the quote has no end");
     }
 
+    /** Returns the next token without taking it; the END token at the end. */
     public Token peek() {
         return peek(0);
     }
 
+    /** Looks ahead without taking a token; 0 is the next one. Beyond the end, it returns the END token. */
     public Token peek(int ahead) {
         return rewrite.apply(tokens.get(Math.min(position + ahead, tokens.size() - 1)));
     }
 
+    /** Takes one token. At the end, every call returns the END token. */
     public Token next() {
         Token token = peek();
         position = Math.min(position + 1, tokens.size() - 1);
@@ -131,16 +134,19 @@ public final class Tokens {
         return true;
     }
 
+    /** Like {@link #accept}, but fails with PARSING unless all the words follow. */
     public void expect(String... words) {
         if (!accept(words)) {
             throw expected(String.join(" ", words).toUpperCase(Locale.ROOT));
         }
     }
 
+    /** Creates a PARSING error at the position of the next token. */
     public SearchException expected(String what) {
         return text.error(ErrorCode.PARSING, peek().start(), "expected " + what);
     }
 
+    /** Takes a word or a quoted name, and returns it without quotes. Other tokens fail with PARSING. */
     public String name() {
         if (!peek().isName()) {
             throw expected("a name");
@@ -189,6 +195,7 @@ public final class Tokens {
         return result;
     }
 
+    /** Adds a level until the enclosing {@link #nested} returns. Fails with PARSING above 128 levels. */
     public void descend() {
         checkDepth(++depth);
     }

@@ -39,6 +39,7 @@ public record Encoding(Type type, Form form, long factor) {
         };
     }
 
+    /** Multiplies by the factor, and returns a value of the class that the {@link Type} names. */
     public Object decode(long stored) {
         long value = stored * factor;
         return switch (type) {
@@ -50,6 +51,7 @@ public record Encoding(Type type, Form form, long factor) {
         };
     }
 
+    /** Formats an IP address, and reads all other bytes as UTF-8. */
     public String decode(ByteString bytes) {
         return form == Form.IP ? ADDRESSES.text(bytes.toByteArray()) : bytes.toStringUtf8();
     }

@@ -34,6 +34,7 @@ public final class GroupPage {
                 : RowNumbers.of(rows, keys, new int[0], memory);
     }
 
+    /** The number of groups, after the rows with equal keys are merged. */
     public int size() {
         return groups.count();
     }
@@ -43,6 +44,7 @@ public final class GroupPage {
         return groups.ofRow();
     }
 
+    /** A view of one key column, indexed by group. It decodes a value at each read. */
     public GroupColumn key(int position, Encoding encoding) {
         MergedColumn column = keys[position];
         int[] rows = groups.firstRows();

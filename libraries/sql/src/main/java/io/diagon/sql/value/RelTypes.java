@@ -83,10 +83,12 @@ public final class RelTypes {
         return Objects.requireNonNull(NULLABLE.get(type));
     }
 
+    /** The result type of the expression; see {@link #typeOf(RelDataType)}. */
     public static Type typeOf(RexNode expression) {
         return typeOf(expression.getType());
     }
 
+    /** Ignores nullability. CHAR is KEYWORD, and a type without a counterpart is STRUCT. */
     public static Type typeOf(RelDataType type) {
         SqlTypeName name = type.getSqlTypeName() == SqlTypeName.CHAR ? SqlTypeName.VARCHAR : type.getSqlTypeName();
         return TYPES.getOrDefault(name, Type.STRUCT);
@@ -120,6 +122,7 @@ public final class RelTypes {
         return year >= 1 && year <= 9999;
     }
 
+    /** Returns a value of the class that its {@link Type} names; null for {@code NULL}. */
     public static @Nullable Object valueOf(RexLiteral literal) {
         return switch (literal.getValue4()) {
             case null -> null;

@@ -63,14 +63,17 @@ public final class Times {
                 fullYear(date / 10_000), date / 100 % 100, date % 100, time / 10_000, time / 100 % 100, time % 100);
     }
 
+    /** Adds 2000 to a year below 70, and 1900 to one from 70 to 99, as MySQL does. Larger years stay. */
     public static int fullYear(int year) {
         return year >= 100 ? year : year < FIRST_SHORT_YEAR ? 2000 + year : 1900 + year;
     }
 
+    /** Converts epoch milliseconds to a timestamp in UTC. */
     public static LocalDateTime ofMillis(long millis) {
         return LocalDateTime.ofInstant(Instant.ofEpochMilli(millis), ZoneOffset.UTC);
     }
 
+    /** Whether the time converts to milliseconds without loss. */
     public static boolean isWholeMillisecond(LocalDateTime time) {
         return time.truncatedTo(ChronoUnit.MILLIS).equals(time);
     }

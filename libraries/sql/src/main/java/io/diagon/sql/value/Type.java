@@ -31,14 +31,17 @@ public enum Type {
     /** Any value of JSON, as maps and lists. */
     STRUCT;
 
+    /** True for INTEGER and LONG, whose values are both a {@link Long}. */
     public boolean isWhole() {
         return this == INTEGER || this == LONG;
     }
 
+    /** True for whole and floating-point numbers, but not for BOOLEAN. */
     public boolean isNumeric() {
         return isWhole() || this == FLOAT || this == DOUBLE;
     }
 
+    /** True for DATE, TIME and TIMESTAMP. */
     public boolean isTemporal() {
         return this == DATE || this == TIME || this == TIMESTAMP;
     }
@@ -53,6 +56,7 @@ public enum Type {
         return low.isTemporal() ? TIMESTAMP : KEYWORD;
     }
 
+    /** The common type of all these types; UNDEFINED for an empty list. */
     public static Type widest(List<Type> types) {
         return types.stream().reduce(UNDEFINED, Type::widest);
     }

@@ -19,6 +19,7 @@ public final class Values {
 
     private Values() {}
 
+    /** Creates an ILLEGAL_ARGUMENT error without a position in the query. */
     public static SearchException invalid(String reason) {
         return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
     }
@@ -54,6 +55,7 @@ public final class Values {
         };
     }
 
+    /** A number is true unless it is 0. A text must be "true" or "false" in any case, "1" or "0". */
     public static boolean toBoolean(Object value) {
         return switch (value) {
             case Boolean flag -> flag;
@@ -89,10 +91,12 @@ public final class Values {
         return toNumber(value).longValue();
     }
 
+    /** Accepts numbers, numeric texts, and booleans as 1 and 0. */
     public static double toDouble(Object value) {
         return toNumber(value).doubleValue();
     }
 
+    /** Writes a timestamp like {@code 2026-01-31 12:00:00} and an object as JSON. Fails for several values. */
     public static String toText(Object value) {
         return switch (value) {
             case List<?> _ -> throw notA(value, Type.KEYWORD);

@@ -70,10 +70,12 @@ public record LdapSettings(
         return settings;
     }
 
+    /** The entries of {@code users}; without any, one search from {@code userbase} and {@code usersearch}. */
     public Collection<Search> userSearches() {
         return users.isEmpty() ? List.of(new Search(userbase, usersearch)) : users.values();
     }
 
+    /** The entries of {@code roles}, or else one search in {@code rolebase}. Empty if role search is disabled. */
     public Collection<Search> roleSearches() {
         if (!rolesearchEnabled) {
             return List.of();

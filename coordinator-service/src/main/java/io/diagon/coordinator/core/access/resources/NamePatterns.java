@@ -14,6 +14,7 @@ public final class NamePatterns {
 
     private NamePatterns() {}
 
+    /** Compiles the patterns once. An empty collection matches no name. */
     public static Predicate<String> anyOf(Collection<String> patterns) {
         List<Predicate<String>> each =
                 patterns.stream().map(NamePatterns::compile).toList();

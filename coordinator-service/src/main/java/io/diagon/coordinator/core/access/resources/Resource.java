@@ -27,6 +27,7 @@ public sealed interface Resource
             List<String> opendistroSecurityRoles,
             String description)
             implements Resource {
+        /** A copy with another bcrypt password hash, which is not validated here. */
         public User withHash(String other) {
             return new User(other, backendRoles, attributes, opendistroSecurityRoles, description);
         }

@@ -27,6 +27,7 @@ public final class ResourceRules {
 
     private ResourceRules() {}
 
+    /** Fails if the name or the definition is invalid, or refers to a role that {@code known} lacks. */
     public static void check(String name, Resource resource, SecuritySnapshot known) {
         if (!NAME.matcher(name).matches()) {
             throw invalid("a name has 1 to 255 characters, and none of [:*?,\"]");
@@ -118,6 +119,7 @@ public final class ResourceRules {
         }
     }
 
+    /** Returns an {@code ILLEGAL_ARGUMENT} error for the caller to throw. */
     public static SearchException invalid(String reason) {
         return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
     }

@@ -53,11 +53,13 @@ public final class SecuritySnapshot {
         return version;
     }
 
+    /** The stored and the built-in resources of the kind, by name. */
     @SuppressWarnings("unchecked") // the constructor has read each kind as its type
     public <T extends Resource> SortedMap<String, T> all(ResourceKind<T> kind) {
         return (SortedMap<String, T>) Objects.requireNonNull(byKind.get(kind.path()));
     }
 
+    /** Fails with {@code RESOURCE_NOT_FOUND} if the kind has no resource of this name. */
     public <T extends Resource> T require(ResourceKind<T> kind, String name) {
         T resource = all(kind).get(name);
         if (resource == null) {
@@ -71,10 +73,12 @@ public final class SecuritySnapshot {
         return stored;
     }
 
+    /** {@code AuditFilter.NONE} if no filter is stored. */
     public Resource.AuditFilter auditFilter() {
         return all(ResourceKind.AUDIT).getOrDefault(CONFIG, Resource.AuditFilter.NONE);
     }
 
+    /** Reads the {@code kibana} section of the configuration; the default if there is no configuration. */
     public Tenancy tenancy() {
         AuthenticationConfig config = all(ResourceKind.CONFIG).get(CONFIG);
         return config == null ? Tenancy.DEFAULT : Tenancy.of(config.dynamic().path("kibana"));

@@ -37,6 +37,7 @@ public final class SecurityStore {
         this.master = master;
     }
 
+    /** The local copy, which is at least as new as the cluster state. Does not block. */
     public SecuritySnapshot current() {
         return source.current();
     }

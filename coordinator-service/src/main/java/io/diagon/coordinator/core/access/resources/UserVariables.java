@@ -51,6 +51,7 @@ public record UserVariables(Function<String, @Nullable String> values, Predicate
                 variable -> ROLES.contains(variable) || lists.contains(variable));
     }
 
+    /** Replaces the variables. Empty if a value is missing, is empty, or contains a wildcard or a slash. */
     public Optional<String> inPattern(String pattern) {
         if (valuesIn(pattern)
                 .anyMatch(value ->

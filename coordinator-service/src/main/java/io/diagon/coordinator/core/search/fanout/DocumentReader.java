@@ -101,6 +101,7 @@ public final class DocumentReader {
             String index,
             GetResponse.@Nullable Document document,
             @Nullable SearchException failure) {
+        /** Returns the document, or throws the failure of this item. */
         public GetResponse.Document orThrow() {
             if (failure != null) {
                 throw failure;
@@ -203,6 +204,7 @@ public final class DocumentReader {
             missing.add(new ShardItems(shard.withOrdinal(missing.size()), items));
         }
 
+        /** Sends the first requests. The results are in the order of the items. */
         public PendingResult<List<GetResult>> start() {
             return send().then(fanOut -> {
                 receive(fanOut);

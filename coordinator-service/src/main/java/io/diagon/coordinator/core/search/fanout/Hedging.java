@@ -29,6 +29,7 @@ public final class Hedging {
         this.budget = new Budget(share, MAX_TOKENS);
     }
 
+    /** Sets the fraction of requests that may be hedged: 0.05 means 5%. */
     public void setShare(double next) {
         budget.setShare(next);
     }

@@ -22,6 +22,7 @@ public record PlannedShard(
         int ordinal, ShardId id, List<Node> copies, boolean awaitsFailover, String readerId, int variant) {
     /** The shards that one call requests from one node. All of them get the same request. */
     public record NodeGroup(Node node, int variant, List<PlannedShard> shards) {
+        /** The shards in their wire form, in the same order. */
         public List<ShardTarget> targets() {
             return shards.stream().map(PlannedShard::target).toList();
         }
@@ -31,6 +32,7 @@ public record PlannedShard(
         }
     }
 
+    /** The wire form for a data node: shard id, ordinal and reader id. */
     public ShardTarget target() {
         return ShardTarget.newBuilder()
                 .setShard(id)
@@ -43,10 +45,12 @@ public record PlannedShard(
         return copies.subList(copies.indexOf(node) + 1, copies.size());
     }
 
+    /** A copy for another position among the shards of a request. */
     public PlannedShard withOrdinal(int other) {
         return new PlannedShard(other, id, copies, awaitsFailover, readerId, variant);
     }
 
+    /** The same shard with other nodes to try; {@code awaits} replaces {@code awaitsFailover}. */
     public PlannedShard withCopies(List<Node> other, boolean awaits) {
         return new PlannedShard(ordinal, id, other, awaits, readerId, variant);
     }

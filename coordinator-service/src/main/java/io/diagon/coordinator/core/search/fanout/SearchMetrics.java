@@ -65,6 +65,7 @@ public final class SearchMetrics {
         return now;
     }
 
+    /** Counts only timeouts and partial results; {@code failures} is the number of failed shards. */
     public void recordSearch(boolean hasTimedOut, int failures) {
         if (hasTimedOut) {
             timedOut.increment();
@@ -75,14 +76,17 @@ public final class SearchMetrics {
         }
     }
 
+    /** Counts a request that goes to a second copy because the first is late. */
     public void recordHedge() {
         hedgesSent.increment();
     }
 
+    /** Counts a hedged request that responded before the original one. */
     public void recordHedgeWin() {
         hedgesWon.increment();
     }
 
+    /** Counts a hedged request that was not sent because the limit was reached. */
     public void recordHedgeRejection() {
         hedgesRejected.increment();
     }

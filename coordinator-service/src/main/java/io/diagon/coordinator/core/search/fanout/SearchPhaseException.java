@@ -25,10 +25,12 @@ public final class SearchPhaseException extends RuntimeException {
         this.failures = List.of();
     }
 
+    /** The name of the failed phase, such as {@code query}, {@code fetch} or {@code create_pit}. */
     public String phase() {
         return phase;
     }
 
+    /** The shard failures that made the phase fail. */
     public List<ShardFailure> failures() {
         return failures;
     }

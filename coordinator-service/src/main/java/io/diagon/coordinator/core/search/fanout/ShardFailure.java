@@ -10,6 +10,7 @@ import io.diagon.protocol.common.ShardId;
  * @param nodeId empty: no node was asked
  */
 public record ShardFailure(ShardId shard, String nodeId, Failure failure) {
+    /** Decodes the error code from the wire form of the failure. */
     public ErrorCode code() {
         return ErrorCode.of(failure.getCode());
     }

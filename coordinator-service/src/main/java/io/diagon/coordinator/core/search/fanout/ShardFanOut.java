@@ -232,10 +232,12 @@ public final class ShardFanOut<R> {
         return List.copyOf(results.values());
     }
 
+    /** A copy, with at most one failure for each shard, in the order of the ordinals. */
     public List<ShardFailure> failures() {
         return List.copyOf(failures.values());
     }
 
+    /** Whether the deadline ended the wait for responses. */
     public boolean timedOut() {
         return timedOut;
     }

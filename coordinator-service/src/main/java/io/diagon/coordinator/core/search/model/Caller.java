@@ -32,6 +32,7 @@ public record Caller(
         return new Caller(access, memory, System.nanoTime(), ByteString.EMPTY, null, true);
     }
 
+    /** A copy for a search that runs as a part of this task. It shares the memory account. */
     public Caller withParent(Task task) {
         return new Caller(access, memory, nanoTime, source, task, isTask);
     }

@@ -31,14 +31,17 @@ public record SearchHits(List<SearchHit> hits, long total, boolean totalIsLowerB
             @Nullable SortKey sortKey,
             @Nullable Supplier<FetchedDocument> decoder,
             List<SearchResponse> group) {
+        /** The doc id, which is valid only in the shard reader that found the hit. */
         public int doc() {
             return shardResult.response().getTopHits().getDocs(position);
         }
 
+        /** May decode the document on every call. The hit must be fetched already. */
         public FetchedDocument document() {
             return Objects.requireNonNull(decoder).get();
         }
 
+        /** A fetched copy of this hit. The supplier runs on every call of {@link #document}. */
         public SearchHit with(Supplier<FetchedDocument> document) {
             return new SearchHit(shardResult, position, score, sortKey, document, group);
         }
@@ -48,6 +51,7 @@ public record SearchHits(List<SearchHit> hits, long total, boolean totalIsLowerB
             return with(new Edited(document));
         }
 
+        /** Whether {@link #edited} has replaced the document, so its source is filtered already. */
         public boolean isEdited() {
             return decoder instanceof Edited;
         }
@@ -59,11 +63,13 @@ public record SearchHits(List<SearchHit> hits, long total, boolean totalIsLowerB
             }
         }
 
+        /** A copy with the responses of the {@code GroupSearches} for this hit. */
         public SearchHit withGroup(List<SearchResponse> responses) {
             return new SearchHit(shardResult, position, score, sortKey, decoder, responses);
         }
     }
 
+    /** A copy with another page. Keeps the total and the maximum score. */
     public SearchHits with(List<SearchHit> others) {
         return new SearchHits(others, total, totalIsLowerBound, maxScore);
     }

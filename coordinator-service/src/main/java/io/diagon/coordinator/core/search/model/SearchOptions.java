@@ -33,6 +33,7 @@ public record SearchOptions(
     /** The search fails if one shard fails. */
     public static final SearchOptions ALL_SHARDS = DEFAULT.withPartialResults(false);
 
+    /** A copy that resolves index expressions with these options. */
     public SearchOptions withIndices(IndexOptions other) {
         return new SearchOptions(
                 other,
@@ -46,6 +47,7 @@ public record SearchOptions(
                 cancelAfter);
     }
 
+    /** A copy that searches only the shards of these routing values; empty: all shards. */
     public SearchOptions withRouting(Set<String> other) {
         return new SearchOptions(
                 indices,
@@ -59,16 +61,19 @@ public record SearchOptions(
                 cancelAfter);
     }
 
+    /** A copy with this preference, in OpenSearch's syntax; empty: none. */
     public SearchOptions withPreference(String other) {
         return new SearchOptions(
                 indices, routing, other, statistics, allowPartialResults, requestCache, fanOut, pipeline, cancelAfter);
     }
 
+    /** A copy with this value of {@code allow_partial_search_results}. */
     public SearchOptions withPartialResults(boolean allowed) {
         return new SearchOptions(
                 indices, routing, preference, statistics, allowed, requestCache, fanOut, pipeline, cancelAfter);
     }
 
+    /** A copy with another choice of the search pipeline. */
     public SearchOptions withPipeline(PipelineChoice other) {
         return new SearchOptions(
                 indices,

@@ -50,14 +50,17 @@ public record SearchPlan(
         return new SearchPlan(request, left, requests, skipped + ordinals.size());
     }
 
+    /** The body of the whole search. The shards get {@link #requests} instead. */
     public SearchBody body() {
         return request.body();
     }
 
+    /** Serializes the requests on every call. {@link PlannedShard#variant} is the index into the list. */
     public List<ByteString> encodedRequests() {
         return requests.stream().map(ShardSearchRequest::toByteString).toList();
     }
 
+    /** A copy whose shard requests all score with these term statistics. */
     public SearchPlan withStatistics(TermStatistics statistics) {
         return withRequests(requests.stream()
                 .map(each -> each.toBuilder().setStatistics(statistics).build())

@@ -40,22 +40,27 @@ public record SearchRequest(
      */
     public record Target(IndexMetadata index, List<Query> filters, Set<String> routing) {}
 
+    /** Authorizes the parts of the search for the calling user. */
     public Access access() {
         return caller.access();
     }
 
+    /** The caller's account, which counts the heap of this search. */
     public RequestMemory memory() {
         return caller.memory();
     }
 
+    /** When the request arrived, as {@link System#nanoTime}. */
     public long nanoTime() {
         return caller.nanoTime();
     }
 
+    /** A copy that shares the targets, the memory and the cancellation. Does not check access again. */
     public SearchRequest withBody(SearchBody other) {
         return new SearchRequest(caller, targets, other, options, cancellation, steps);
     }
 
+    /** A copy that charges its heap to another account. It shares the cancellation. */
     public SearchRequest withMemory(RequestMemory other) {
         return new SearchRequest(caller.withMemory(other), targets, body, options, cancellation, steps);
     }
@@ -66,6 +71,7 @@ public record SearchRequest(
         return new SearchRequest(caller, shard, body, options, cancellation, steps);
     }
 
+    /** A copy that the given cancellation ends, instead of the one of this request. */
     public SearchRequest withCancellation(Cancellation other) {
         return new SearchRequest(caller, targets, body, options, other, steps);
     }

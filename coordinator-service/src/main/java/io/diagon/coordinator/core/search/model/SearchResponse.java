@@ -25,6 +25,7 @@ public record SearchResponse(
         boolean terminatedEarly,
         int reducePhases,
         long tookMillis) {
+    /** A copy with other hits. Everything else stays, including {@code tookMillis}. */
     public SearchResponse with(SearchHits others) {
         return new SearchResponse(
                 plan,

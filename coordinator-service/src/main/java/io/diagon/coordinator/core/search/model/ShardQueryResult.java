@@ -13,6 +13,7 @@ import io.diagon.protocol.search.ShardSearchResponse;
  */
 public record ShardQueryResult(
         PlannedShard shard, Node node, ShardSearchResponse response, int encodedBytes, long readerGeneration) {
+    /** The encoded size of the fetched documents in this response; 0 if it has none. */
     public int documentBytes() {
         return response.getFetched().getSerializedSize();
     }
@@ -25,10 +26,12 @@ public record ShardQueryResult(
         return !EventLoops.isShortWork(documentBytes());
     }
 
+    /** A copy whose response and {@code encodedBytes} no longer include the aggregations. */
     public ShardQueryResult withoutAggregations() {
         return with(response.toBuilder().clearAggregations().build());
     }
 
+    /** A copy for the same shard and reader. Computes {@code encodedBytes} from the new response. */
     public ShardQueryResult with(ShardSearchResponse other) {
         return new ShardQueryResult(shard, node, other, other.getSerializedSize(), readerGeneration);
     }

@@ -51,6 +51,7 @@ public final class QueryPhase {
             List<ShardFailure> failures,
             boolean timedOut,
             BatchedReduce aggregations) {
+        /** True if at least one shard reports early termination. */
         public boolean terminatedEarly() {
             return shardResults.stream().anyMatch(result -> result.response().getTerminatedEarly());
         }

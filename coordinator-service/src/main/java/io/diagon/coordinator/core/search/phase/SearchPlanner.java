@@ -71,6 +71,7 @@ public final class SearchPlanner {
         return maxBuckets.getAsInt();
     }
 
+    /** Checks read blocks and search limits. Orders the shards by number, then by index name. */
     public SearchPlan plan(SearchRequest request, ClusterState state) {
         Preference preference = Preference.parse(request.options().preference());
         ReplicaSelector.Selection selection = selector.selectionForSearch(state, preference);

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 public final class TopHitsReducer {
     private TopHitsReducer() {}
 
+    /** A total above {@code track_total_hits} is capped at that limit and marked as a lower bound. */
     public static SearchHits reduce(SearchPlan plan, List<ShardQueryResult> shardResults) {
         long total = 0;
         boolean lowerBound = false;

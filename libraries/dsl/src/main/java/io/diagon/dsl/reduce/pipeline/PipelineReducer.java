@@ -32,6 +32,7 @@ public final class PipelineReducer {
         this.limits = limits;
     }
 
+    /** Looks for pipeline aggregations at every level of sub-aggregations. */
     public static boolean hasPipelines(List<Aggregation> aggregations) {
         return aggregations.stream()
                 .anyMatch(
