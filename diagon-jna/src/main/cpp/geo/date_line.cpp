@@ -31,6 +31,7 @@ bool is_clockwise(const LineString& ring) {
   for (size_t i = 1; i < count; ++i) {
     if (ring[i].y < ring[low].y || (ring[i].y == ring[low].y && ring[i].x < ring[low].x)) low = i;
   }
+  // This vertex is on the convex hull. So its turn is the direction of the ring, even if the ring is concave.
   int direction = turn(ring[(low + count - 1) % count], ring[low], ring[(low + 1) % count]);
   if (direction == 0)
     reject_argument("Cannot determine orientation: edges adjacent to (" + shown(ring[low], ",") + ") coincide");
@@ -111,6 +112,7 @@ class Clipping {
   // Splits a ring into the chains on this side, which begin and end at the meridian.
   void add(const LineString& ring, bool hole) {
     size_t count = ring.size() - 1, start = 0;
+    // The loop below starts on the other side, so that no chain wraps around the end of the ring.
     while (start < count && !is_beyond(ring[start])) ++start;
     if (start == count) {
       if (hole)
@@ -203,9 +205,11 @@ void split_polygon(std::vector<LineString> rings, bool clockwise, std::vector<Sh
     check_duplicates(ring, turns_right == (i > 0));
     if (i == 0) {
       double width = extent.east - extent.west;
+      // A ring from -180 to 180 spans the whole map. The shift below would move both of its sides to the same meridian.
       crosses = turns_right != clockwise && width > kDateLine && width != 2 * kDateLine;
     }
     if (crosses) {
+      // In longitudes from 0 to 360 the ring is contiguous. The shift may reverse its direction.
       for (Vertex& v : ring) v.x += v.x < 0 ? 2 * kDateLine : 0;
       turns_right = is_clockwise(ring);
     }
@@ -242,7 +246,9 @@ void split_line(const LineString& line, std::vector<ShapePart>& parts) {
     while (true) {
       bool west = b.x < a.x;
       double inside = normalize_longitude(a.x);
+      // A vertex on the date line belongs to the side on which the edge continues.
       if (inside == kDateLine && !west) inside = -kDateLine;
+      // The shift is a multiple of 360. Rounding removes the error of the subtraction, so that shifts compare exactly.
       double wanted = std::round(inside - a.x);
       if (part.empty() || wanted != shift) {
         end_part();

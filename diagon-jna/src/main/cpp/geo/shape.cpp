@@ -143,6 +143,7 @@ Extent extent_of_circle(Vertex center, double radius_meters) noexcept {
   double angle = radius_meters / kEarthRadiusMeters, degrees = angle * 180 / std::numbers::pi;
   double south = center.y - degrees, north = center.y + degrees;
   Extent extent{-180, std::max(south - kMargin, -90.0), 180, std::min(north + kMargin, 90.0)};
+  // A circle that contains a pole spans all longitudes.
   if (south <= -90 || north >= 90) return extent;
   // Where the circle touches its outermost meridians.
   double width = std::asin(std::sin(angle) / std::cos(to_radians(center.y))) * 180 / std::numbers::pi + kMargin;

@@ -49,6 +49,7 @@ Region::Region(const ShapePart& part) : kind_(part.kind), vertex_(part.lines[0][
   for (Vertex v : part.lines[0]) extent_.add(v);
   switch (kind_) {
     case Kind::kPoint: {
+      // Documents store rounded coordinates. The point must be rounded in the same way to equal one of them.
       GeoPoint stored = decode_point(encode_point({vertex_.y, vertex_.x}));
       vertex_ = {stored.longitude, stored.latitude};
       extent_ = {vertex_.x, vertex_.y, vertex_.x, vertex_.y};
@@ -64,6 +65,7 @@ Region::Region(const ShapePart& part) : kind_(part.kind), vertex_(part.lines[0][
       double angle = std::min(part.radius_meters / kEarthRadiusMeters, std::numbers::pi);
       half_chord_ = std::sin(angle / 2) * std::sin(angle / 2);
       extent_ = extent_of_circle(vertex_, part.radius_meters);
+      // A circle across the date line gets all longitudes. The extent is only a first filter, so it may be too wide.
       if (extent_.east < extent_.west) extent_.west = -180, extent_.east = 180;
       break;
     }
@@ -101,6 +103,7 @@ bool Region::contains(const Extent& box) const {
   for (size_t i = 1; i < std::size(corners); ++i) {
     if (!contains(Edge{corners[i - 1], corners[i]})) return false;
   }
+  // The sides of the box are inside, but the box may still surround a hole or a vertex of the outer ring.
   return !edges_.any(south, north, [&box](const Edge& edge) { return box.contains(edge.a); }) &&
          std::none_of(holes_.begin(), holes_.end(), [&box](const Region& hole) { return box.contains(hole.vertex_); });
 }
@@ -139,6 +142,7 @@ bool Region::is_near(const Edge& edge) const {
 }
 
 bool intersects(const StoredShape& shape, const Region& region) {
+  // If no edge of a polygon meets the region, the region is entirely inside or outside. One vertex then decides.
   for (size_t i = 0; i < shape.parts().size(); ++i) {
     const Part& part = shape.parts()[i];
     if (part.kind == StoredShape::Kind::kPoint) {
@@ -167,6 +171,7 @@ bool is_within(const StoredShape& shape, const std::vector<Region>& regions) {
     } else {
       within = has([&](const Region& region) {
         if (any_edge(shape, part, [&region](const Edge& edge) { return !region.contains(edge); })) return false;
+        // All edges are in the region, but the polygon may still surround one of the region's holes.
         return part.kind == StoredShape::Kind::kHole ||
                std::none_of(region.holes().begin(), region.holes().end(),
                             [&](const Region& hole) { return encloses(shape, i, hole.vertex()); });

@@ -77,6 +77,7 @@ class NearestSearch {
       std::ranges::sort(ordinals);
       offer(segment, ordinals);
     }
+    // Scans come last. The results of the graphs have lowered limit_ by then, so a scan keeps fewer candidates.
     for (const SegmentSearch& segment : segments_) {
       if (segment.width == 0) scan(segment);
     }
@@ -128,6 +129,8 @@ class NearestSearch {
     segment.found.clear();
     const VectorField& vectors = segment.vectors;
     const double accepted = segment.accepted.estimated_count();
+    // With a filter, the graph search passes about count / accepted nodes for each accepted one. So a stricter filter
+    // makes the graph search slower and the scan faster.
     if (vectors.graph().links == nullptr || accepted <= kCodesPerCandidate * width * vectors.count() / accepted ||
         segment.accepted.are_few() || context_.deadline->expired())
       return;
@@ -135,6 +138,7 @@ class NearestSearch {
     GraphSearch::Accepts accepts;
     if (!segment.accepted.accepts_all())
       accepts = [&segment](uint32_t ordinal) { return segment.accepted.accepts(ordinal); };
+    // The search gives up once it has computed more distances than a scan would.
     if (!search.run(segment.query, vectors.entries(), width, accepts, static_cast<uint64_t>(accepted)) ||
         search.found().size() < width)
       return;
@@ -176,6 +180,8 @@ class NearestSearch {
       for (uint32_t i : std::span(near).first(count)) {
         if (!(distances[i] + errors[i] < limit_ && least[i] > -kInfinity)) continue;
         const Group group{segment.number, segment.group(ordinals[i])};
+        // The limit needs k distinct groups. The ordinals of a group are adjacent, so remembering the last one is
+        // enough.
         if (std::exchange(last_group_, group) != group) lower_limit(distances[i] + errors[i]);
       }
       for (uint32_t i : std::span(near).first(count)) {
@@ -208,6 +214,7 @@ class NearestSearch {
   std::vector<Candidate> rescore() {
     std::erase_if(candidates_, [this](const Candidate& each) { return each.least.distance() > limit_; });
     std::ranges::sort(candidates_, {}, &Candidate::least);
+    // Exact distances replace the estimates. Otherwise a vector would count twice towards k.
     greatest_.clear();
     // The first read of a page is slow, and these reads overlap.
     for (size_t i = 0; i < std::min<size_t>(candidates_.size(), 32); ++i) prefetch(values_of(candidates_[i]), 1);
@@ -217,6 +224,7 @@ class NearestSearch {
       if (scored + 1 < candidates_.size()) prefetch(values_of(candidates_[scored + 1]), type_.bytes());
       Candidate& candidate = candidates_[scored];
       candidate.score = scorer_.score(values_of(candidate));
+      // Nested candidates may share a parent, so k of them do not prove k matches.
       if (context_.nested == nullptr) lower_limit(code_distance_at(type_.space, candidate.score));
     }
     candidates_.resize(scored);

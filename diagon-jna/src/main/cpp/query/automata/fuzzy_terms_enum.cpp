@@ -66,6 +66,7 @@ bool FuzzyTermsEnum::to_next_possible_prefix(std::string_view term, char32_t c) 
 
 char32_t FuzzyTermsEnum::next_possible(size_t steps, char32_t c) const {
   const Step& last = path_[steps - 1];
+  // If an edit is left, any code point can follow.
   if (*std::min_element(last.row.begin(), last.row.end()) < limit_) return c + 1;
   // No edit is left, so only a letter of the word or the end of a transposition can follow.
   char32_t next = kNoLetter;
@@ -80,6 +81,7 @@ char32_t FuzzyTermsEnum::next_possible(size_t steps, char32_t c) const {
 }
 
 uint32_t FuzzyTermsEnum::edits() const {
+  // For a term that is far too long, the subtraction wraps around. So one comparison tests both ends of the row.
   size_t cell = length_ + kDiagonal - (path_.size() - 1);
   return cell < std::tuple_size_v<Row> ? path_.back().row[cell] : limit_ + 1u;
 }
@@ -96,6 +98,8 @@ bool FuzzyTermsEnum::append(char32_t c, size_t end) {
     if (row + cell < kDiagonal || row + cell > length_ + kDiagonal) continue;
     size_t column = row + cell - kDiagonal;
     const char32_t *letter = &letters_[column + 1], *last_letter = letter - 1, *next_letter = letter + 1;
+    // Each row begins one column further right. So last.row[cell + 1] is above this cell, and last.row[cell] is on its
+    // diagonal. The three cases are an extra code point, a missing letter, and a match or substitution.
     int value = std::min({last.row[cell + 1] + 1, next.row[cell - 1] + 1, last.row[cell] + (c == *letter ? 0 : 1)});
     if (before_last != nullptr && c == *last_letter && last.c == *letter)
       value = std::min(value, (*before_last)[cell] + 1);

@@ -78,6 +78,7 @@ class RegexpAutomaton {
     auto found = state.others.find(c);
     if (found != state.others.end()) return found->second;
     RegexpNodes::Id next = nodes_.derive(at, c);
+    // The memory budget does not count these transitions, so their number is limited. Others are derived each time.
     if (state.others.size() < 4096) state.others.emplace(c, next);
     return next;
   }

@@ -82,6 +82,7 @@ RegexpNodes::Id RegexpNodes::concat(Id a, Id b) {
   if (a == kMatchNothing || b == kMatchNothing) return kMatchNothing;
   if (a == kEmptyString) return b;
   if (b == kEmptyString) return a;
+  // Concatenations always nest to the right. So (ab)c and a(bc) are one node, and one state of the automaton.
   std::vector<Id> parts;
   for (; nodes_[a].kind == Kind::kConcat; a = nodes_[a].b) parts.push_back(nodes_[a].a);
   parts.push_back(a);
@@ -114,6 +115,7 @@ RegexpNodes::Id RegexpNodes::chain(Kind kind, std::vector<Id>& parts) {
 
 RegexpNodes::Id RegexpNodes::alternation(std::vector<Id> parts) {
   parts = flat(Kind::kAlternation, parts);
+  // Character sets are united, so that a|b and [ab] are one node.
   Ranges ranges;
   std::vector<Id> others;
   for (Id part : parts) {
@@ -146,6 +148,7 @@ RegexpNodes::Id RegexpNodes::complement(Id a) {
 
 RegexpNodes::Id RegexpNodes::repeat(Id a, int min, int max) {
   Id result = max < 0 ? star(a) : kEmptyString;
+  // Optional copies nest as (a(a)?)?. With a?a? any copy could match first, and a derivative would list them all.
   for (int i = min; i < max; ++i) result = alternation({kEmptyString, concat(a, result)});
   for (int i = 0; i < min; ++i) result = concat(a, result);
   return result;
@@ -195,6 +198,7 @@ RegexpNodes::Id RegexpNodes::derive_ready(Id id, std::span<const Id> needed, cha
       }
       return kMatchNothing;
     case Kind::kConcat: {
+      // d(ab) = d(a)b, or d(a)b | d(b) if a matches the empty string.
       Id rest = id;
       for (Id& part : parts) {
         if (nodes_[rest].kind != Kind::kConcat) break;
@@ -212,6 +216,7 @@ RegexpNodes::Id RegexpNodes::derive_ready(Id id, std::span<const Id> needed, cha
 }
 
 RegexpNodes::Id RegexpNodes::derive(Id start, char32_t c) {
+  // A new round invalidates derived_ without clearing it. Within a round, a shared node is derived once.
   ++round_;
   derived_.resize(nodes_.size());
   std::vector<Id> open{start}, parts;

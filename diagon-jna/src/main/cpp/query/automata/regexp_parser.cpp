@@ -13,9 +13,6 @@ namespace {
 
 using Id = RegexpNodes::Id;
 
-// The maximum nesting of parentheses and complements. Covers the default of index.max_regex_length and uses less than
-// half of a thread's stack.
-
 struct Flags {
   bool complement = false, interval = false, intersection = false, any_string = false, empty = false;
 };
@@ -89,6 +86,7 @@ class Parser {
   Id parse_concat() {
     std::vector<Id> parts{parse_repeat()};
     while (more() && !peek(U")|") && !(flags_.intersection && peek(U"&"))) parts.push_back(parse_repeat());
+    // concat rebuilds its left operand. So joining from the right takes linear work instead of quadratic work.
     Id id = parts.back();
     for (size_t i = parts.size() - 1; i-- > 0;) id = nodes_.concat(parts[i], id);
     return id;
@@ -240,6 +238,7 @@ class Parser {
     std::string low_rest = low.substr(1), high_rest = high.substr(1), zeros(low_rest.size(), '0'),
                 nines(low_rest.size(), '9');
     if (low[0] == high[0]) return nodes_.concat(literal(static_cast<char32_t>(low[0])), between(low_rest, high_rest));
+    // Only the lowest and the highest first digit restrict the other digits. A digit between them allows any.
     Id id = nodes_.alternation({nodes_.concat(literal(static_cast<char32_t>(low[0])), between(low_rest, nines)),
                                 nodes_.concat(literal(static_cast<char32_t>(high[0])), between(zeros, high_rest))});
     if (high[0] - low[0] > 1) {

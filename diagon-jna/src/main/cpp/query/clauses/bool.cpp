@@ -97,6 +97,7 @@ struct ScriptClauses {
   }
 
   uint32_t apply(uint32_t* docs, double* scores, uint32_t count) {
+    // Filters come first, so that scoring scripts do not run on documents that a filter rejects.
     for (auto& clause : required) {
       if (!clause.scoring) count = apply_filter(*clause.scorer, docs, scores, count);
     }
@@ -140,6 +141,7 @@ class BoolWeight final : public Weight {
     std::unique_ptr<Scorer> optional;
     if (!should.empty() && (minimum_should_match > 0 || scores_)) {
       if (minimum_should_match == should.size() && minimum_should_match > 1) {
+        // All should clauses of this segment must match. A conjunction lets the rarest lead; a disjunction does not.
         for (auto& clause : should) required.push_back({std::move(clause), scores_});
       } else {
         optional = should.size() == 1 ? std::move(should[0])

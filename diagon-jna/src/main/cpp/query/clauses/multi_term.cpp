@@ -60,6 +60,7 @@ class LiteralFilter {
     const size_t last = literal_.size() - 1, last_place = term.size() - last - kBlock;
     auto differences = [&](size_t place, size_t i) {
       Bytes bytes;
+      // The last block overlaps the one before it, so no load reads beyond the term.
       std::memcpy(&bytes, term.data() + std::min(place, last_place) + i, kBlock);
       return (bytes | kCaseBit) ^ literal_[i];
     };
@@ -270,6 +271,8 @@ WeightPtr rewritten_weight(Compiler& compiler, const FieldDef& field, std::vecto
   } else if (terms.size() > kMaxClauses) {
     throw Error(ErrorCode::kTooManyClauses, "maxClauseCount is set to " + std::to_string(kMaxClauses));
   }
+  // With its own document frequency, a rare misspelling would score above the common term. So blended terms all use the
+  // highest one.
   uint64_t blended = 0;
   if (rewrite.method() == v1::Rewrite::TOP_TERMS_BLENDED_FREQS) {
     for (const auto& term : terms) blended = std::max(blended, compiler.doc_freq(field, term.first));
@@ -294,6 +297,7 @@ WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, std::stri
   }
   if (rewrite.method() != v1::Rewrite::CONSTANT_SCORE) {
     std::vector<std::pair<std::string, float>> terms;
+    // One term beyond the limit lets rewritten_weight detect that there are too many.
     for (std::string& term : expand_terms(compiler, field, prefix, accept, kMaxClauses + 1))
       terms.emplace_back(std::move(term), 1.0f);
     return rewritten_weight(compiler, field, std::move(terms), rewrite, boost);

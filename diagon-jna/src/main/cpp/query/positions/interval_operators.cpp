@@ -18,6 +18,8 @@ void add(int32_t start, int32_t end, int32_t gaps, Intervals& out) {
 // All intervals that contain no other one.
 void any_of(IntervalInputs inputs, Intervals& out) {
   for (const Intervals* input : inputs) out.insert(out.end(), input->begin(), input->end());
+  // In this order an interval follows all intervals that it contains. The kept starts ascend, so a comparison with the
+  // last kept interval is enough.
   std::stable_sort(out.begin(), out.end(), [](const Interval& a, const Interval& b) {
     return a.end != b.end ? a.end < b.end : a.start > b.start;
   });
@@ -57,6 +59,8 @@ void ordered(IntervalInputs inputs, Intervals& out) {
   }
 }
 
+// The current intervals of the inputs form a candidate, from their least start to their greatest end. Only the input
+// with the least start can shorten it, so that input moves.
 void unordered(IntervalInputs inputs, Intervals& out) {
   struct Cursor {
     const Interval* at;
@@ -84,6 +88,7 @@ void unordered(IntervalInputs inputs, Intervals& out) {
     return true;
   };
   for (int32_t done = -1;;) {
+    // Another candidate with the start of the last result would contain that result.
     while (heap.top().at->start == done) {
       if (!advance()) return;
     }
@@ -92,6 +97,7 @@ void unordered(IntervalInputs inputs, Intervals& out) {
     do {  // the latest start for this end is the shortest
       int32_t start = heap.top().at->start;
       best = {start, end, end - start + 1 - covered, end - start + 1};
+      // One input spans the whole candidate. Its next interval ends later, so this candidate is minimal.
       if (heap.top().at->end == end) break;
       more = advance();
     } while (more && best.end == end);
@@ -120,6 +126,7 @@ void phrase(IntervalInputs inputs, Intervals& out) {
 void repeat(const Intervals& input, size_t times, Intervals& out) {
   for (size_t i = 0; i + times <= input.size(); ++i) {
     int32_t start = input[i].start, end = input[i + times - 1].end, width = 0;
+    // Lucene's RepeatingIntervalsSource also subtracts the end from the start. A single term has width 1 either way.
     for (size_t k = i; k < i + times; ++k) width += input[k].start - input[k].end + 1;
     out.push_back({start, end, end - start + 1 - width, width});
   }

@@ -12,6 +12,7 @@ namespace diagon {
 using Ids = IntervalRules::Ids;
 
 int32_t IntervalRules::min_extent(uint32_t source) {
+  // Inputs have lower ids than their source, so ascending order needs no recursion.
   while (min_extents_.size() <= source) {
     const PositionSource& next = sources_[static_cast<uint32_t>(min_extents_.size())];
     constexpr int64_t kMax = std::numeric_limits<int32_t>::max();
@@ -138,6 +139,7 @@ uint32_t IntervalRules::ordered(const Ids& inputs) {
 }
 
 uint32_t IntervalRules::unordered(const Ids& inputs) {
+  // Unordered inputs may overlap, so equal inputs would all match one occurrence. A repeat needs distinct ones.
   std::map<uint32_t, size_t> counts;
   for (uint32_t input : inputs) ++counts[input];
   Ids result;
@@ -171,6 +173,7 @@ uint32_t IntervalRules::all_of(Ids inputs, int32_t limit, v1::IntervalsRule::Mod
   if (inputs.size() == 1) return inputs[0];
   if (mode == v1::IntervalsRule::ORDERED) return limit == 0 ? phrase(inputs) : max_gaps(ordered(inputs), limit);
   if (mode == v1::IntervalsRule::UNORDERED) return max_gaps(unordered(inputs), limit);
+  // Two intervals do not overlap if they are ordered in one of the two ways.
   uint32_t result = inputs[0];
   for (size_t i = 1; i < inputs.size(); ++i)
     result = max_gaps(any_of({ordered({result, inputs[i]}), ordered({inputs[i], result})}), limit);
@@ -193,6 +196,7 @@ uint32_t IntervalRules::filter(uint32_t source, v1::IntervalsRule::Filter::Type 
   };
   switch (type) {
     case Relation::BEFORE:
+      // An interval is before the reference if the range from position 0 to the preceding position contains it.
       reference = extend(sources_.add(PositionOperator::kPreceding, {reference}), kAll, 0);
       return with_reference(PositionOperator::kContainedBy);
     case Relation::AFTER:

@@ -19,6 +19,8 @@ void near_in_order(IntervalInputs inputs, int32_t slop, Intervals& out) {
     int64_t width = 0;
     for (size_t i = 1; i < inputs.size(); ++i) {
       const Intervals& input = *inputs[i];
+      // As in Lucene's NearSpansOrdered, an input never moves back and offers only its first span that fits. This takes
+      // linear time, but it does not try every combination of spans.
       while (at[i] < input.size() && input[at[i]].start < end) ++at[i];
       if (at[i] == input.size()) return;
       width += int64_t{input[at[i]].start} - end;
@@ -96,6 +98,7 @@ void combine_spans(const PositionSource& source, IntervalInputs inputs, Interval
       return;
     case PositionOperator::kSpanLeadingGap:
       for (const Interval& span : *inputs[0]) {
+        // The gaps before neighbouring spans may coincide. `next` keeps the starts distinct and ascending.
         const int64_t last = int64_t{span.start} - source.a, next = out.empty() ? 0 : out.back().start + 1;
         for (int64_t start = std::max(next, last - source.b); start <= last; ++start)
           out.push_back({static_cast<int32_t>(start), static_cast<int32_t>(start + source.a), 0, 0});

@@ -68,6 +68,8 @@ class RangeScorer final : public WindowScorer {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < count; ++i) {
       const uint32_t doc = docs[i];
+      // A code below the range wraps around, so one comparison tests both ends. A document without a value repeats the
+      // code of a neighbour, so the code alone does not decide.
       const bool in = column_.codes[doc] - range_.least <= range_.greatest - range_.least && column_.has_value(doc);
       docs[kept] = doc;
       if (scores != nullptr) scores[kept] = scores[i];

@@ -34,7 +34,10 @@ ConjunctionScorer::ConjunctionScorer(std::vector<RequiredClause> required, std::
   while (lead_ < required_.size() && !required_[lead_].scoring) ++lead_;
   if (lead_ == required_.size() || required_[lead_].scorer->cost() / 16 > required_[0].scorer->cost()) lead_ = 0;
   uint64_t rarest = required_[0].scorer->cost();
+  // The matches of a window should fit into one batch. A sparse lead has few, so its window can be larger.
   window_size_ = rarest * 32 >= max_doc ? kBatch : kMaxWindow;
+  // Bit sets read all postings of all clauses, while apply looks up only the lead's documents. So a very rare lead uses
+  // apply. Scoring reads a window again after the intersection, so every clause must allow that.
   use_bit_sets_ = rarest * 1024 >= max_doc &&
                   (required_.size() > 1 || prohibited_ == nullptr || prohibited_->cost() / kMaxCostRatio <= rarest);
   for (size_t i = 0; i < required_.size(); ++i)
@@ -75,6 +78,7 @@ float ConjunctionScorer::score() {
 
 void ConjunctionScorer::set_min_competitive_score(float score) {
   min_competitive_score_ = score;
+  // Only a reset is passed on. The lead's minimum depends on the other clauses, so it is set for each range.
   if (score < 0) required_[lead_].scorer->set_min_competitive_score(score);
 }
 
@@ -201,6 +205,7 @@ uint32_t ConjunctionScorer::next_batch_by_bit_sets(uint32_t& from, uint32_t end,
   words[0] &= ~uint64_t{0} << (from - base);
   uint32_t count = count_bits(words.data(), (end - base + 63) / 64);
   if (count > kBatch) {
+    // The candidates do not fit into a batch. The next call intersects the rest of the window again.
     end = base + kBatch;
     count = count_bits(words.data(), kBatch / 64);
   }

@@ -93,6 +93,8 @@ uint32_t DisjunctionScorer::apply(Occur occur, uint32_t* docs, double* scores, u
   DIAGON_ASSERT(is_batch(docs, count));
   bool scoring = scores != nullptr && occur != Occur::kMustNot;
   if (occur == Occur::kShould && !scoring) return count;
+  // A bit set reads all postings of the window, while apply looks up each document in each clause. So only a large
+  // batch uses the bit set. It begins before docs[0], where an earlier batch may have read the clauses already.
   if (!scoring && can_reread_window_ && count >= kSparse && docs[count - 1] - (docs[0] & ~63u) < kBatch)
     return apply_as_bit_set(occur, docs, scores, count);
   std::vector<uint32_t> matching(count, 0), matched(count);
@@ -164,9 +166,11 @@ uint32_t DisjunctionScorer::score_window(uint32_t from, uint32_t to, size_t& fir
   // A document that matches only the clauses before `first` is not competitive.
   for (size_t i = first; i < by_max_score_.size(); ++i) dense_window_->add(*by_max_score_[i].scorer, true);
   for (;;) {
+    // Each of the `first` clauses still to come can add one match.
     size_t matches = minimum_should_match_ > first ? minimum_should_match_ - first : 1;
     uint64_t count = dense_window_->keep_competitive(
         min_competitive_score_ < 0 ? -1 : min_competitive_score_ - max_score_of_first(first), matches);
+    // Compares the cost of applying the next clause with its expected postings, cost * (to - from) / max_doc_.
     if (first == 0 || count * kApplyCost * max_doc_ <= by_max_score_[first - 1].scorer->cost() * (to - from)) break;
     dense_window_->add(*by_max_score_[--first].scorer, false);
   }
@@ -305,6 +309,7 @@ uint32_t DisjunctionScorer::next_competitive_batch(uint32_t& from, uint32_t limi
   }
   uint32_t count;
   if (first_essential + 1 == by_max_score_.size()) {
+    // A single essential clause needs no window of sums. It gets its own minimum score, so it can skip blocks.
     Scorer& scorer = *by_max_score_[first_essential].scorer;
     scorer.set_min_competitive_score(next_float_below(min_competitive_score_ - max_score_of_first(first_essential)));
     // If the essential clause alone cannot reach the minimum score either, a competitive document must match another
@@ -320,6 +325,7 @@ uint32_t DisjunctionScorer::next_competitive_batch(uint32_t& from, uint32_t limi
     }
     count = scorer.next_batch(from, end, docs, scores);
     if (both) scorer.set_accept_docs(0, nullptr);
+    // The clause may report kNoMoreDocs, but other clauses can be essential in the next window.
     from = std::min(from, end);
   } else {
     uint32_t to = std::min(end, (from & ~63u) + kBatch);

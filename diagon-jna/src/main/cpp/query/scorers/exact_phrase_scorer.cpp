@@ -21,6 +21,8 @@ ExactPhraseScorer::ExactPhraseScorer(const std::vector<PhraseTerm>& terms, uint3
   uint32_t last_offset = 0;
   for (const PhraseTerm& term : terms) last_offset = std::max(last_offset, term.offset);
   for (const PhraseTerm& term : terms) terms_.push_back(std::make_unique<Term>(term, last_offset));
+  // Bit sets read the postings of all terms, while a lead looks up only its own documents. So bit sets need a frequent
+  // lead and no far more frequent term. kBatch also excludes short lists, which have no blocks for into_bit_set.
   use_bit_sets_ = cost() >= kBatch && terms_.back()->finder.list().doc_freq / 32 <= cost();
 }
 
@@ -47,6 +49,7 @@ uint32_t ExactPhraseScorer::advance_shallow(uint32_t target) {
 }
 
 float ExactPhraseScorer::max_score(uint32_t to) {
+  // The frequency of each term bounds that of the phrase, so the lowest bound of the terms holds.
   float bound = weight_;
   for (auto& term : terms_) bound = std::min(bound, max_score_of(*term, term->shallow_block, to));
   return bound;
@@ -139,6 +142,7 @@ uint32_t ExactPhraseScorer::candidates_by_lead(uint32_t& from, uint32_t limit, f
     list.unpack_docs(lead.window_block, all);
     take(all, list.block_size(lead.window_block), lead.window_block * kPostingsBlock);
     if (list.last_docs[lead.window_block] >= limit) {
+      // window_block stays, because the next call needs the rest of this block.
       from = limit;
       break;
     }
@@ -196,6 +200,7 @@ uint32_t ExactPhraseScorer::keep_matches_of_first(size_t terms, uint32_t* docs, 
       }
     }
     for (uint32_t i = 0; i < n; ++i) {
+      // Avoids a branch: both lists get the document, and at most one count moves past it.
       few[few_count] = many[many_count] = from + i;
       uint32_t wanted = min_score < 0 || score_of(docs[from + i], min_freqs[i]) > min_score ? 1 : 0;
       uint32_t is_few = max_freqs[i] <= kFewPositions ? 1 : 0;

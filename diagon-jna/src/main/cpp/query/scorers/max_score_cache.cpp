@@ -75,6 +75,7 @@ float MaxScoreCache::of_range(uint32_t first, uint32_t last) {
   while (first <= last) {
     uint32_t group_end = std::min((first / kBlocksPerGroup + 1) * kBlocksPerGroup - 1, list_.block_count - 1);
     if (first % kBlocksPerGroup == 0 && last > group_end) {
+      // The bound of a group may be less tight than those of its blocks, but it avoids scoring their impacts.
       best = std::max(best, of_group(first / kBlocksPerGroup));
       first = group_end + 1;
       continue;
@@ -100,6 +101,8 @@ uint32_t MaxScoreCache::min_competitive_freq(uint32_t block, float min_score) co
     auto enough = [&](uint32_t freq) {
       return Bm25::score(weight_, static_cast<float>(freq), norm_inverse) > min_score;
     };
+    // BM25 solved for the frequency. Rounding makes it inexact, so the real score corrects it below. A result that is
+    // too low only scores more postings; one that is too high would lose hits.
     float about = min_score / ((weight_ - min_score) * norm_inverse);
     if (about >= kMaxExactFreq) {
       if (enough(high)) return std::max(low, kMaxExactFreq / 2);

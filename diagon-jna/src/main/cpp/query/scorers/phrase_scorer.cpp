@@ -38,6 +38,8 @@ PhraseScorer::PhraseScorer(std::vector<PhrasePosition> positions, uint32_t slop,
     positions_[i].blocks.assign(positions_[i].cursors.size(), 0);
     max_cost = std::max(max_cost, positions_[i].cost);
   }
+  // Bit sets read the postings of all positions, while next_candidate skips ahead. So bit sets are used only if all
+  // positions are frequent and have similar costs.
   use_bit_sets_ = cost_ >= kBatch && max_cost / 32 <= cost_;
 }
 
@@ -276,6 +278,8 @@ bool PhraseScorer::place_repeats() {
   return true;
 }
 
+// Follows Lucene's SloppyPhraseMatcher. In an exact match all iterators have the same `start`. So the distance of a
+// match is the greatest start, `end`, minus the least one. Only the least iterator can shorten it, so that one moves.
 float PhraseScorer::sloppy_frequency() {
   int64_t end = std::numeric_limits<int64_t>::min();
   for (PositionIterator& iterator : iterators_) {

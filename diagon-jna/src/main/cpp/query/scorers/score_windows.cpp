@@ -15,6 +15,7 @@ void MatchCounts::clear() {
 }
 
 void MatchCounts::add(const Window& matches) {
+  // A ripple-carry adder for 64 counters per word. No count exceeds the number of clauses, so the last carry is 0.
   Window carries = matches;
   for (Window& plane : planes_) {
     for (uint32_t w = 0; w < kWords; ++w) {
@@ -83,6 +84,7 @@ void SparseScoreWindow::begin(uint32_t from, uint32_t to) {
 }
 
 void SparseScoreWindow::add(Scorer& clause) {
+  // The clause may still have the minimum score of an earlier window, but a sum needs all of its matches.
   clause.set_min_competitive_score(-1);
   for (uint32_t at = from_; at < to_;) {
     uint32_t count = clause.next_batch(at, to_, docs_.data(), scores_.data());
@@ -108,6 +110,7 @@ void SparseScoreWindow::keep_competitive(double score, size_t minimum_should_mat
 }
 
 uint32_t SparseScoreWindow::take_batch(uint32_t* docs, double* scores) {
+  // The places are distinct and less than kBatch, so a bit set sorts them without comparisons.
   std::array<uint64_t, kBatch / 64> words{};
   for (uint32_t i = 0; i < count_; ++i) words[places_[i] / 64] |= uint64_t{1} << (places_[i] % 64);
   list_few_bits(words.data(), kBatch / 64, from_, docs);

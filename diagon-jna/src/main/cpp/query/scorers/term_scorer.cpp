@@ -133,6 +133,8 @@ uint32_t TermScorer::list_competitive(uint32_t block, uint32_t from, uint32_t li
     }
     return count;
   }
+  // `frequent` has a bit per posting, and the block has a bit per document. deposit converts the former to the latter,
+  // so the other documents are never listed. The rank of a document's bit is the index of its frequency.
   std::array<uint64_t, kMaxBitWords> words, chosen;
   for (uint32_t w = 0; w < bit_words; ++w) words[w] = list_.bit_word(block, w);
   kernels().deposit(frequent, words.data(), bit_words, chosen.data());
@@ -158,6 +160,7 @@ TermScorer::OpenBlock TermScorer::open_block(uint32_t doc) {
   OpenBlock open{.first = 0, .last = last_doc(block), .empty = false};
   if (!list_.is_short()) open.first = list_.base_of(block) + 1;
   if (!list_.is_short() && list_.references[block].bit_words != 0) {
+    // The block is not decoded, because a lookup tests only one bit.
     open.bits = list_.data_of(block);
     open.bits_from = list_.bits_from(block);
   } else {
@@ -193,6 +196,7 @@ uint32_t TermScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t
   std::array<uint32_t, kPostingsBlock> freqs, places;
   Floats norm_inverses, hit_scores;
   uint32_t hits = 0;
+  // Hits are buffered, so that the vector kernel scores many at once.
   auto add_hits = [&] {
     score_all(freqs.data(), norm_inverses, hits, hit_scores);
     for (uint32_t i = 0; i < hits; ++i) scores[places[i]] += hit_scores[i];
