@@ -82,6 +82,8 @@ uint32_t divide(const uint64_t* HWY_RESTRICT codes, const uint64_t* HWY_RESTRICT
       out[found++] = static_cast<uint32_t>((code + by.add) >> by.before);
     }
   }
+  // The multiplication follows the selection, so it runs only on selected codes. MulEven gives 64-bit products of the
+  // even lanes only, so the odd lanes are shifted down for a second one.
   const auto reciprocal = hn::Set(d, by.reciprocal);
   for (uint32_t i = 0; i < found; i += lanes) {
     const auto numbers = hn::LoadU(d, out + i);
@@ -121,6 +123,7 @@ void count_pairs(const uint8_t* HWY_RESTRICT codes, const uint64_t* HWY_RESTRICT
       for (size_t p = 0; p < kPairs; ++p) halves[p] = hn::Zero(d);
       for (const uint32_t end = std::min(from + kHalf * lanes, bytes_end); from < end; from += lanes) {
         const auto mask = mask_of(d, words[from / 64] >> (from % 64));
+        // The lookup returns 0 for an index with the highest bit set, so unselected codes add nothing.
         const auto these = hn::IfThenElse(mask, hn::LoadU(d, codes + from), none);
 #pragma GCC unroll 8
         for (size_t p = 0; p < kPairs; ++p) halves[p] = hn::Add(halves[p], hn::TableLookupBytesOr0(tables[p], these));

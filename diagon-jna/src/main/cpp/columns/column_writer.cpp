@@ -25,6 +25,7 @@ void ColumnWriter::skip_to(uint32_t doc, uint64_t filler) {
 void ColumnWriter::add(uint32_t doc, int64_t value) {
   DIAGON_ASSERT(doc >= next_doc_ || (multi_valued_ && doc + 1 == next_doc_));
   const uint64_t stored = in_unsigned_order(kind_, value);
+  // The filler is a neighbouring value. A 0 could widen the range of the block, and so the bits of all its values.
   if (doc > next_doc_) skip_to(doc, values_ == 0 ? stored : last_);
   if (doc >= next_doc_) {
     ++docs_;

@@ -30,6 +30,7 @@ bool fit_line(std::span<const uint64_t> values, uint64_t& spread, PackedHeader& 
     least = std::min(least, difference);
     most = std::max(most, difference);
   }
+  // A slope adds work to decoding, so it must save at least one bit per value.
   if (std::bit_width(static_cast<uint64_t>(most - least)) >= std::bit_width(spread)) return false;
   spread = static_cast<uint64_t>(most - least);
   fitted.base = values[0] + static_cast<uint64_t>(int64_t{least});
@@ -99,6 +100,7 @@ void PackedLongsWriter::flush(uint32_t count) {
   const auto [least, most] = min_and_max(values);
   PackedHeader header{least, 0, 0, 0};
   uint64_t spread = most - least;
+  // A block has a shift or a slope, never both. widen relies on that.
   if (spread > UINT32_MAX) {
     uint64_t all = 0;
     for (uint64_t value : values) all |= value - least;
@@ -207,6 +209,7 @@ void PackedLongs::gather(std::span<const uint32_t> indexes, T* out) const {
   if (headers_ == nullptr) return void(std::fill_n(out, indexes.size(), static_cast<T>(constant_)));
   for (size_t i = 0; i < indexes.size();) {
     const uint32_t block = indexes[i] / kPackedBlock, first = block * kPackedBlock;
+    // For ascending indexes, one look ahead shows whether the block has enough reads to be worth decoding.
     if (i + kReadsPerDecode >= indexes.size() || indexes[i + kReadsPerDecode] - first >= kPackedBlock) {
       out[i] = static_cast<T>((*this)[indexes[i]]);
       ++i;
@@ -246,6 +249,7 @@ uint64_t PackedLongs::Cursor::read(uint64_t index) {
   reads_ = block == last_ ? reads_ + 1 : 0;
   last_ = block;
   if (reads_ < kReadsPerDecode / 2) return (*longs_)[index];
+  // The read may throw, and values_ must not count as a decoded block then.
   decoded_ = UINT64_MAX;
   longs_->read(block * kPackedBlock, kPackedBlock, values_.data());
   decoded_ = block;

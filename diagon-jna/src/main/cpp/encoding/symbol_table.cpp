@@ -29,6 +29,7 @@ void SymbolTable::decode(std::string_view codes, std::string& out) const {
         if (++at < codes.size()) *next++ = codes[at];
         continue;
       }
+      // A copy of constant size is a single store. The next symbol overwrites the excess bytes.
       std::memcpy(next, &symbols[code], 8);
       next += std::min<uint8_t>(sizes[code], 8);
     }
@@ -44,6 +45,7 @@ void SymbolEncoder::each_code(std::string_view text, F&& f) const {
   for (size_t at = 0; at < text.size();) {
     const size_t left = text.size() - at;
     uint64_t word;
+    // Near the end, an eight-byte load would read beyond the text. So those bytes come from `last`.
     if (left >= 8)
       std::memcpy(&word, text.data() + at, 8);
     else
@@ -110,6 +112,8 @@ void SymbolEncoder::choose(std::vector<Candidate> candidates) {
   uint8_t code = 0;
   for (const auto& [symbol, size, gain] : candidates) {
     uint8_t& slot = size == 1 ? byte_codes_[symbol] : size == 2 ? pair_codes_[symbol] : long_codes_[slot_of(symbol)];
+    // Of colliding symbols, only that with the highest gain is kept. This loses some symbols, but the encoder needs
+    // only one probe per table.
     if (slot != SymbolTable::kEscape) continue;
     table_.symbols[code] = symbol;
     table_.sizes[code] = static_cast<uint8_t>(size);

@@ -87,6 +87,7 @@ void TermDictionaryWriter::train() {
     compressed += suffixes.emplace_back(codes_.size());
   }
   meta_.prefix_base = base_for(prefixes);
+  // Every read of a compressed suffix has to decode it, so the symbols must save at least a quarter.
   if (compressed > plain * 3 / 4) return;
   meta_.suffix_base = base_for(suffixes);
   encoder_ = std::move(encoder);
@@ -116,6 +117,7 @@ void TermDictionaryWriter::write(size_t shared, std::string_view suffix) {
     blocks_.add(terms_.size());
     append_vint(suffix.size(), block_);
   } else {
+    // A number below its base wraps around, so it is escaped like one that is too large.
     const size_t upper = std::min(shared - meta_.prefix_base, kEscape);
     const size_t lower = std::min(suffix.size() - meta_.suffix_base, kEscape);
     block_ += static_cast<char>(upper << 4 | lower);
@@ -250,6 +252,8 @@ uint32_t TermDictionary::block_of(std::string_view term, uint32_t from) const {
   uint32_t low = from, high = block_count();
   for (uint32_t step = 1; from > 0 && step < high - low; step *= 2)
     (begins_after(low + step) ? high : low) = low + step;
+  // Only searches of the whole dictionary visit the same middles, so only they use the pivots. Racing threads store the
+  // same value, so relaxed order is enough.
   for (uint32_t node = 1; from == 0 && node < pivot_count_;) {
     const uint32_t middle = low + (high - low) / 2;
     uint64_t pivot = pivots_[node].load(std::memory_order_relaxed);
@@ -326,6 +330,7 @@ bool TermIterator::seek_ceil(std::string_view wanted) {
         continue;
       }
     }
+    // term_ was not updated for the skipped entries. The shared prefix of this entry is also a prefix of `wanted`.
     const size_t kept = std::min(first_common, entry.shared);
     term_.resize(kept);
     term_ += wanted.substr(kept, entry.shared - kept);
@@ -339,6 +344,7 @@ bool TermIterator::seek_ceil(std::string_view wanted) {
 }
 
 MergedTerms::MergedTerms(std::span<const TermDictionary* const> inputs) {
+  // The heap points into iterators_, so the vector must not reallocate.
   iterators_.reserve(inputs.size());
   for (uint32_t input = 0; input < inputs.size(); ++input) {
     if (inputs[input] == nullptr) continue;

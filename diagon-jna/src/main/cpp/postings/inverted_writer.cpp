@@ -52,6 +52,7 @@ void InvertedWriter::add_docs(std::span<const uint32_t> docs, uint32_t base) {
     const size_t count = std::min<size_t>(kPostingsBlock - pending_, docs.size());
     uint32_t* added = docs_ + pending_;
     for (size_t i = 0; i < count; ++i) added[i] = base + docs[i];
+    // The documents ascend strictly, so the first and the last one show whether they are consecutive.
     if (added[count - 1] - added[0] == count - 1) {
       seen_.set_range(added[0], added[count - 1] + 1);
     } else {
@@ -68,6 +69,7 @@ void InvertedWriter::flush_positions() {
   for (; at + kPositionBlock <= positions_.size() || (pending_ == 0 && at < positions_.size()); at += kPositionBlock) {
     const auto count = static_cast<uint32_t>(std::min<size_t>(kPositionBlock, positions_.size() - at));
     const uint32_t bits = bits_required(positions_.data() + at, count);
+    // A full block takes 16 bytes per bit of width. So the offset divides exactly, and leaves room for the width.
     const uint32_t quarter = static_cast<uint32_t>(
         format_limits::positions_bytes.check(positions_words_.size() - starts_.position_words) / 16);
     const uint32_t block = quarter << kPositionBitsBits | bits;
@@ -172,6 +174,7 @@ void InvertedWriter::write_short() {
 void InvertedWriter::write_long() {
   if (pending_ > 0) flush_block();
   flush_positions();
+  // Without impacts, a term in every document needs no headers. Its gaps are all 0, so its blocks have no data either.
   if (stats_.has_impacts() || flushed_ != seen_.size()) {
     append_vint(stats_.has_impacts() ? impacts_.end_list() : 0, list_);
     for (uint64_t bytes : {headers_.size(), starts_.words, starts_.position_blocks, starts_.position_words})

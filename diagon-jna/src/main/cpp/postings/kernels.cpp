@@ -57,6 +57,7 @@ HWY_NOINLINE void unpack_docs_of(const uint32_t* HWY_RESTRICT words, uint32_t ba
   const auto one = hn::Set(d, 1);
   auto previous = hn::Set(d, base);
   each_row<kBits>(words, [&](int row, FourOf v) HWY_ATTR {
+    // A prefix sum of four lanes in two steps. Only the addition of `previous` depends on the row before.
     v = hn::Add(v, one);
     v = hn::Add(v, hn::ShiftLeftLanes<1>(d, v));
     v = hn::Add(v, hn::ShiftLeftLanes<2>(d, v));
@@ -229,6 +230,7 @@ uint32_t select_freqs(const uint32_t* HWY_RESTRICT freqs, const uint64_t* HWY_RE
   const auto from_last = hn::IndicesFromVec(d, hn::Set(d, kLanes - 1));
   const auto in_first = hn::FirstN(d, 4), in_first_two = hn::FirstN(d, 8);
   if (hwy::PopCount(chosen[0]) + hwy::PopCount(chosen[1]) == 1) {
+    // A single document needs one sum. It needs neither prefix sums nor the compression of lanes.
     const auto place =
         static_cast<uint32_t>(chosen[0] != 0 ? std::countr_zero(chosen[0]) : 64 + std::countr_zero(chosen[1]));
     auto sums = hn::Zero(d);
@@ -242,6 +244,7 @@ uint32_t select_freqs(const uint32_t* HWY_RESTRICT freqs, const uint64_t* HWY_RE
   uint32_t found = 0;
   for (uint32_t i = 0; i < kPostingsBlock; i += kLanes) {
     const auto freq = hn::LoadU(d, freqs + i);
+    // ShiftLeftLanes shifts within groups of four lanes. The table lookups carry the sums from group to group.
     auto sum = hn::Add(freq, hn::ShiftLeftLanes<1>(d, freq));
     sum = hn::Add(sum, hn::ShiftLeftLanes<2>(d, sum));
     if constexpr (kLanes >= 8)
@@ -276,6 +279,7 @@ void decode_few_positions(const uint32_t* HWY_RESTRICT differences, const uint32
   const auto more = hn::Set(d, add);
   for (uint32_t i = 0; i < count; ++i) {
     const auto position = hn::Add(sum_of_lanes(hn::LoadU(d, differences + at[i])), more);
+    // The load from `missing` has freqs[i] zeros and then all ones. So it sets the unused lanes to kNoPosition.
     hn::StoreU(hn::Or(position, hn::LoadU(d, missing + 4 - freqs[i])), d, positions + size_t{4} * i);
   }
 }
@@ -289,6 +293,7 @@ void intersect_few_positions(uint32_t* HWY_RESTRICT positions, const uint32_t* H
     uint64_t word = 0;
     for (uint32_t i = 0; i < 64 && from + i < 4 * count; i += lanes) {
       const auto mine = hn::LoadU(d, positions + from + i), other = hn::LoadU(d, others + from + i);
+      // A document has four lanes. `other` and its three rotations compare all 16 pairs of positions.
       const auto found = hn::Or(hn::Or(hn::Eq(mine, other), hn::Eq(mine, hn::Shuffle0321(other))),
                                 hn::Or(hn::Eq(mine, hn::Shuffle1032(other)), hn::Eq(mine, hn::Shuffle2103(other))));
       const auto left = hn::IfThenElse(found, mine, none);
@@ -319,6 +324,7 @@ uint32_t intersect_positions(uint32_t* HWY_RESTRICT positions, uint32_t count, c
   uint32_t kept = 0;
   for (uint32_t i = 0; i < count; ++i) {
     const uint32_t position = positions[i];
+    // The padding with kNoPosition ends this loop, so it needs no bounds check.
     while (others[lanes - 1] < position) others += lanes;
     positions[kept] = position;
     kept += hn::AllFalse(d, hn::Eq(hn::LoadU(d, others), hn::Set(d, position))) ? 0 : 1;

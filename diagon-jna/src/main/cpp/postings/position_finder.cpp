@@ -15,6 +15,7 @@ PositionFinder::PositionFinder(const PostingsList& list) : list_(list) {
   first_ = 0;
   last_ = docs_[list_.doc_freq - 1];
   size_ = list_.doc_freq;
+  // count_below compares a whole block, so unused entries must not be less than any document.
   std::fill(docs_.begin() + size_, docs_.end(), UINT32_MAX);
 }
 
@@ -104,6 +105,8 @@ void PositionFinder::find_marked(const uint64_t* words, const uint64_t* own, uin
   marked_block_ = list_.find_block_near(marked_block_, base);
   if (marked_block_ == list_.block_count) return;
   std::array<uint64_t, kMaxMarked / 64 + 4> chosen;
+  // Converts a bit per document to a bit per posting, counted from the start of marked_block_. Every two words then
+  // select the postings of one block, so no document needs a lookup.
   uint32_t end = kernels().extract(words, own, count, count_before(marked_block_, base), chosen.data());
   for (uint32_t at = 0, block = marked_block_, found = 0; at < end; at += kPostingsBlock, ++block) {
     const uint64_t* these = &chosen[at / 64];
@@ -149,6 +152,7 @@ void PositionFinder::read_few(const uint32_t* which, uint32_t count, const uint3
     const uint32_t* differences = short_differences_.data();
     if (!list_.is_short()) {
       load_positions(begin / kPositionBlock);
+      // The positions of the last document may continue in the next block. The kernel needs them in one array.
       if (last > kPositionBlock && !next_unpacked_) {
         list_.unpack_positions(begin / kPositionBlock + 1, differences_.data() + kPositionBlock);
         next_unpacked_ = true;
