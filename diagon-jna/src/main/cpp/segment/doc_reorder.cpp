@@ -77,6 +77,8 @@ ForwardIndex forward_index(const std::vector<Segment>& inputs, const DocMap& doc
   });
   ForwardIndex forward;
   forward.term_count = static_cast<uint32_t>(ends.size());
+  // A counting sort by document. Counts are stored two places up, so begins[doc + 1] is the write position of a
+  // document. After the last write it is the start of the next document, and no second array is needed.
   forward.begins.resize(doc_map.max_doc() + size_t{2});
   for (uint32_t doc : docs) ++forward.begins[doc + 2];
   std::partial_sum(forward.begins.begin(), forward.begins.end(), forward.begins.begin());
@@ -163,6 +165,8 @@ class Bisection {
     moves_of(begin, middle, 0, left_);
     moves_of(middle, end, 1, right_);
     bool any = false;
+    // Gains are computed once per round, so each swap makes the later ones less exact. Rounds may therefore undo each
+    // other, and kRounds limits them.
     for (size_t i = 0; i < std::min(left_.size(), right_.size()); ++i) {
       if (left_[i].gain + right_[i].gain <= 0) break;
       any = true;

@@ -55,6 +55,7 @@ class FieldMerger {
   void run() {
     for (size_t i = 0; i < columns_.size(); ++i)
       ordinals_[i].resize(columns_[i] == nullptr ? 0 : columns_[i]->terms.size());
+    // The terms come first, because merging them computes the new ordinals for the column.
     if (has_postings_)
       merge_postings();
     else if (kind_ == Column::Kind::kOrdinal)
@@ -109,6 +110,7 @@ class FieldMerger {
     const InvertedReader& field = *inverted_[input];
     PostingsCursor postings(field.list(field.at(ordinal), InvertedField::Reads::kPositions));
     if (!writer.has_freqs() && doc_map_.is_ascending() && doc_map_.keeps_all(input)) {
+      // All documents of the input move by the same offset, so blocks need no lookup per document.
       for (uint32_t block = 0; block < postings.block_count(); ++block) {
         postings.to_block(block);
         writer.add_docs({postings.docs(), postings.block_size()}, doc_map_.new_doc(input, 0));
@@ -120,6 +122,7 @@ class FieldMerger {
       const uint32_t target = doc_map_.new_doc(input, doc);
       if (target == DocMap::kDeleted) continue;
       const uint32_t freq = field.has_freqs ? postings.freq() : 1;
+      // If only other inputs have positions, the writer still expects `freq` of them. They are all 0.
       if (field.has_positions)
         postings.positions(positions_);
       else if (with_positions)
@@ -187,6 +190,7 @@ class FieldMerger {
     std::array<int64_t, kRun> values;
     for (uint32_t doc = 0, count; doc < column.max_doc; doc += count) {
       const uint32_t target = doc_map_.new_doc(input, doc);
+      // Runs end at multiples of kRun in the merged segment, so that add_run gets whole zones.
       count = std::min(kRun - target % kRun, column.max_doc - doc);
       column.codes.read(doc, count, codes.data());
       for (uint32_t i = 0; i < count; ++i)

@@ -21,6 +21,8 @@ constexpr std::array<uint8_t, 256> kDigits = [] {
 // With five bits a stem and five stems a word, about one lookup in a hundred reads the dictionary in vain.
 constexpr uint64_t kStemsPerWord = 5;
 
+// The upper half of the hash selects the word, by a multiplication instead of a modulo. The lower half selects the
+// bits, so the two choices are independent.
 uint64_t filter_word(uint64_t hash, uint64_t words) { return (hash >> 32) * words >> 32; }
 uint64_t filter_bits(uint64_t hash) {
   uint64_t bits = 0;
@@ -117,6 +119,7 @@ IdReader::Ranks IdReader::ranks_of(const IdKey& key) const {
 std::optional<uint32_t> IdReader::find(const IdKey& key) const {
   const auto [begin, end] = ranks_of(key);
   if (begin == end || counters_[end - 1] < key.counter || counters_[begin] > key.counter) return std::nullopt;
+  // Equal ids are ranked from the newest to the oldest, so the first match is the newest.
   const uint64_t rank = counters_.partition_point(begin, end - 1, [&key](uint64_t each) { return each < key.counter; });
   return counters_[rank] == key.counter ? std::optional(static_cast<uint32_t>(docs_[rank])) : std::nullopt;
 }

@@ -44,6 +44,7 @@ void add_merges_by_level(std::span<const SegmentSize> segments, size_t begin, si
     while (begin < level_end) {
       const size_t most = std::min(begin + kSegmentsPerMerge, level_end);
       const MergeRange merge = longest_merge(segments, begin, most, limits);
+      // A shorter merge waits for more segments. If a limit has ended it, it cannot grow, so it is due now.
       if (merge.end - begin == kSegmentsPerMerge || (merge.end < most && merge.end - begin > 1))
         merges.push_back(merge);
       begin = merge.end;
@@ -59,6 +60,8 @@ uint64_t SegmentSize::live_bytes() const noexcept {
 
 std::vector<MergeRange> due_merges(std::span<const SegmentSize> segments, const MergeLimits& limits) {
   std::vector<MergeRange> merges;
+  // Merges take only neighbours, so an excluded segment splits the list into independent runs. A segment above half of
+  // a limit is excluded, because it cannot merge with another one of its size.
   for (size_t begin = 0, end = 0; end <= segments.size(); ++end) {
     if (end < segments.size() && !segments[end].is_merging && segments[end].live_bytes() <= limits.bytes / 2 &&
         segments[end].live_docs <= limits.docs / 2 &&
@@ -80,6 +83,8 @@ std::vector<MergeRange> due_merges(std::span<const SegmentSize> segments, const 
 
 std::vector<MergeRange> forced_merges(std::span<const SegmentSize> segments, size_t max_segments,
                                       const MergeLimits& limits) {
+  // One merge of `length` neighbours leaves exactly max_segments. The range with the fewest live bytes writes the
+  // least. The limits may then split it into several merges.
   const size_t length = segments.size() > max_segments ? segments.size() - max_segments + 1 : 0;
   MergeRange cheapest{0, segments.size(), UINT64_MAX};
   for (size_t begin = 0; length != 0 && begin + length <= segments.size(); ++begin) {

@@ -93,6 +93,7 @@ PageCache::Run CachedFile::widen_locked(PageCache::Run missing, Part section) co
   while (before < std::min(missing.first - all.first, kMaxChunksBefore) &&
          file_->chunks.contains(missing.first - 1 - before))
     ++before;
+  // Read-ahead evicts other chunks, so it is limited to an eighth of the cache.
   const uint64_t ahead = before < 2 ? 0 : std::min(3 * before, cache_->options_.max_bytes / 8 / chunk_bytes());
   missing.end = std::min(missing.end + ahead, all.end);
   missing.is_scan = before >= kScanChunks;
@@ -107,6 +108,8 @@ void CachedFile::load(Part wanted, Part section) const {
     if (found == file_->chunks.end() || found->second->state == PageCache::kLoading) {
       missing.first = number;
     } else if (found->second->state != PageCache::kKept) {
+      // After its first read, a chunk of a scan is the next to be cooled. So a scan evicts its own chunks before the
+      // working set.
       cache_->move_locked(found->second, PageCache::kHot, std::exchange(found->second->is_scanned, false));
       ++cache_->stats_.hits;
     }
@@ -115,6 +118,7 @@ void CachedFile::load(Part wanted, Part section) const {
   run = widen_locked(missing, section);
   lock.unlock();
   if (Misses::note(cache_, run)) throw WorkerThreadRequired();
+  // The load starts even if this thread may not wait. It then runs while the call moves to a worker thread.
   const PageCache::Loads loads = cache_->start({run});
   if (NoDiskWait::is_active()) throw WorkerThreadRequired();
   cache_->await(loads);

@@ -147,6 +147,8 @@ PageCache::Loads PageCache::start(std::vector<Run> runs) {
       ++stats_.misses;
     }
   }
+  // The loader may call finish() or fail() at once, and both lock the mutex. The loads are sent even if the cache is
+  // full, because other threads may already wait for their chunks.
   lock.unlock();
   for (const auto& load : started) send(load);
   if (is_full)
@@ -177,6 +179,7 @@ void PageCache::finish(uint64_t ticket, std::string_view bytes) {
   const Run run = loads_.at(ticket)->run;
   lock.unlock();
   if (bytes.size() != range_of(run).bytes) return fail(ticket, "blob [" + run.file->range.blob + "] is cut off");
+  // The write holds no lock, so other readers do not wait for the disk. A loading chunk is never evicted.
   const int error = change_file(
       run.file->path, 0, [&](int descriptor) { return write_at(descriptor, bytes, run.first * options_.chunk_bytes); });
   lock.lock();
@@ -184,6 +187,7 @@ void PageCache::finish(uint64_t ticket, std::string_view bytes) {
   bool is_stored = true;
   for (uint64_t number = run.first; number < run.end && is_stored; ++number) {
     const auto found = run.file->chunks.find(number);
+    // A repair must also rewrite a chunk in memory, because readers map that copy instead of the file.
     if (found == run.file->chunks.end() || (error == 0 && !found->second->memory_offset)) continue;
     const auto part = bytes.substr((number - run.first) * options_.chunk_bytes, options_.chunk_bytes);
     is_stored = write_to_memory_locked(*found->second, part);
@@ -244,6 +248,7 @@ void PageCache::remove_locked(Chunks::iterator chunk) {
     punch_hole(memory_file_, *chunk->memory_offset, options_.chunk_bytes);
     memory_bytes_ -= bytes_of(*chunk->file, chunk->number);
   }
+  // The move only takes the chunk out of cool_bytes_.
   move_locked(chunk, kLoading);
   stats_.bytes -= bytes_of(*chunk->file, chunk->number);
   chunk->file->chunks.erase(chunk->number);
@@ -256,10 +261,12 @@ void PageCache::trim_locked(uint64_t bytes) {
   while (stats_.bytes - cool_bytes_ > bytes - bytes / 4 && !chunks_[kHot].empty()) {
     const auto chunk = chunks_[kHot].begin();
     for (const CachedFile* reader : chunk->file->readers) reader->set_ready_locked(chunk->number, false);
+    // The clock ticks after the bits are cleared. So a pin with a later start cannot have seen them set.
     chunk->cooled = ThreadPin::tick();
     move_locked(chunk, kCool);
   }
   const uint64_t oldest_pin = stats_.bytes > bytes ? ThreadPin::oldest() : 0;
+  // The list is in the order of cooling. If the first chunk is pinned, all others are too.
   for (Chunks& cool = chunks_[kCool]; stats_.bytes > bytes && !cool.empty() && cool.front().cooled < oldest_pin;) {
     stats_.evicted_bytes += bytes_of(*cool.front().file, cool.front().number);
     remove_locked(cool.begin());

@@ -44,6 +44,7 @@ template <typename F>
       for (const char* each : next) __builtin_prefetch(each + codes.stride - 1);
     }
     const __m256i* code[4];
+    // An incomplete last group repeats its last code, so no scalar loop is needed for the rest.
     for (size_t i = 0; i < 4; ++i)
       code[i] = reinterpret_cast<const __m256i*>(codes.at(ordinals[std::min(first + i, count - 1)]));
     __m256i sums[4] = {};
@@ -51,6 +52,7 @@ template <typename F>
       const __m256i low = _mm256_loadu_si256(values + 2 * block), high = _mm256_loadu_si256(values + 2 * block + 1);
       for (size_t i = 0; i < 4; ++i) {
         const __m256i levels = _mm256_loadu_si256(code[i] + block);
+        // A 16-bit lane adds four products of at most 15 * 128, so it cannot overflow.
         const __m256i narrow = _mm256_add_epi16(_mm256_maddubs_epi16(levels & half, low),
                                                 _mm256_maddubs_epi16(_mm256_srli_epi16(levels, 4) & half, high));
         sums[i] = _mm256_add_epi32(sums[i], _mm256_madd_epi16(narrow, ones));
@@ -109,6 +111,7 @@ void CodeQuery::assign(const Codes& codes, uint32_t ordinal) {
   int8_t* __restrict out = values.data();
   for (size_t at = 0; at < bytes; at += kBlockBytes) {
     for (size_t d = 0; d < kBlockBytes; ++d) {
+      // l - 7.5 is not an integer. So the values are doubled, and the step is halved.
       out[2 * at + d] = static_cast<int8_t>(2 * (code[at + d] & 15) - 15);
       out[2 * at + kBlockBytes + d] = static_cast<int8_t>(2 * (code[at + d] >> 4) - 15);
     }
@@ -135,6 +138,7 @@ void CodeQuery::distances(const Codes& codes, std::span<const uint32_t> ordinals
     code_products(values.data(), codes, part, products.data());
     for (size_t i = 0; i < part.size(); ++i) factors[i] = codes.factors(part[i]);
     for (size_t i = 0; i < part.size(); ++i) {
+      // |q - x|^2 = |q|^2 + |x|^2 - 2 q.x for the residuals. Only the product needs the levels.
       const auto twice = static_cast<float>(2 * products[i] - center);
       out[first + i] = offset + factors[i].offset - twice * (step * factors[i].scale);
     }

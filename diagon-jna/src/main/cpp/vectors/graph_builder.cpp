@@ -159,6 +159,8 @@ class GraphBuilder {
     inserted_.set(node);
     for (uint32_t neighbor : slots(node)) {
       if (neighbor == kNoLink || try_link(neighbor, node)) continue;
+      // The neighbor has no free slot. Dropping its farthest link could remove the only link to another cluster, so the
+      // heuristic selects again. It may drop the new link too; see connect().
       std::vector<uint32_t> all(slots(neighbor).begin(), slots(neighbor).end());
       all.push_back(node);
       std::vector<Neighbor> candidates = by_distance(neighbor, all);
@@ -185,6 +187,7 @@ class GraphBuilder {
     for (uint32_t entry : starts_) reach(entry);
     for (uint32_t node = 0; node < reached.size(); ++node) {
       if (reached.get(node)) continue;
+      // A search from the entries finds only reachable nodes. So a link from any result makes this node reachable.
       const std::vector<Neighbor>& nearest = find_nearest(node, starts_);
       if (std::ranges::none_of(nearest, [&](Neighbor other) { return try_link(other.ordinal(), node); })) {
         // The node takes the place of a link, and leads on to its target.
@@ -224,6 +227,7 @@ std::vector<uint32_t> build_graph(const Codes& codes, uint32_t count, const Vect
   }
   GraphBuilder builder(codes, count, type, check);
   if (largest != nullptr) builder.keep(*largest);
+  // The entries precede the other insertions, because those searches start at them.
   builder.insert_entries();
   for (const InputGraph& input : inputs) builder.insert_all(input);
   return builder.finish();

@@ -57,6 +57,7 @@ std::span<const uint32_t> GraphSearch::visit(const CodeQuery& query, std::span<c
 
 void GraphSearch::add(Neighbor node, uint32_t width, const Accepts& accepts) {
   prefetch(reinterpret_cast<const char*>(graph_.slots(node.ordinal()).data()), graph_.degree * sizeof(uint32_t));
+  // A rejected node is still a candidate, because the path to accepted nodes may lead through it.
   candidates_.push_back(node);
   std::ranges::push_heap(candidates_, std::greater{});
   if (!accepts || accepts(node.ordinal())) keep_nearest(found_, width, node);
@@ -64,6 +65,7 @@ void GraphSearch::add(Neighbor node, uint32_t width, const Accepts& accepts) {
 
 bool GraphSearch::run(const CodeQuery& query, std::span<const uint32_t> starts, uint32_t width, const Accepts& accepts,
                       uint64_t max_visits) {
+  // Clearing only the visited bits keeps the cost of this reset independent of the size of the graph.
   for (; visits_ > 0; --visits_) visited_.clear(trail_[visits_ - 1]);
   candidates_.clear();
   found_.clear();
@@ -71,6 +73,7 @@ bool GraphSearch::run(const CodeQuery& query, std::span<const uint32_t> starts, 
   const auto unique = visit(query, starts);
   for (size_t i = 0; i < unique.size(); ++i) {
     nearest.emplace_back(distances_[i], unique[i]);
+    // Only the nearest starts become candidates. The search must still be able to reach the others by links.
     visited_.clear(unique[i]);
   }
   const auto last = nearest.begin() + static_cast<ptrdiff_t>(std::min({kNearestStarts, nearest.size(), size_t{width}}));
@@ -79,6 +82,7 @@ bool GraphSearch::run(const CodeQuery& query, std::span<const uint32_t> starts, 
     visited_.set(start->ordinal());
     add(*start, width, accepts);
   }
+  // The stop condition of HNSW: the results are full, and the nearest candidate is farther than all of them.
   auto has_candidate = [&] {
     return !candidates_.empty() && (found_.size() < width || candidates_.front() <= found_.front());
   };

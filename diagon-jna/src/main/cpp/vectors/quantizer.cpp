@@ -105,6 +105,7 @@ void normalize(const VectorType& type, const char* stored, std::vector<float>& o
 
 void make_code(const VectorType& type, std::span<float> vector, std::span<const float> center, char* code) noexcept {
   const float squares = to_residual(vector.data(), center, vector.data());
+  // The standard deviation of the values is sqrt(squares / size), and a step is kStep times that.
   const float per_step =
       std::isnormal(squares) ? std::sqrt(static_cast<float>(vector.size())) / std::sqrt(squares) / kStep : 0;
   float product = 0;  // of the values and their levels
@@ -119,6 +120,8 @@ void make_code(const VectorType& type, std::span<float> vector, std::span<const 
       *code++ = static_cast<char>(low | high << 4);
     }
   }
+  // With the scale squares / product, the product of the code and its own residual is exact. The plain step would
+  // ignore the errors of rounding and clamping.
   const Codes::Factors factors{
       type.space == v1::INNERPRODUCT ? -2 * dot_product(vector.data(), center.data(), center.size()) : squares,
       product > 0 ? squares / product : squares};
@@ -142,6 +145,7 @@ DIAGON_ALSO_AVX2 CodeQuery make_query(const VectorType& type, std::span<const fl
   query.values.resize(vector.size());
   int32_t sum = 0;
   std::ranges::transform(residual, query.values.begin(), [per_step, &sum](float value) {
+    // The cast truncates towards zero. The offset makes its operand positive, so this rounds to the nearest step.
     const int32_t steps = static_cast<int32_t>(value * per_step + 128.5f) - 128;
     sum += steps;
     return static_cast<int8_t>(steps);
