@@ -43,6 +43,8 @@ class CardinalityAggregator final : public Aggregator {
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
     if (has_range_sets()) return collect_range_sets(docs, owners);
+    // With one owner, a bit per ordinal defers hashing, so each distinct term is hashed once per segment. Several
+    // owners would each need such a bit set, so they add hashes directly.
     const bool terms = owners == nullptr && source_.is_string() && column_ != nullptr;
     if (terms && !prepare_seen(docs.size())) return;
     each_value(
@@ -101,6 +103,7 @@ class CardinalityAggregator final : public Aggregator {
   // Prepares seen_ for more documents. Returns false if they can add nothing, because all terms were seen.
   bool prepare_seen(size_t docs) {
     seen_.resize((column_->terms.size() + size_t{63}) / 64);
+    // Counting reads all of seen_. So it runs only after as many documents as there are terms.
     if (source_.missing_term() || (unchecked_docs_ += docs) < column_->terms.size()) return true;
     if (has_seen_all_ || (has_seen_all_ = count_bits(seen_.data(), seen_.size()) == column_->terms.size()))
       return false;

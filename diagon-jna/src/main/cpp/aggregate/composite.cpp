@@ -107,6 +107,7 @@ class CompositeAggregator final : public Aggregator {
   const uint64_t* greatest() const noexcept { return greatest_.empty() ? nullptr : greatest_.data(); }
 
   bool competes(const uint64_t* key) const noexcept {
+    // greatest_ only decreases. So a dropped key never returns, and the counts of the kept keys are complete.
     if (!greatest_.empty() && compare_keys(key, greatest_.data(), keys_.words()) > 0) return false;
     if (after_.key.empty()) return true;
     int compared = compare_keys(key, after_.key.data(), keys_.words());

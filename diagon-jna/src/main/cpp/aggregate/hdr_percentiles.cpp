@@ -24,6 +24,8 @@ class HdrPercentilesAggregator final : public Aggregator {
         cells_(context) {
     // A power of two has at least 2 * 10^digits cells up to the next one but one.
     auto values = static_cast<uint64_t>(2 * std::pow(10, std::min(5U, aggregation.hdr_digits())));
+    // A cell keeps the exponent and the leading bits of the 53-bit significand. So the relative error has the same
+    // bound at every magnitude, and the range of the values need not be known.
     cell_bits_ = ~uint64_t{0} << (53 - std::bit_width(values - 1));
   }
 

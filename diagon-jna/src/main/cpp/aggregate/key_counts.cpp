@@ -40,6 +40,7 @@ BucketKeys::BucketKeys(const ValuesSource& source, const QueryContext& context, 
   uint32_t place = ordinals_->terms().lower_bound(missing_term_);
   bool known = place < ordinals_->size() && ordinals_->terms().term(place) == missing_term_;
   missing_ = known ? place : ordinals_->size();
+  // Ordinal i has rank 2i + 1. An even rank sorts the missing term between its neighbours without renumbering them.
   missing_rank_ = 2 * int64_t{place};
 }
 
@@ -73,6 +74,8 @@ void BucketKeys::find_range(const ValuesSource& source, const QueryContext& cont
   }
   if (missing_) take(*missing_, *missing_);
   uint64_t spread = static_cast<uint64_t>(max) - static_cast<uint64_t>(min);
+  // An array needs no hashing, but all its slots are cleared and scanned. So a large one may have at most one slot per
+  // document.
   if (!any || spread >= std::max(kAlwaysDenseKeys, docs)) return;
   first_ = min;
   size_ = spread + 1;
@@ -181,6 +184,8 @@ KeyCounts::Top KeyCounts::top(size_t wanted, uint32_t min_count) const {
   for (size_t from = 0; from < counts_.size(); from += kBlock) {
     const uint32_t* block = counts_.data() + from;
     size_t size = std::min(kBlock, counts_.size() - from);
+    // This first pass does not touch the heap. Its maximum lets the second pass skip blocks without a competitive
+    // count.
     uint32_t best = 0;
     uint64_t sum = 0;
     for (size_t i = 0; i < size; ++i) {
@@ -191,6 +196,7 @@ KeyCounts::Top KeyCounts::top(size_t wanted, uint32_t min_count) const {
     top.documents += sum;
     if (best <= worst || wanted == 0) continue;
     for (size_t i = 0; i < size; ++i) {
+      // Keys ascend, so a key with an equal count loses the tie.
       if (block[i] <= worst) continue;
       if (heap.size() == wanted) {
         std::pop_heap(heap.begin(), heap.end(), std::greater<>());

@@ -26,6 +26,7 @@ struct Moments {
     double step = delta / n;
     double squared = delta * step * (n - 1);
     mean += step;
+    // The order matters: each moment needs the previous values of the lower ones.
     fourth += squared * (step * step) * (n * n - 3 * n + 3) + 6 * step * step * second - 4 * step * third;
     third += squared * step * (n - 2) - 3 * step * second;
     second += squared;
@@ -132,6 +133,8 @@ class MatrixStatsAggregator final : public Aggregator {
     auto n = static_cast<double>(++stats.count);
     for (size_t field = 0; field < sources_.size(); ++field) {
       stats.fields[field].add(values_[field][i], n);
+      // This is n times the difference from the new mean. The sum of products minus the product of sums would be
+      // simpler, but it loses precision if the means are large.
       differences_[field] = values_[field][i] * n - stats.fields[field].sum;
     }
     if (stats.count == 1) return;

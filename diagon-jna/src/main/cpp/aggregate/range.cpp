@@ -65,6 +65,8 @@ class RangeAggregator final : public Aggregator {
     max_doc_ = context_.snapshot.segment(segment).max_doc();
     buckets_.begin_segment(segment);
     code_ranges_.clear();
+    // Bounds are converted to codes once per segment, so values need no conversion to double. A range ends at up to
+    // max_code + 1, which must not overflow.
     if (column_ == nullptr || column_->multi_valued() || source_.missing() || origin_ ||
         column_->max_code == UINT64_MAX)
       return;
@@ -146,6 +148,7 @@ class RangeAggregator final : public Aggregator {
     auto base = static_cast<uint64_t>(column_->base);
     uint64_t low = 0, high = static_cast<uint64_t>(column_->max) - base;
     if (source_.to_double(column_->max) < bound) return high + 1;
+    // Several large longs round to the same double. A search with to_double agrees with the comparison in collect().
     while (low < high) {
       uint64_t middle = low + (high - low) / 2;
       if (source_.to_double(static_cast<int64_t>(base + middle)) < bound)

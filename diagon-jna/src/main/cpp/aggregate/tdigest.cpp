@@ -74,6 +74,7 @@ void TDigest::add_ascending(std::span<const double> values) {
     for (double value : values) centroids_.push_back({value, 1});
     return;
   }
+  // The values ascend, so they are cut into centroids directly. compress then sorts centroids instead of all values.
   for (size_t from = 0; from < values.size();) {
     double limit = total * next_limit(static_cast<double>(from) / total, kFiner * compression_);
     size_t end = std::clamp(static_cast<size_t>(limit), from + 1, values.size());
@@ -95,6 +96,7 @@ void TDigest::compress(double compression) {
   for (size_t i = 1; i < centroids_.size(); ++i) {
     Centroid& last = centroids_[kept];
     const Centroid& next = centroids_[i];
+    // The scale function is steep near 0 and 1. So the outer centroids stay small, and extreme quantiles stay accurate.
     if (before + last.weight + next.weight <= limit) {
       last.weight += next.weight;
       last.mean = std::lerp(last.mean, next.mean, next.weight / last.weight);
@@ -129,6 +131,7 @@ double TDigest::quantile(double q) {
     return std::lerp(min_, first.mean, (rank - 1) / (first.weight / 2 - 1));
   if (last.weight > 1 && total_ - rank <= last.weight / 2)
     return std::lerp(max_, last.mean, (total_ - rank - 1) / std::max(last.weight / 2 - 1, 0.5));
+  // The mean of a centroid stands for the middle of its ranks. Ranks between two middles are interpolated.
   double middle = first.weight / 2;
   for (size_t i = 0; i + 1 < centroids_.size(); ++i) {
     const Centroid& left = centroids_[i];
@@ -174,6 +177,7 @@ double TDigest::rank(double value) {
 
 double TDigest::median_absolute_deviation() {
   double median = quantile(0.5);
+  // The digest no longer has the values. So all values of a centroid count with the deviation of its mean.
   TDigest deviations(compression_);
   for (const Centroid& centroid : centroids_) {
     double deviation = std::abs(centroid.mean - median);

@@ -99,6 +99,7 @@ class TermsAggregator final : public Aggregator {
     return counts_only() && key_counts().count_window(column_, window);
   }
   bool can_precompute_segment() const override {
+    // Only strings have a dictionary. Its document frequencies are the counts of a whole segment.
     return counts_only() && !deferred_ && (column_ == nullptr || source_.is_string());
   }
   void precompute_segment() override { key_counts().count_segment(column_, max_doc_); }
@@ -158,6 +159,7 @@ class TermsAggregator final : public Aggregator {
   // breadth_first mode. That pass reads the keys again, so it pays only if most buckets are dropped.
   bool pays_to_defer() const {
     constexpr uint64_t kKeysPerBucket = 16;
+    // An order by a sub-aggregation needs its results for all buckets, so it cannot be deferred.
     auto is_known = [](const auto& order) { return order.path() == "_count" || order.path() == "_key"; };
     return !sub_aggregators_.empty() && !sub_aggregators_.has_doc_counts() && !wants_empty_buckets() &&
            !spec_.has_significance() && std::ranges::all_of(spec_.order(), is_known) &&

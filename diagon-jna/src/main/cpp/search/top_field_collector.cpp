@@ -37,6 +37,7 @@ TopFieldCollector::Hits& TopFieldCollector::open(uint32_t owner) {
   if (owner >= owners_.size()) owners_.resize(owner + size_t{1});
   Hits& hits = owners_[owner];
   hits.in_segment = true;
+  // Keys are comparable only within a segment. So the worst hit so far is converted from its value.
   hits.max_first_key =
       hits.earlier.size() < size_ ? INT64_MAX : segment_keys_[0]->key_of(hits.earlier.back().key.values(0));
   opened_.push_back(owner);
@@ -70,6 +71,7 @@ bool TopFieldCollector::may_compete(uint32_t first, uint32_t last) const {
   if (!after_keys_.empty() && (keys.greatest < after_keys_[0] || (keys.greatest == after_keys_[0] && is_only_key)))
     return false;
   const Hits& hits = owners_[0];
+  // Segments and batches may come in any order. So a range loses a tie only if it is known to follow the worst hit.
   if (hits.earlier.size() >= size_ && loses_to(hits.max_first_key, base_ + first > hits.earlier.back().doc))
     return false;
   const int64_t* worst = last_keys();

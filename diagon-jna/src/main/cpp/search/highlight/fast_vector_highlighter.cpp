@@ -59,6 +59,7 @@ void add_phrases(std::string_view text, uint32_t offset, const HighlightSource& 
     Phrase phrase{{}, numbered == source.terms.numbers.end() ? 0 : numbered->second};
     uint32_t last = positions[i];
     bool matches = place->anywhere || !place->expansions.empty();
+    // Of the phrases that begin at this token, the longest decides the end and the tag.
     for (const PositionSpan& span : place->spans) {
       if (span.first != positions[i]) continue;
       if (span.last >= last) phrase.number = span.number;
@@ -126,6 +127,8 @@ std::vector<Fragment> fragments_of(const std::vector<Phrase>& phrases, const Hig
     Fragment fragment;
     for (; i < phrases.size() && phrases[i].end() <= limit; ++i) {
       end = phrases[i].end();
+      // A contiguous match is kept even if it exceeds the fragment size. A phrase with gaps is dropped then, as in
+      // Lucene's BaseFragListBuilder.
       if (phrases[i].parts.size() == 1 || end - start <= size) fragment.phrases.push_back(phrases[i]);
     }
     if (fragment.phrases.empty()) continue;

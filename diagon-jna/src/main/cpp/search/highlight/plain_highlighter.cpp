@@ -91,6 +91,7 @@ class FragmentBuilder {
   bool starts_fragment(const Token& token, const TermMatches* places) {
     if (options_.number_of_fragments == 0) return false;
     const uint64_t end = lengths_.at(token.end);
+    // The limit counts from the start of the text. So a fragment that is too long shortens the next one.
     const bool is_full = end >= uint64_t{options_.fragment_size} * fragments_.size();
     if (options_.simple_fragments) return is_full;
     // As in Lucene, the count starts at the second token, so the token after a phrase belongs to its fragment too.
@@ -105,6 +106,7 @@ class FragmentBuilder {
         }
       }
     }
+    // A short rest of the text stays in this fragment, as in Lucene's SimpleSpanFragmenter.
     return is_full && lengths_.total() - end >= options_.fragment_size / 2;
   }
 

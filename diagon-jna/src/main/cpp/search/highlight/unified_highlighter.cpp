@@ -156,6 +156,7 @@ std::string format(const Passage& passage, const Value& value, const HighlightOp
   uint32_t written = passage.range.start;
   for (size_t i = 0; i < passage.matches.size(); ++i) {
     uint32_t start = passage.matches[i].start, end = passage.matches[i].end;
+    // Overlapping matches, such as n-grams, share one pair of tags.
     while (i + 1 < passage.matches.size() && passage.matches[i + 1].start < end) end = passage.matches[++i].end;
     end = std::min(end, passage.range.end);
     if (start < written || end < start) continue;
@@ -199,6 +200,7 @@ std::vector<std::string> highlight_unified(const std::vector<std::string>& texts
   std::vector<std::map<std::string, uint32_t>> counts(sources.size());
   std::vector<size_t> waiting;  // the field itself is the last one
   for (size_t source = 1; source <= sources.size(); ++source) waiting.push_back(source % sources.size());
+  // All values are matched before any passage is scored, because a term's weight depends on its count in all of them.
   for (Value& value : values) {
     std::vector<std::vector<TokenMatch>> by_source;
     for (size_t source = 0; source < sources.size(); ++source)

@@ -46,6 +46,8 @@ class FuzzyBeginning {
     char32_t c = 0, last_c;
     for (size_t rows = 0;; ++rows) {
       if (is_match(rows, last)) return {.matches = true, .boost = common(key.substr(0, at))};
+      // Later rows build on the last row, or on the row before it by a transposition that costs one edit. If neither
+      // can stay within the limit, no key with this prefix matches.
       if (*std::min_element(last.begin(), last.end()) > limit_ &&
           *std::min_element(before_last.begin(), before_last.end()) >= limit_)
         return {.matches = false, .next = after(key.substr(0, at))};
@@ -139,6 +141,7 @@ CompletionMatcher completion_matcher(const QueryContext& context, const FieldDef
       const KeyMatch match = matcher(key);
       best.matches |= match.matches;
       best.boost = std::max(best.boost, match.boost);
+      // A key may be skipped only if all matchers skip it.
       best.next = std::min(best.next, match.next);
     }
     return best;

@@ -73,6 +73,8 @@ class PhraseSearch {
       add(std::exp(score));
       return;
     }
+    // Scores are logarithms, and a term's score does not depend on later terms. So phrases with a common prefix share
+    // its sum.
     path_[at] = &text_[at].original;
     extend(at + 1, errors, score + model_.score(path_, at));
     if (errors == 0) return;

@@ -35,6 +35,7 @@ class BestTerms {
 
   // Returns the best terms within `edits` edits.
   std::vector<SimilarTerm> find(uint32_t edits) {
+    // As in DirectSpellChecker, a search with two edits keeps the first character, even if prefix_length is 0.
     std::string prefix(first_code_points(term_, std::max(options_.prefix_length(), edits - 1)));
     FuzzyTermsEnum fuzzy_terms(term_, edits, true);
     for (size_t i = 0; i < snapshot_.segment_count(); ++i) {
@@ -125,6 +126,7 @@ std::vector<SimilarTerm> similar_terms(const QueryContext& context, const FieldD
   if (inspected == 0) return {};
   BestTerms best(context, field, term, options, lowest, inspected);
   std::vector<SimilarTerm> terms = best.find(1);
+  // A search with two edits visits more of the dictionary. So it runs only if one edit finds too few terms.
   if (options.max_edits() > 1 && terms.size() < inspected) {
     const size_t nearer = terms.size();
     for (SimilarTerm& found : best.find(2)) {

@@ -77,6 +77,8 @@ float jaro_winkler(const std::u32string& a, const std::u32string& b) {
   float jaro = (count / static_cast<float>(a.size()) + count / static_cast<float>(b.size()) +
                 (count - static_cast<float>(moved / 2)) / count) /
                3;
+  // As in Lucene's JaroWinklerDistance, the prefix is not limited to four characters. The factor is at most 1 / length,
+  // so the result stays at most 1.
   if (jaro < 0.7f) return jaro;
   return jaro + std::min(0.1f, 1.0f / static_cast<float>(longer.size())) * static_cast<float>(prefix) * (1 - jaro);
 }
