@@ -59,10 +59,14 @@ public final class SearchContexts {
 
     /** Returns URL-safe Base64 without padding. Uses a new salt if the context has none. */
     public String encode(SearchContext context, Kind kind) {
-        byte[] salt = (context.getSalt().isEmpty() ? newSalt() : context.getSalt()).toByteArray();
+        byte[] plain = context.toByteArray();
         try {
+            // A point in time is encoded again when it is listed, and may have lost readers. Two texts under one key
+            // would allow forged ids. So its salt depends on its text, as in the SIV mode of RFC 5297.
+            byte[] salt = context.getSalt().isEmpty()
+                    ? newSalt().toByteArray()
+                    : Arrays.copyOf(derive("salt", plain), SALT_BYTES);
             Cipher cipher = cipher(Cipher.ENCRYPT_MODE, salt, kind);
-            byte[] plain = context.toByteArray();
             byte[] id = Arrays.copyOf(salt, SALT_BYTES + cipher.getOutputSize(plain.length));
             cipher.doFinal(plain, 0, plain.length, id, SALT_BYTES);
             return Base64.getUrlEncoder().withoutPadding().encodeToString(id);
@@ -97,12 +101,16 @@ public final class SearchContexts {
     }
 
     private Cipher cipher(int mode, byte[] salt, Kind kind) throws GeneralSecurityException {
+        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        cipher.init(mode, new SecretKeySpec(derive(kind.name(), salt), "AES"), new GCMParameterSpec(TAG_BITS, NONCE));
+        return cipher;
+    }
+
+    private byte[] derive(String purpose, byte[] input) throws GeneralSecurityException {
         byte[] secret = clusterSecret.get().toByteArray();
         Mac derivation = Mac.getInstance("HmacSHA256");
         derivation.init(new SecretKeySpec(secret.length == 0 ? ownSecret : secret, "HmacSHA256"));
-        derivation.update(kind.name().getBytes(StandardCharsets.US_ASCII));
-        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, new SecretKeySpec(derivation.doFinal(salt), "AES"), new GCMParameterSpec(TAG_BITS, NONCE));
-        return cipher;
+        derivation.update(purpose.getBytes(StandardCharsets.US_ASCII));
+        return derivation.doFinal(input);
     }
 }

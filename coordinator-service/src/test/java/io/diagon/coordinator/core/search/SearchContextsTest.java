@@ -65,6 +65,16 @@ class SearchContextsTest {
     }
 
     @Test
+    void twoIdsOfOnePointInTimeShareNoKeyStream() {
+        SearchContexts contexts = of("secret");
+        SearchContext opened = CONTEXT.toBuilder().setSalt(contexts.newSalt()).build();
+        String id = contexts.encode(opened, Kind.POINT_IN_TIME);
+        assertThat(contexts.encode(opened, Kind.POINT_IN_TIME)).isEqualTo(id);
+        assertThat(contexts.encode(opened.toBuilder().clearFilters().build(), Kind.POINT_IN_TIME))
+                .doesNotStartWith(id.substring(0, 24));
+    }
+
+    @Test
     void coordinatorDecodesItsOwnIdsWithoutAClusterSecret() {
         SearchContexts contexts = of("");
         String id = contexts.encode(CONTEXT, Kind.SCROLL);
