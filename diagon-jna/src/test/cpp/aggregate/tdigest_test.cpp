@@ -27,6 +27,16 @@ TEST(TDigestTest, ErrorsAtTheTailsAverageOut) {
   EXPECT_NEAR(high, 0.99, 0.00025);
 }
 
+TEST(TDigestTest, TheRankBeforeTheLastHasANumber) {
+  for (int compression : {1, 10, 20, 50, 100}) {
+    for (int count = 4; count <= 4096; count *= 2) {
+      TDigest digest(compression);
+      for (int value = 0; value < count; ++value) digest.add(value);
+      EXPECT_LE(digest.quantile((count - 1.0) / count), count) << compression << " " << count;
+    }
+  }
+}
+
 TEST(TDigestTest, SortedAndUnsortedValuesAgree) {
   TDigest drawn(100), ordered(100);
   std::vector<double> values;

@@ -38,6 +38,17 @@ void add_document(const std::string& source, std::shared_ptr<const Schema>& sche
   }
 }
 
+// Releases what one stored query has reserved. Otherwise thousands of small queries would add up to the limit.
+class ReservationScope {
+ public:
+  explicit ReservationScope(MemoryBudget& memory) : memory_(memory), before_(memory.used()) {}
+  ~ReservationScope() { memory_.release(memory_.used() - std::min(before_, memory_.used())); }
+
+ private:
+  MemoryBudget& memory_;
+  uint64_t before_;
+};
+
 }  // namespace
 
 PercolatedDocuments::PercolatedDocuments(const QueryContext& outer,
@@ -110,6 +121,7 @@ float PercolatedDocuments::score(Queries& queries, uint32_t candidate) {
   const std::string bytes = queries.queries->term(ordinal);
   v1::Query query;
   query.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()));
+  const ReservationScope scope(*context_->memory);
   auto weight = compile(query, *context_, true);  // scorers refer to it
   auto scorer = weight->scorer(0);
   if (scorer == nullptr) return -1;
@@ -124,6 +136,7 @@ float PercolatedDocuments::score(Queries& queries, uint32_t candidate) {
 
 std::vector<uint32_t> PercolatedDocuments::matches(const v1::Query& query) const {
   std::vector<uint32_t> docs;
+  const ReservationScope scope(*context_->memory);
   auto weight = compile(query, *context_, false);
   auto scorer = weight->scorer(0);
   if (scorer == nullptr) return docs;

@@ -175,6 +175,15 @@ TEST(FastVectorHighlighterTest, CentersMatchesAndMovesTheEndsToBoundaries) {
   EXPECT_THROW(highlight_fvh(values, sources, options), Error);
 }
 
+TEST(FastVectorHighlighterTest, APhraseThatIsLongerThanAFragmentGivesNone) {
+  HighlightOptions options;
+  options.fragment_size = 18;
+  options.boundary_scanner = BoundaryScanner::kCharacters;
+  options.phrase_limit = 256;
+  std::vector<HighlightSource> sources{{registry().analyzer("standard"), {{}, {{{{"quick"}, {"fox"}}, {0, 1}, 5}}}}};
+  EXPECT_EQ(highlight_fvh({"quick and remarkably brown fox", "dog"}, sources, options), Texts{});
+}
+
 TEST(FastVectorHighlighterTest, AWordThatTwoFieldsMatchScoresTwice) {
   HighlightOptions options;
   options.number_of_fragments = 1;

@@ -64,6 +64,25 @@ class PercolatorTest extends SharedClusterTest {
                 .startsWith("{\"count\":" + ids.split(" ").length);
     }
 
+    @Test
+    void theMemoryOfStoredQueriesDoesNotAddUp() throws Exception {
+        send("PUT", "/sums", "{\"mappings\": " + MAPPING + "}");
+        String sum = "{\"field\": \"price\"}";
+        for (int i = 0; i < 6; i++) {
+            sum = "{\"op\": \"+\", \"left\": %1$s, \"right\": %1$s}".formatted(sum);
+        }
+        StringBuilder queries = new StringBuilder();
+        for (int i = 0; i < 1000; i++) {
+            queries.append("""
+                    {"index": {}}
+                    {"query": {"expr": {"op": ">", "left": %s, "right": {"const": %d}}}}
+                    """.formatted(sum, i));
+        }
+        send("POST", "/sums/_bulk?refresh", queries.toString());
+        assertThat(send("GET", "/sums/_count", """
+                {"query": {"percolate": {"field": "query", "document": {"price": 2}}}}""")).startsWith("{\"count\":128,");
+    }
+
     private static String ids(String query) throws Exception {
         String answer =
                 send("GET", "/p/_search?filter_path=hits.hits._id", "{\"sort\": \"_id\", \"query\": " + query + "}");

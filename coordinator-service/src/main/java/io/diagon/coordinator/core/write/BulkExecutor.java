@@ -49,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * to it, until the request's timeout. Operations that were certainly not executed are always retried. Operations that
  * may have been executed are retried only if a repetition changes nothing ({@link RoutedItem#isIdempotent}); the others
  * fail, and the user decides.
+ *
+ * <p>This is one file, because each step can send operations back to an earlier one.
  */
 public final class BulkExecutor {
     /**

@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The shards on the disk of this node, in {@code indices/<index uuid>/<shard>/}. The directory has a record of the copy
  * ({@code shard}), the files of the engine, and the log. Thread-safe for different shards.
+ *
+ * <p>This is one file, so that only one class knows the layout of these directories.
  */
 public final class ShardStore {
     private static final Logger LOG = LoggerFactory.getLogger(ShardStore.class);

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Positions count the bytes appended since the log was opened, over all generations. A sync covers everything
  * appended before it began, so writers that wait for a running sync share the next one. After a failed write or sync
  * the content of the disk is unknown: the log rejects everything until it is reopened.
+ *
+ * <p>This is one file, because appends, syncs and new generations share their locks.
  */
 public final class Translog implements Closeable {
     /** Called after each sync of a log. */

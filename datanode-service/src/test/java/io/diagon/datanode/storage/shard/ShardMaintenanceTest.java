@@ -33,6 +33,8 @@ class ShardMaintenanceTest {
         assertThatThrownBy(() -> maintenance.awaitMerges(-1)).hasMessage("merges are behind, waiting segments [103]");
         maintenance.awaitMerges(TimeUnit.HOURS.toMillis(1));
         assertThat(shard.recentStats().getWaitingSegments()).isEqualTo(100);
+        assertThat(shard.counters().throttle.nanos()).isPositive();
+        assertThat(shard.counters().throttle.current()).isZero();
         shard.close(false);
     }
 

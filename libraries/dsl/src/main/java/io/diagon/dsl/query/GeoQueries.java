@@ -45,7 +45,7 @@ final class GeoQueries {
                     "{'place': '1,5', 'distance': 400000}",
                     Query.Builder::getGeoBuilder,
                     SHARED.deferred("distance", MemberType.json("distance", "'900km'"))
-                            .deferred("unit", MemberType.json("unit", "'ft'"))
+                            .deferred("unit", MemberType.choice("unit", GeoPoints::unit, "ft"))
                             .withoutEffect(
                                     "distance_type", MemberType.text("choice", "arc", "plane"), "Distances are arcs.")
                             .needs("distance", PARSING, "geo_distance requires 'distance' to be specified")

@@ -52,7 +52,7 @@ final class JoinQueries {
             .optional("min_children", CHILDREN, HasChildQuery.Builder::setMinChildren)
             .optional("max_children", CHILDREN, HasChildQuery.Builder::setMaxChildren)
             .optional("ignore_unmapped", BOOLEAN, HasChildQuery.Builder::setIgnoreUnmapped)
-            .needs("type", ILLEGAL_ARGUMENT, MISSING)
+            .check(child -> !child.getType().isEmpty(), ILLEGAL_ARGUMENT, "[has_child] requires 'type' field")
             .needs("query", ILLEGAL_ARGUMENT, MISSING)
             .check(
                     child -> !child.hasMaxChildren() || child.getMinChildren() <= child.getMaxChildren(),
@@ -64,7 +64,10 @@ final class JoinQueries {
             .optional("query", CompoundQueries.QUERY, HasParentQuery.Builder::setQuery)
             .optional("score", BOOLEAN, HasParentQuery.Builder::setScore)
             .optional("ignore_unmapped", BOOLEAN, HasParentQuery.Builder::setIgnoreUnmapped)
-            .needs("parent_type", ILLEGAL_ARGUMENT, MISSING)
+            .check(
+                    parent -> !parent.getParentType().isEmpty(),
+                    ILLEGAL_ARGUMENT,
+                    "[has_parent] requires 'parent_type' field")
             .needs("query", ILLEGAL_ARGUMENT, MISSING);
 
     private static final Members<ParentIdQuery.Builder> PARENT_ID = new Members<ParentIdQuery.Builder>()
