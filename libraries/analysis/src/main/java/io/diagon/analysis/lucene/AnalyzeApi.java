@@ -8,10 +8,8 @@ import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.util.List;
+import java.util.Map;
 import org.apache.lucene.analysis.Analyzer;
 import org.apache.lucene.analysis.TokenStream;
 import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
@@ -24,6 +22,8 @@ import org.opensearch.core.xcontent.ToXContent;
 import org.opensearch.core.xcontent.XContentBuilder;
 import org.opensearch.index.IndexSettings;
 import org.opensearch.index.analysis.AnalysisRegistry;
+import org.opensearch.index.analysis.AnalyzerProvider;
+import org.opensearch.index.analysis.AnalyzerScope;
 import org.opensearch.index.analysis.NameOrDefinition;
 
 /** Answers one {@code _analyze} request with OpenSearch's own code. */
@@ -33,30 +33,11 @@ final class AnalyzeApi {
     /** Of a token in a response, without its text. */
     private static final int TOKEN_BYTES = 32;
 
-    /** The public method needs a running index of OpenSearch. This one takes an analyzer. */
-    private static final MethodHandle ANALYZE = findAnalyze();
-
     private final AnalyzeRequest request;
     private long responseBytes;
 
     AnalyzeApi(AnalyzeRequest request) {
         this.request = request;
-    }
-
-    private static MethodHandle findAnalyze() {
-        try {
-            return MethodHandles.privateLookupIn(TransportAnalyzeAction.class, MethodHandles.lookup())
-                    .findStatic(
-                            TransportAnalyzeAction.class,
-                            "analyze",
-                            MethodType.methodType(
-                                    AnalyzeAction.Response.class,
-                                    AnalyzeAction.Request.class,
-                                    Analyzer.class,
-                                    int.class));
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("OpenSearch has no method to analyze", e);
-        }
     }
 
     boolean hasOwnChain() {
@@ -132,18 +113,30 @@ final class AnalyzeApi {
         responseBytes = 0;
     }
 
-    private AnalyzeAction.Response run(Analyzer analyzer) {
+    /** OpenSearch takes an analyzer from a running index or from a registry. So this one gets a registry of its own. */
+    private AnalyzeAction.Response run(Analyzer analyzer) throws IOException {
         AnalyzeAction.Request theirs = new AnalyzeAction.Request()
+                .analyzer(Given.NAME)
                 .text(request.getTextsList())
                 .explain(request.getExplain())
                 .attributes(request.getAttributesList().toArray(String[]::new));
-        try {
-            return (AnalyzeAction.Response) ANALYZE.invokeExact(theirs, analyzer, maxTokens());
-        } catch (RuntimeException | Error failure) {
-            throw failure;
-        } catch (Throwable checked) {
-            throw new IllegalArgumentException(checked);
-        }
+        // The registry stays open, because it would close the analyzer.
+        AnalysisRegistry registry = new AnalysisRegistry(
+                null,
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                Map.of(Given.NAME, (_, _, name, _) -> new Given(name, AnalyzerScope.GLOBAL, analyzer)),
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                Map.of());
+        return TransportAnalyzeAction.analyze(theirs, registry, null, maxTokens());
+    }
+
+    private record Given(String name, AnalyzerScope scope, Analyzer get) implements AnalyzerProvider<Analyzer> {
+        static final String NAME = "given";
     }
 
     private ByteString json(AnalyzeAction.Response response) throws IOException {
