@@ -7,9 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -50,9 +50,8 @@ record Outcome(Verdict verdict, String detail) {
             "phase_took");
 
     /** Finds the name of an approximate aggregation. */
-    private static final Pattern APPROXIMATE =
-            Pattern.compile("\"([^\"]++)\":\\{(?:\"meta\":\\{[^}]*+},)?\"(?:cardinality|percentiles|percentile_ranks|"
-                    + "median_absolute_deviation)\"");
+    private static final Set<String> APPROXIMATE =
+            Set.of("cardinality", "percentiles", "percentile_ranks", "median_absolute_deviation");
 
     Outcome {
         detail = detail.length() > MAX_DETAIL ? detail.substring(0, MAX_DETAIL) + "…" : detail;
@@ -112,13 +111,16 @@ record Outcome(Verdict verdict, String detail) {
         if (ours.has("$error")) {
             return new Outcome(Verdict.REFUSED, ours.path("$error").asString());
         }
-        String body = request.body();
+
         Set<String> estimates =
-                APPROXIMATE.matcher(body).results().map(match -> match.group(1)).collect(Collectors.toSet());
+                request.lines().stream().flatMap(Outcome::estimates).collect(Collectors.toSet());
         AnswerComparison comparison = new AnswerComparison(estimates);
         // The order of the index is that of the segments.
-        boolean ignoresRanks =
-                body.matches("(?s).*\"sort\":[^]]*\"_doc\".*") || request.path().contains("sort=_doc");
+        boolean ignoresRanks = request.lines().stream()
+                        .flatMap(line -> line.findValues("sort").stream())
+                        .flatMap(sort -> sort.isArray() ? sort.valueStream() : Stream.of(sort))
+                        .anyMatch(key -> key.has("_doc") || key.asString("").equals("_doc"))
+                || request.path().contains("sort=_doc");
         String difference = difference(comparison, theirs, ours, ignoresRanks);
         if (difference == null) {
             return EQUAL;
@@ -157,5 +159,14 @@ record Outcome(Verdict verdict, String detail) {
             json.forEach(element -> normalize(element, ignoresRanks, isInAggregation));
         }
         return json;
+    }
+
+    /** The names of the approximate aggregations, at any depth. */
+    private static Stream<String> estimates(JsonNode object) {
+        return object.propertyStream()
+                .flatMap(member -> Stream.concat(
+                        Stream.of(member.getKey())
+                                .filter(_ -> APPROXIMATE.stream().anyMatch(member.getValue()::has)),
+                        estimates(member.getValue())));
     }
 }
