@@ -251,3 +251,44 @@ differences:
     request: POST /north/_search
     body: {"size": 0, "aggs": {"a": {"terms": {"field": "tenant", "min_doc_count": 0}}}}
     shows: {at: /aggregations/a/buckets/1/key, opensearch: "south", diagon: null}
+
+  values-of-constant-keywords:
+    case: Sorts, aggregations and `fields` of a `constant_keyword`
+    opensearch: have the name of the index, or an array within an array
+    diagon: have the value
+    why: wrong
+    index: &rare-types
+      mapping: {"c": {"type": "constant_keyword", "value": "fox"}, "f": {"type": "flat_object"}, "r": {"type": "long_range"}, "p": {"type": "geo_point", "index": false}}
+      documents: [{"c": "fox", "f": {"a": "fox"}, "r": {"gte": 1, "lte": 9}}]
+    request: POST /values-of-constant-keywords/_search
+    body: {"sort": "c"}
+    shows: {at: /hits/hits/0/sort/0, opensearch: "values-of-constant-keywords", diagon: "fox"}
+
+  fields-of-flat-objects:
+    case: '`fields` with a whole `flat_object`'
+    opensearch: returns the text of a Java map
+    diagon: returns the object
+    why: wrong
+    index: *rare-types
+    request: POST /fields-of-flat-objects/_search
+    body: {"fields": ["f"]}
+    shows: {at: /hits/hits/0/fields/f/0/a, opensearch: null, diagon: "fox"}
+
+  sort-by-ranges:
+    case: Sorting by a range field
+    opensearch: returns the bytes of its doc values
+    diagon: rejected
+    why: wrong
+    index: *rare-types
+    request: POST /sort-by-ranges/_search
+    body: {"sort": "r"}
+    shows: {at: status, opensearch: 200, diagon: 400}
+
+  points-without-an-index:
+    case: 'The mapping of a `geo_point` with `index: false`'
+    opensearch: loses the parameter
+    diagon: keeps it
+    why: wrong
+    index: *rare-types
+    request: GET /points-without-an-index/_mapping
+    shows: {at: /points-without-an-index/mappings/properties/p/index, opensearch: null, diagon: false}

@@ -168,3 +168,15 @@ differences:
     request: POST /small/_search
     body: {"_source": false, "derived": {"d": {"type": "long", "script": "emit(1)"}}, "sort": "d"}
     shows: {at: status, opensearch: 200, diagon: 400}
+
+  terms-of-completions:
+    case: A `term` query on a `completion` field
+    opensearch: finds whole inputs
+    diagon: rejected
+    why: missing
+    index:
+      mapping: {"c": {"type": "completion"}}
+      documents: [{"c": "fox"}]
+    request: POST /terms-of-completions/_search
+    body: {"query": {"term": {"c": "fox"}}}
+    shows: {at: status, opensearch: 200, diagon: 400}

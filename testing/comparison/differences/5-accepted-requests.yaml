@@ -182,3 +182,15 @@ differences:
       - request: DELETE /_data_stream/beside
       - request: DELETE /_index_template/beside
     shows: {at: status, opensearch: 400, diagon: 200}
+
+  ranges-of-wildcards:
+    case: A `range` query on a `wildcard` field
+    opensearch: fails with the reason `TODO`
+    diagon: works
+    why: fails
+    index:
+      mapping: {"w": {"type": "wildcard"}}
+      documents: [{"w": "fox"}]
+    request: POST /ranges-of-wildcards/_search
+    body: {"query": {"range": {"w": {"gte": "f"}}}}
+    shows: {at: status, opensearch: 400, diagon: 200}

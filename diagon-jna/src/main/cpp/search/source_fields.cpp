@@ -104,7 +104,7 @@ void SourceFieldFetcher::add_field(const FieldDef& def, const std::string& name,
   // As in the document, with all digits.
   if (def.type == v1::HALF_FLOAT || def.type == v1::RANK_FEATURE || def.vector) field.def.type = v1::FLOAT;
   field.def.is_version = false;
-  if (def.is_hash && !reads_stored_) {
+  if ((def.is_hash && !reads_stored_) || def.type == v1::COMPLETION) {
     field.def.type = v1::TEXT;
     field.def.is_hash = false;
   }

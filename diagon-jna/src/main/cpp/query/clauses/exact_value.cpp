@@ -105,6 +105,7 @@ WeightPtr exact_value_weight(Compiler& compiler, const FieldDef& field, const v1
       return term_range_weight(compiler, field, {term, term, true, true}, boost * field.boost);
     }
     case v1::BOOLEAN: return boolean_weight(compiler, field, boolean_of(value), boolean_of(value), boost);
+    case v1::COMPLETION:
     case v1::RANK_FEATURE:
     case v1::RANK_FEATURES: reject_query("Queries on [" + field.type_name() + "] fields are not supported");
     case v1::KNN_VECTOR:

@@ -249,7 +249,7 @@ WeightPtr compile_function_score(Compiler& compiler, const v1::FunctionScoreQuer
   Functions functions;
   functions.score_mode = query.score_mode();
   functions.boost_mode = query.boost_mode();
-  if (query.has_max_boost()) functions.max_boost = query.max_boost();
+  if (query.has_max_boost() && query.functions_size() > 0) functions.max_boost = query.max_boost();
   if (query.has_min_score()) functions.min_score = query.min_score();
   if (query.functions_size() == 0) functions.boost_mode = Spec::BOOST_MULTIPLY;
   for (const auto& spec : query.functions()) {

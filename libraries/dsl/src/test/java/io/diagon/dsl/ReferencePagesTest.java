@@ -88,7 +88,11 @@ class ReferencePagesTest {
                             type.name(),
                             code(type.value().lines().toList()),
                             uses,
-                            code(type.parameters().keySet().stream().skip(1).toList())));
+                            type.parameters().values().stream()
+                                    .skip(1)
+                                    .map(each ->
+                                            "`" + each.key() + (type.ignored().contains(each) ? "` (no effect)" : "`"))
+                                    .collect(Collectors.joining(", "))));
         }
         GeneratedFile.check(Path.of("docs/reference/field-types.md"), page.toString());
     }

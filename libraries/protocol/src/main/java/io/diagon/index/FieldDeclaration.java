@@ -15,6 +15,7 @@ import java.util.Set;
  *
  * @param basicType the type whose queries and formats the field takes
  * @param parameters by their names, in the order of their declarations
+ * @param ignored the parameters that OpenSearch accepts only for old mappings, and drops
  * @param required examples of the parameters that a mapping must have, as members of a JSON object
  * @param value an example as JSON. In both examples, single quotes become double ones
  */
@@ -22,6 +23,7 @@ public record FieldDeclaration(
         FieldType type,
         FieldType basicType,
         Map<String, FieldParameter> parameters,
+        Set<FieldParameter> ignored,
         Set<Trait> traits,
         String required,
         String value) {
@@ -42,8 +44,9 @@ public record FieldDeclaration(
         value = value.replace('\'', '"');
     }
 
-    static FieldDeclaration of(FieldType type, String value, Trait... traits) {
-        return new FieldDeclaration(type, type, Map.of(), Set.of(traits), "", value).with(FieldParameter.TYPE);
+    static FieldDeclaration declare(FieldType type, String value, Trait... traits) {
+        return new FieldDeclaration(type, type, Map.of(), Set.of(), Set.of(traits), "", value)
+                .with(FieldParameter.TYPE);
     }
 
     /** The name in a mapping. */
@@ -58,21 +61,26 @@ public record FieldDeclaration(
 
     /** Another type with the same parameters and traits. */
     FieldDeclaration as(FieldType other, String itsValue) {
-        return new FieldDeclaration(other, other, parameters, traits, required, itsValue);
+        return new FieldDeclaration(other, other, parameters, ignored, traits, required, itsValue);
     }
 
     FieldDeclaration searchedAs(FieldType basic) {
-        return new FieldDeclaration(type, basic, parameters, traits, required, value);
+        return new FieldDeclaration(type, basic, parameters, ignored, traits, required, value);
     }
 
     FieldDeclaration requiring(String members) {
-        return new FieldDeclaration(type, basicType, parameters, traits, members, value);
+        return new FieldDeclaration(type, basicType, parameters, ignored, traits, members, value);
     }
 
     FieldDeclaration without(Trait... lacking) {
         Set<Trait> rest = new HashSet<>(traits);
         List.of(lacking).forEach(rest::remove);
-        return new FieldDeclaration(type, basicType, parameters, Set.copyOf(rest), required, value);
+        return new FieldDeclaration(type, basicType, parameters, ignored, Set.copyOf(rest), required, value);
+    }
+
+    FieldDeclaration ignoring(FieldParameter... dropped) {
+        return new FieldDeclaration(type, basicType, parameters, Set.of(dropped), traits, required, value)
+                .with(dropped);
     }
 
     FieldDeclaration with(FieldParameter... more) {
@@ -82,6 +90,7 @@ public record FieldDeclaration(
     FieldDeclaration with(Collection<FieldParameter> more) {
         Map<String, FieldParameter> all = new LinkedHashMap<>(parameters);
         more.forEach(parameter -> all.put(parameter.key(), parameter));
-        return new FieldDeclaration(type, basicType, Collections.unmodifiableMap(all), traits, required, value);
+        return new FieldDeclaration(
+                type, basicType, Collections.unmodifiableMap(all), ignored, traits, required, value);
     }
 }

@@ -1,7 +1,7 @@
 package io.diagon.index;
 
 import static io.diagon.index.FieldDeclaration.Trait.*;
-import static io.diagon.index.FieldDeclaration.of;
+import static io.diagon.index.FieldDeclaration.declare;
 import static io.diagon.index.FieldParameter.*;
 import static io.diagon.protocol.mapping.FieldType.*;
 
@@ -29,53 +29,67 @@ public final class FieldDeclarations {
     private static final String BOUNDS = "{'gte': 1, 'lte': 9}";
 
     private static final FieldDeclaration SCALAR =
-            of(BOOLEAN, "true", ALL_USES).with(COMMON).with(STORAGE).with(NULL_VALUE);
-    private static final FieldDeclaration NUMBER = SCALAR.with(COERCE, IGNORE_MALFORMED, SKIP_LIST);
+            declare(BOOLEAN, "true", ALL_USES).with(COMMON).with(STORAGE).with(NULL_VALUE);
+    private static final FieldDeclaration NUMBER =
+            SCALAR.with(COERCE, IGNORE_MALFORMED, SKIP_LIST).ignoring(BOOST);
     private static final FieldDeclaration TIME = SCALAR.with(IGNORE_MALFORMED, FORMAT, LOCALE, PRINT_FORMAT, SKIP_LIST);
     private static final FieldDeclaration TERM = SCALAR.with(IGNORE_ABOVE, NORMS, INDEX_OPTIONS, EAGER_GLOBAL_ORDINALS)
             .with(SIMILARITY, USE_SIMILARITY, SPLIT_QUERIES_ON_WHITESPACE);
-    private static final FieldDeclaration TOKENS = of(MATCH_ONLY_TEXT, WORD, INDEXED, TERM_QUERY, RANGE_QUERY)
+    private static final FieldDeclaration ANALYZED = declare(MATCH_ONLY_TEXT, WORD, INDEXED, TERM_QUERY, RANGE_QUERY)
             .with(COMMON)
             .with(INDEX, STORE, ANALYZER, SEARCH_ANALYZER, SEARCH_QUOTE_ANALYZER, NORMS, INDEX_OPTIONS, TERM_VECTOR)
-            .with(FIELDDATA, FIELDDATA_FREQUENCY_FILTER, EAGER_GLOBAL_ORDINALS, SIMILARITY, POSITION_INCREMENT_GAP);
+            .with(SIMILARITY);
+    private static final FieldDeclaration TOKENS =
+            ANALYZED.with(FIELDDATA, FIELDDATA_FREQUENCY_FILTER, EAGER_GLOBAL_ORDINALS, POSITION_INCREMENT_GAP);
     private static final FieldDeclaration PHRASES = TOKENS.with(INDEX_PHRASES, INDEX_PREFIXES);
-    private static final FieldDeclaration RANGE = of(INTEGER_RANGE, BOUNDS, INDEXED, COLUMN, TERM_QUERY, RANGE_QUERY)
+    private static final FieldDeclaration RANGE = declare(
+                    INTEGER_RANGE, BOUNDS, INDEXED, COLUMN, TERM_QUERY, RANGE_QUERY)
             .with(COMMON)
             .with(STORAGE)
             .with(COERCE);
-    private static final FieldDeclaration FEATURE =
-            of(RANK_FEATURE, "2", INDEXED).with(COMMON).with(STORAGE).with(POSITIVE_SCORE_IMPACT);
-    private static final FieldDeclaration PLACE = of(GEO_POINT, "'POINT (1 2)'", INDEXED, COLUMN)
+    private static final FieldDeclaration FEATURE = declare(RANK_FEATURE, "2", INDEXED)
+            .with(COMMON)
+            .with(POSITIVE_SCORE_IMPACT)
+            .ignoring(BOOST, INDEX, STORE, DOC_VALUES);
+    private static final FieldDeclaration PLACE = declare(GEO_POINT, "'POINT (1 2)'", INDEXED, COLUMN)
             .with(STORAGE)
             .with(FIELDS, COPY_TO, META, IGNORE_MALFORMED, IGNORE_Z_VALUE);
     private static final FieldDeclaration PARENT =
-            of(OBJECT, "{'a': 1}").with(PROPERTIES, DYNAMIC, ENABLED, DISABLE_OBJECTS);
+            declare(OBJECT, "{'a': 1}").with(PROPERTIES, DYNAMIC, ENABLED, DISABLE_OBJECTS);
 
     /** In the order of the reference. */
     public static final List<FieldDeclaration> ALL = List.of(
             PHRASES.as(TEXT, WORD),
             TOKENS.searchedAs(TEXT),
-            PHRASES.as(SEARCH_AS_YOU_TYPE, WORD).searchedAs(TEXT).with(MAX_SHINGLE_SIZE, DOC_VALUES),
+            ANALYZED.as(SEARCH_AS_YOU_TYPE, WORD)
+                    .searchedAs(TEXT)
+                    .with(MAX_SHINGLE_SIZE, DOC_VALUES)
+                    .ignoring(BOOST),
             PHRASES.as(SEMANTIC, WORD)
                     .searchedAs(TEXT)
                     .with(MODEL_ID, DIMENSION, SEARCH_MODEL_ID, CHUNKING, RAW_FIELD_TYPE),
             TERM.as(KEYWORD, WORD).with(NORMALIZER),
             TERM.as(ICU_COLLATION_KEYWORD, WORD).searchedAs(KEYWORD).with(COLLATOR),
-            of(WILDCARD, WORD, ALL_USES)
+            declare(WILDCARD, WORD, ALL_USES)
                     .without(INDEX_SORT)
                     .searchedAs(KEYWORD)
                     .with(COMMON)
-                    .with(DOC_VALUES, IGNORE_ABOVE, NULL_VALUE, NORMALIZER),
-            of(CONSTANT_KEYWORD, WORD, ALL_USES)
+                    .with(DOC_VALUES, IGNORE_ABOVE, NULL_VALUE, NORMALIZER)
+                    .ignoring(BOOST),
+            declare(CONSTANT_KEYWORD, WORD, ALL_USES)
                     .searchedAs(KEYWORD)
-                    .with(VALUE, META)
+                    .with(VALUE)
                     .requiring("'value': 'fox'"),
-            of(VERSION, "'1.2.3'", ALL_USES).searchedAs(KEYWORD).with(STORAGE).with(FIELDS, COPY_TO, META),
-            of(JOIN, WORD, ALL_USES)
+            declare(VERSION, "'1.2.3'", ALL_USES)
+                    .searchedAs(KEYWORD)
+                    .with(STORAGE)
+                    .with(FIELDS, COPY_TO, META),
+            declare(JOIN, WORD, ALL_USES)
                     .searchedAs(KEYWORD)
                     .with(RELATIONS, EAGER_GLOBAL_ORDINALS)
                     .requiring("'relations': {'fox': 'cub'}"),
-            of(FLAT_OBJECT, "{'a': 'fox'}", INDEXED, TERM_QUERY, RANGE_QUERY).searchedAs(KEYWORD),
+            declare(FLAT_OBJECT, "{'a': 'fox'}", INDEXED, TERM_QUERY, RANGE_QUERY)
+                    .searchedAs(KEYWORD),
             NUMBER.as(LONG, "7"),
             NUMBER.as(INTEGER, "7"),
             NUMBER.as(SHORT, "7"),
@@ -88,13 +102,19 @@ public final class FieldDeclarations {
             SCALAR.as(TOKEN_COUNT, "'1'")
                     .searchedAs(INTEGER)
                     .with(ANALYZER, ENABLE_POSITION_INCREMENTS)
+                    .ignoring(BOOST)
                     .requiring("'analyzer': 'standard'"),
-            of(MURMUR3, WORD, COLUMN, SORT, TERMS_AGGREGATION).searchedAs(LONG).with(FIELDS, COPY_TO, META, STORE),
+            declare(MURMUR3, WORD, COLUMN, SORT, TERMS_AGGREGATION)
+                    .searchedAs(LONG)
+                    .with(FIELDS, COPY_TO, META, STORE),
             SCALAR,
             TIME.as(DATE, DAY),
             TIME.as(DATE_NANOS, DAY),
-            SCALAR.as(IP, "'10.0.0.1'").without(INDEX_SORT).with(IGNORE_MALFORMED),
-            of(BINARY, "'Zm94'").with(COMMON).with(DOC_VALUES, STORE),
+            SCALAR.as(IP, "'10.0.0.1'")
+                    .without(INDEX_SORT)
+                    .with(IGNORE_MALFORMED)
+                    .ignoring(BOOST),
+            declare(BINARY, "'Zm94'").with(COMMON).with(DOC_VALUES, STORE).ignoring(BOOST),
             RANGE,
             RANGE.as(LONG_RANGE, BOUNDS),
             RANGE.as(FLOAT_RANGE, BOUNDS),
@@ -105,20 +125,21 @@ public final class FieldDeclarations {
             PLACE.as(GEO_SHAPE, "'POINT (1 2)'")
                     .with(BOOST, COERCE, SIMILARITY)
                     .with(EnumSet.range(ORIENTATION, POINTS_ONLY)),
-            of(COMPLETION, WORD, INDEXED)
+            declare(COMPLETION, WORD, INDEXED)
                     .with(COMMON)
                     .with(ANALYZER, SEARCH_ANALYZER)
+                    .ignoring(BOOST)
                     .with(EnumSet.range(PRESERVE_SEPARATORS, CONTEXTS)),
-            of(PERCOLATOR, "{'match_all': {}}"),
+            declare(PERCOLATOR, "{'match_all': {}}"),
             FEATURE,
             FEATURE.as(RANK_FEATURES, "{'a': 2}").without(INDEXED),
-            of(KNN_VECTOR, "[1, 2]", INDEXED)
+            declare(KNN_VECTOR, "[1, 2]", INDEXED)
                     .with(META, STORE, DOC_VALUES)
                     .with(EnumSet.range(MODEL_ID, COMPRESSION_LEVEL))
                     .requiring("'dimension': 2"),
             PARENT,
             PARENT.as(NESTED, "{'a': 1}").with(INCLUDE_IN_PARENT, INCLUDE_IN_ROOT),
-            of(ALIAS, "", ALL_USES).without(INDEX_SORT).with(PATH).requiring("'path': 'other'"));
+            declare(ALIAS, "", ALL_USES).without(INDEX_SORT).with(PATH).requiring("'path': 'other'"));
 
     private static final Map<FieldType, FieldDeclaration> BY_TYPE =
             new EnumMap<>(ALL.stream().collect(Collectors.toMap(FieldDeclaration::type, each -> each)));
@@ -129,7 +150,7 @@ public final class FieldDeclarations {
 
     /** An unspecified type has no traits. */
     public static FieldDeclaration get(FieldType type) {
-        return Objects.requireNonNullElseGet(BY_TYPE.get(type), () -> of(type, ""));
+        return Objects.requireNonNullElseGet(BY_TYPE.get(type), () -> declare(type, ""));
     }
 
     /** @param name as in a mapping */

@@ -28,7 +28,7 @@ public enum FieldParameter {
     SEARCH_QUOTE_ANALYZER,
     NORMALIZER("'lowercase'"),
     NORMS("false"),
-    INDEX_OPTIONS("'docs'"),
+    INDEX_OPTIONS("'docs'", "'positions'"),
     TERM_VECTOR("'yes'"),
     FIELDDATA("true"),
     FIELDDATA_FREQUENCY_FILTER,

@@ -37,6 +37,18 @@ public final class FieldTypes {
                 && (field.hasDocValues() ? field.getDocValues() : hasDocValuesByDefault(field.getType()));
     }
 
+    /** Whether a field has norms and positions unless its mapping says otherwise. */
+    public static boolean isFullText(FieldType type) {
+        return type == FieldType.TEXT || type == FieldType.SEMANTIC || type == FieldType.SEARCH_AS_YOU_TYPE;
+    }
+
+    /** Returns the {@code index_options} of the field, or an empty text for the default. */
+    public static String ownIndexOptions(FieldMapping field) {
+        return field.getIndexOptions().equals(isFullText(field.getType()) ? "positions" : "docs")
+                ? ""
+                : field.getIndexOptions();
+    }
+
     /** Whether sorts and aggregations may read the tokens of a text. */
     public static boolean hasFielddata(FieldMapping field) {
         return field.getOtherParametersOrDefault("fielddata", ByteString.EMPTY)

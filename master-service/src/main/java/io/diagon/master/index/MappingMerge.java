@@ -174,7 +174,7 @@ public final class MappingMerge {
             case "index", "enabled", "preserve_separators", "enable_position_increments", "positive_score_impact" ->
                 true;
             case "doc_values" -> FieldTypes.hasDocValuesByDefault(type);
-            case "norms" -> type == FieldType.TEXT || type == FieldType.SEARCH_AS_YOU_TYPE;
+            case "norms" -> FieldTypes.isFullText(type);
             default -> false;
         };
     }
@@ -187,7 +187,9 @@ public final class MappingMerge {
             String path) {
         String name = parameter.getName();
         if (Set.of("name", "type", "properties", "fields").contains(name)
-                || known.getField(parameter).equals(update.getField(parameter))) {
+                || known.getField(parameter).equals(update.getField(parameter))
+                || (name.equals("index_options")
+                        && FieldTypes.ownIndexOptions(known).equals(FieldTypes.ownIndexOptions(update)))) {
             return;
         }
         if (name.equals("relations")) {

@@ -77,9 +77,10 @@ class ScriptTest extends SharedClusterTest {
     void scriptsDoNotSeeDeletedDocuments() throws Exception {
         call("POST", "/deleted/_bulk?refresh=true", "{'index': {'_id': '1'}}\n{'n': 1}\n{'index': {'_id': '2'}}\n{}\n");
         call("DELETE", "/deleted/_doc/2?refresh=true", "");
-        assertThat(ids(
-                        "/deleted/_search?",
-                        "{'query': {'script_score': {'query': {'match_all': {}}, 'script': 'doc.n.value'}}}"))
+        assertThat(
+                        ids(
+                                "/deleted/_search?",
+                                "{'query': {'script_score': {'query': {'match_all': {}}, 'script': {'source': 'doc.n.value'}}}}"))
                 .isEqualTo("1");
     }
 

@@ -1,5 +1,6 @@
 package io.diagon.comparison;
 
+import io.diagon.comparison.differences.KnownDifferences;
 import io.diagon.index.FieldDeclaration;
 import io.diagon.index.FieldDeclaration.Trait;
 import io.diagon.index.FieldDeclarations;
@@ -76,11 +77,13 @@ class DeclaredFieldsTest {
         BothServers.Answers answers = servers.send("GET", "/parameters/_mapping", "");
         JsonNode ours = answers.ours().json().at("/parameters/mappings/properties");
         answers.theirs().json().at("/parameters/mappings/properties").forEachEntry((name, theirs) -> {
-            if (!theirs.equals(ours.get(name))) {
+            if (!theirs.equals(ours.get(name))
+                    && !(name.startsWith("geo_point-index") && KnownDifferences.isAvoided("points-without-an-index"))) {
                 report.add(name + ": " + theirs + " and " + ours.get(name));
             }
         });
         report.verify("declared-parameters");
+        servers.diagon().put("/parameters/_mapping", "{\"properties\": " + ours + "}"); // clients send it back
     }
 
     private static BothServers create(LocalCluster cluster, String index) {
@@ -106,9 +109,18 @@ class DeclaredFieldsTest {
 
     private BothServers.Answers search(BothServers servers, FieldDeclaration type, String members) {
         BothServers.Answers answers = servers.send("POST", "/uses/_search", "{" + members.replace('\'', '"') + "}");
-        if (!ONLY_OURS.contains(type.name())) {
+        if (!ONLY_OURS.contains(type.name()) && !isKnownToDiffer(type.name() + " " + members)) {
             report.add(ANSWERS.difference(answers.theirs(), answers.ours()), answers);
         }
         return answers;
+    }
+
+    private static boolean isKnownToDiffer(String use) {
+        return use.matches("constant_keyword '(sort|aggs|fields).*")
+                        && KnownDifferences.isAvoided("values-of-constant-keywords")
+                || use.startsWith("flat_object 'fields'") && KnownDifferences.isAvoided("fields-of-flat-objects")
+                || use.contains("_range 'sort'") && KnownDifferences.isAvoided("sort-by-ranges")
+                || use.startsWith("completion 'query': {'term'") && KnownDifferences.isAvoided("terms-of-completions")
+                || use.startsWith("wildcard 'query': {'range'") && KnownDifferences.isAvoided("ranges-of-wildcards");
     }
 }

@@ -73,7 +73,12 @@ class DeclaredTypesTest {
             for (String body : DEPENDENT.contains(type.name()) ? List.<String>of() : bodies(type)) {
                 String search =
                         "{\"size\": 40, \"_source\": false, \"query\": {\"%s\": %s}}".formatted(type.name(), body);
-                compare(type, servers.send("POST", "/shop/_search", search));
+                BothServers.Answers answers = servers.send("POST", "/shop/_search", search);
+                if (body.equals(type.example())
+                        || ONLY_OURS.contains(type.name())
+                        || !isRefusedByBoth(answers)) { // a member may contradict the example
+                    compare(type, answers);
+                }
             }
         }
         report.verify("declared-queries");
@@ -106,7 +111,7 @@ class DeclaredTypesTest {
                 BothServers.Answers ordered = search("""
                         "tags": {"terms": {"field": "tag", "size": 2, "shard_size": 2, "order": {"a.%s": "desc"}},
                                  "aggs": {%s}}""".formatted(value, own));
-                if (ordered.theirs().status() != 400 || ordered.ours().status() != 400) {
+                if (!isRefusedByBoth(ordered)) {
                     compare(metric.type(), ordered);
                 }
             }
@@ -130,6 +135,10 @@ class DeclaredTypesTest {
 
     private void compare(AggregationType type, String aggregations) {
         compare(type, search(aggregations));
+    }
+
+    private static boolean isRefusedByBoth(BothServers.Answers answers) {
+        return answers.theirs().status() == 400 && answers.ours().status() == 400;
     }
 
     private static BothServers.Answers search(String aggregations) {

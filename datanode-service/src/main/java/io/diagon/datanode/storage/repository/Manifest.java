@@ -82,8 +82,9 @@ public record Manifest(String name, ShardManifest content) {
     }
 
     /** Only the first shard uploads for a change of the definition alone. */
+    @SuppressWarnings("ReferenceEquality") // saves the copies at each poll of an idle shard
     public static boolean isRedefined(IndexMetadata uploaded, IndexMetadata index, int shard) {
-        return shard == 0 && !definitionOf(uploaded).equals(definitionOf(index));
+        return shard == 0 && uploaded != index && !definitionOf(uploaded).equals(definitionOf(index));
     }
 
     /** Whether the definition of the index has changed since the upload. Always false except for shard 0. */

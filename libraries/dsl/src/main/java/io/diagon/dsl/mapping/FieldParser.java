@@ -77,7 +77,9 @@ final class FieldParser {
             if (parameter == null) {
                 throw unknown(name, type, key, value);
             }
-            readParameter(field, parameter, value, depth);
+            if (!FieldDeclarations.get(type).ignored().contains(parameter)) {
+                readParameter(field, parameter, value, depth);
+            }
         });
         checkParameters(field);
         if (type == FieldType.KNN_VECTOR) {
@@ -172,10 +174,6 @@ final class FieldParser {
             return;
         }
 
-        boolean isFeature = field.getType() == FieldType.RANK_FEATURE || field.getType() == FieldType.RANK_FEATURES;
-        if (isFeature && Set.of("index", "store", "doc_values").contains(parameter.key())) {
-            return; // OpenSearch ignores them
-        }
         switch (parameter) {
             case TYPE, DISABLE_OBJECTS -> {}
             case PROPERTIES -> field.addAllProperties(parseProperties(value, depth + 1, field.getDisableObjects()));
@@ -218,7 +216,7 @@ final class FieldParser {
             case RELATIONS -> addRelations(field, value);
             case POSITIVE_SCORE_IMPACT -> {
                 boolean isPositive = value.asBoolean();
-                if (field.getType() == FieldType.RANK_FEATURE) {
+                if (field.getType() == FieldType.RANK_FEATURE || !isPositive) {
                     field.setPositiveScoreImpact(isPositive);
                 }
             }
@@ -294,19 +292,16 @@ final class FieldParser {
     }
 
     private static String indexOptions(FieldMapping.Builder field, String value) {
-        return switch (value) {
-            case "docs", "freqs" -> value;
-            case "positions", "offsets" -> {
-                if (field.getType() == FieldType.KEYWORD) {
-                    throw failure("Unknown value [" + value
-                            + "] for field [index_options] - accepted values are [docs, freqs]");
-                }
-                yield value;
-            }
-            default ->
-                throw failure("Unknown value [" + value
-                        + "] for field [index_options] - accepted values are [positions, docs, freqs, offsets]");
-        };
+        List<String> accepted =
+                switch (field.getType()) {
+                    case MATCH_ONLY_TEXT -> List.of("docs");
+                    case KEYWORD -> List.of("docs", "freqs");
+                    default -> List.of("positions", "docs", "freqs", "offsets");
+                };
+        if (!accepted.contains(value)) {
+            throw failure("Unknown value [" + value + "] for field [index_options] - accepted values are " + accepted);
+        }
+        return value;
     }
 
     private static int nonNegative(FieldMapping.Builder field, String parameter, Json value) {
@@ -342,6 +337,9 @@ final class FieldParser {
         }
         if (field.getType() == FieldType.ALIAS && field.getAliasPath().isEmpty()) {
             throw failure("The [path] property must be specified for field [" + field.getName() + "].");
+        }
+        if (field.getType() == FieldType.SEARCH_AS_YOU_TYPE && field.getDocValues()) {
+            throw failure("Cannot set [doc_values] on field of type [search_as_you_type]");
         }
         boolean lacksPositions = Set.of("docs", "freqs").contains(field.getIndexOptions());
         boolean isIndexed = !field.hasIndex() || field.getIndex();

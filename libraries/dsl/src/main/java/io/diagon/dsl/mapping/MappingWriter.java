@@ -127,7 +127,8 @@ public final class MappingWriter {
 
     private void parameters(FieldMapping field, FieldType type) {
         text("path", field.getAliasPath());
-        flag("index", field.hasIndex() && !field.getIndex(), false);
+        boolean isIndexed = !field.hasIndex() || field.getIndex();
+        flag("index", !isIndexed || type == FieldType.VERSION, isIndexed);
         if (type == FieldType.WILDCARD) {
             json.writeBooleanProperty("doc_values", FieldTypes.hasDocValues(field));
         } else if (type == FieldType.SEARCH_AS_YOU_TYPE
@@ -135,11 +136,7 @@ public final class MappingWriter {
             json.writeBooleanProperty("doc_values", field.getDocValues());
         }
         flag("store", field.getStore(), true);
-        if (field.hasNorms()
-                && field.getNorms()
-                        != (type == FieldType.TEXT
-                                || type == FieldType.SEMANTIC
-                                || type == FieldType.SEARCH_AS_YOU_TYPE)) {
+        if (field.hasNorms() && field.getNorms() != FieldTypes.isFullText(type)) {
             json.writeBooleanProperty("norms", field.getNorms());
         }
         if (type == FieldType.JOIN && field.hasEagerGlobalOrdinals()) {
@@ -147,7 +144,7 @@ public final class MappingWriter {
             return;
         }
         flag("eager_global_ordinals", field.getEagerGlobalOrdinals(), true);
-        text("index_options", field.getIndexOptions());
+        text("index_options", FieldTypes.ownIndexOptions(field));
         text("analyzer", field.getAnalyzer());
         text("search_analyzer", field.getSearchAnalyzer());
         text("normalizer", field.getNormalizer());

@@ -102,7 +102,8 @@ final class FullTextQueries {
                     TYPED,
                     "query",
                     (query, field) -> match(query, field).setLastTokenIsPrefix(true),
-                    MATCH.without("cutoff_frequency")),
+                    MATCH.without(
+                            "cutoff_frequency", "zero_terms_query", "lenient", "auto_generate_synonyms_phrase_query")),
             QueryType.onField("match_phrase", WORDS, "query", FullTextQueries::phrase, PHRASE),
             QueryType.onField(
                     "match_phrase_prefix",

@@ -9,6 +9,7 @@ import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
 import io.diagon.protocol.query.FunctionScoreQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.ScoreFunction;
@@ -24,7 +25,11 @@ final class ScriptQueries {
     private static final Members<FunctionScoreQuery.Builder> SCRIPT_SCORE = new Members<FunctionScoreQuery.Builder>()
             .required(
                     "script",
-                    new MemberType<ScoreFunction>("script", List.of(), ScriptQueries::function),
+                    new MemberType<ScoreFunction>("script", List.of(), ScriptQueries::function)
+                            .unless(
+                                    script -> !script.isObject(),
+                                    ErrorCode.PARSING,
+                                    "[script_score] script doesn't support values of type: <token>"),
                     FunctionScoreQuery.Builder::addFunctions)
             .required("query", CompoundQueries.QUERY, FunctionScoreQuery.Builder::setQuery)
             .optional("min_score", FLOAT, FunctionScoreQuery.Builder::setMinScore);
@@ -40,7 +45,7 @@ final class ScriptQueries {
             QueryType.of("script", "{'script': 'doc.stock.value > 1'}", query -> query, SCRIPT),
             QueryType.of(
                     "script_score",
-                    "{'query': {'match_all': {}}, 'script': 'doc.stock.value'}",
+                    "{'query': {'match_all': {}}, 'script': {'source': 'doc.stock.value'}}",
                     ScriptQueries::scored,
                     SCRIPT_SCORE),
             QueryType.of("udf", "{'name': 'is_cheap'}", query -> query, UDF));

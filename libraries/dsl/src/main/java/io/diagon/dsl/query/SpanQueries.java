@@ -15,7 +15,6 @@ import io.diagon.dsl.json.Json;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.Query.KindCase;
 import io.diagon.protocol.query.SpanQuery;
-import io.diagon.protocol.query.SpanQuery.Type;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -72,7 +71,7 @@ final class SpanQueries {
     private static final QueryType MASKING = type(
             "span_field_masking",
             "{'query': %s, 'field': 'title'}",
-            Type.FIELD_MASKING,
+            SpanQuery.Type.FIELD_MASKING,
             new Members<SpanQuery.Builder>()
                     .optional("query", SPAN, SpanQuery.Builder::addClauses)
                     .optional("field", FIELD, SpanQuery.Builder::setField)
@@ -85,18 +84,18 @@ final class SpanQueries {
                     "{'title': {'value': 't1'}}",
                     "value",
                     (query, field) -> query.getSpanBuilder()
-                            .setType(Type.TERM)
+                            .setType(SpanQuery.Type.TERM)
                             .addClausesBuilder()
                             .getTermBuilder()
                             .setField(field),
                     TermLevelQueries.SPAN_TERM),
-            type("span_near", "{'clauses': [%2$s, %1$s]}", Type.NEAR, NEAR),
-            type("span_or", "{'clauses': [%s, %s]}", Type.OR, OR),
-            type("span_first", "{'match': %2$s, 'end': 2}", Type.FIRST, FIRST),
-            type("span_not", "{'include': %s, 'exclude': %s}", Type.NOT, NOT),
-            type("span_containing", "{'big': %1$s, 'little': %1$s}", Type.CONTAINING, AROUND),
-            type("span_within", "{'big': %1$s, 'little': %1$s}", Type.WITHIN, AROUND),
-            type("span_multi", "{'match': {'prefix': {'title': 't'}}}", Type.MULTI, MULTI),
+            type("span_near", "{'clauses': [%2$s, %1$s]}", SpanQuery.Type.NEAR, NEAR),
+            type("span_or", "{'clauses': [%s, %s]}", SpanQuery.Type.OR, OR),
+            type("span_first", "{'match': %2$s, 'end': 2}", SpanQuery.Type.FIRST, FIRST),
+            type("span_not", "{'include': %s, 'exclude': %s}", SpanQuery.Type.NOT, NOT),
+            type("span_containing", "{'big': %1$s, 'little': %1$s}", SpanQuery.Type.CONTAINING, AROUND),
+            type("span_within", "{'big': %1$s, 'little': %1$s}", SpanQuery.Type.WITHIN, AROUND),
+            type("span_multi", "{'match': {'prefix': {'title': 't'}}}", SpanQuery.Type.MULTI, MULTI),
             MASKING,
             MASKING.named("field_masking_span"),
             new QueryType("span_gap", "{'title': 1}", List.of(), false, SpanQueries::gap));
@@ -104,11 +103,12 @@ final class SpanQueries {
     private SpanQueries() {}
 
     /** @param example a format, which gets two span queries */
-    private static QueryType type(String name, String example, Type type, Members<SpanQuery.Builder> members) {
+    private static QueryType type(
+            String name, String example, SpanQuery.Type type, Members<SpanQuery.Builder> members) {
         return QueryType.of(
                 name,
                 example.formatted("{'span_term': {'title': 't1'}}", "{'span_term': {'title': 'new'}}"),
-                query -> query.getSpanBuilder().setType(type).setInOrder(type == Type.NEAR),
+                query -> query.getSpanBuilder().setType(type).setInOrder(type == SpanQuery.Type.NEAR),
                 members);
     }
 
@@ -129,7 +129,7 @@ final class SpanQueries {
                             ? "[span_gap] field name is null or empty"
                             : "[span_gap] query doesn't support multiple fields");
         }
-        SpanQuery.Builder span = place.query().getSpanBuilder().setType(Type.GAP);
+        SpanQuery.Builder span = place.query().getSpanBuilder().setType(SpanQuery.Type.GAP);
         body.members()
                 .forEach((field, gap) -> span.setField(field).setGap(QueryParameters.nonNegative(gap, "span_gap")));
     }

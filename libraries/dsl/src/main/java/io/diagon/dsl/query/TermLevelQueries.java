@@ -95,7 +95,11 @@ final class TermLevelQueries {
                             "",
                             ILLEGAL_ARGUMENT,
                             "[range] query does not support relation [%s]"),
-                    RangeQuery.Builder::setRelation);
+                    RangeQuery.Builder::setRelation)
+            .then((_, body, _) -> {
+                requireOneBound(body, "lower", "from", "gt", "gte", "ge");
+                requireOneBound(body, "upper", "to", "lt", "lte", "le");
+            });
 
     private static final Members<TermsSetQuery.Builder> TERMS_SET = new Members<TermsSetQuery.Builder>()
             .optional("terms", VALUE.list(), TermsSetQuery.Builder::addAllValues)
@@ -270,5 +274,16 @@ final class TermLevelQueries {
                 .mapToObj(names::get)
                 .collect(Collectors.joining("|"));
         return set.isEmpty() ? "NONE" : (bits & 0xff) == 0xff ? "ALL" : set;
+    }
+
+    /** A second bound would replace the first without notice. */
+    private static void requireOneBound(Json range, String side, String... names) {
+        int bounds = 0;
+        for (String name : names) {
+            bounds += range.members().containsKey(name) ? 1 : 0;
+        }
+        if (bounds > 1) {
+            throw range.error(PARSING, "invalid " + side + " bound for [range] query");
+        }
     }
 }

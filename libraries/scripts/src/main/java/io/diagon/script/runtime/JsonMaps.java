@@ -92,7 +92,7 @@ public final class JsonMaps {
     }
 
     /**
-     * Reads the value at the current token, of a document whose bytes are charged already. The last of equal names wins.
+     * Reads the value at the current token, of a document whose bytes are charged. The last of equal names wins.
      *
      * @param integers converts each whole number
      */

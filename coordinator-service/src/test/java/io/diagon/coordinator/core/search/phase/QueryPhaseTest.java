@@ -59,6 +59,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** This is one file, because all tests share the fake data nodes. */
 class QueryPhaseTest {
     private static final IndexMetadata INDEX = IndexMetadata.newBuilder()
             .setName("books")
