@@ -11,7 +11,7 @@ import io.diagon.protocol.shard.ShardsResponse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * The replicas that this coordinator knows as active, although their primaries have removed them. A data node without
@@ -22,23 +22,33 @@ final class RemovedReplicas {
     private final Map<String, ShardId> removed = new HashMap<>();
 
     /** @param sent the state from before the request. Each of its active replicas was in sync by then */
-    void add(ClusterState sent, Node sender, ShardsResponse.ShardResult result) {
-        ShardId shard = result.getShard();
-        if (result.getInSyncCount() > 0
-                && sent.primary(shard.getIndexUuid(), shard.getNumber())
-                        .filter(primary -> primary.getNodeId().equals(sender.getId()))
-                        .isPresent()) {
-            replicas(sent, shard)
-                    .filter(copy -> !result.getInSyncList().contains(copy.getAllocationId()))
-                    .forEach(copy -> removed.put(copy.getAllocationId(), shard));
+    void add(ClusterState sent, Node sender, ShardsResponse response) {
+        Map<String, Map<Integer, List<ShardRouting>>> indices = new HashMap<>();
+        for (ShardsResponse.ShardResult result : response.getShardsList()) {
+            ShardId shard = result.getShard();
+            List<ShardRouting> copies = indices.computeIfAbsent(
+                            shard.getIndexUuid(),
+                            uuid -> sent.shards(uuid).stream().collect(Collectors.groupingBy(ShardRouting::getShard)))
+                    .getOrDefault(shard.getNumber(), List.of());
+            if (result.getInSyncCount() > 0
+                    && copies.stream()
+                            .filter(ShardRouting::getPrimary)
+                            .limit(1)
+                            .anyMatch(primary -> primary.getNodeId().equals(sender.getId()))) {
+                copies.stream()
+                        .filter(copy ->
+                                isActiveReplica(copy) && !result.getInSyncList().contains(copy.getAllocationId()))
+                        .forEach(copy -> removed.put(copy.getAllocationId(), shard));
+            }
         }
     }
 
     /** One for each of them that would get searches in this state. */
     List<ShardBroadcast.ShardFailure> failures(ClusterState state) {
         return removed.entrySet().stream()
-                .flatMap(entry -> replicas(state, entry.getValue())
-                        .filter(copy -> copy.getAllocationId().equals(entry.getKey()))
+                .flatMap(entry -> state.shards(entry.getValue().getIndexUuid()).stream()
+                        .filter(copy ->
+                                isActiveReplica(copy) && copy.getAllocationId().equals(entry.getKey()))
                         .map(copy -> new ShardBroadcast.ShardFailure(
                                 entry.getValue(),
                                 copy.getNodeId(),
@@ -47,9 +57,7 @@ final class RemovedReplicas {
                 .toList();
     }
 
-    private static Stream<ShardRouting> replicas(ClusterState state, ShardId shard) {
-        return state.shards(shard.getIndexUuid()).stream()
-                .filter(copy -> copy.getShard() == shard.getNumber() && ShardCopies.isActive(copy))
-                .filter(copy -> !copy.getPrimary() && !copy.getSearchOnly());
+    private static boolean isActiveReplica(ShardRouting copy) {
+        return ShardCopies.isActive(copy) && !copy.getPrimary() && !copy.getSearchOnly();
     }
 }

@@ -90,8 +90,7 @@ public final class ShardBroadcast {
         private final Map<String, Set<String>> reloadedAnalyzers = new TreeMap<>();
         private final RemovedReplicas removed = new RemovedReplicas();
 
-        void add(ClusterState sent, ShardsResponse.ShardResult result, Node node) {
-            removed.add(sent, node, result);
+        void add(ShardsResponse.ShardResult result, Node node) {
             add(result.getShard(), node, result.hasFailure() ? result.getFailure() : null);
             for (String analyzer : result.getReloadedAnalyzersList()) {
                 reloadedAnalyzers
@@ -217,8 +216,10 @@ public final class ShardBroadcast {
                 case NodeClient.Failed<ShardsResponse>(SearchException failure) ->
                     pending.getOrDefault(node, List.of())
                             .forEach(shard -> answers.add(shard, node, failure.toFailure()));
-                case NodeClient.Answered<ShardsResponse>(ShardsResponse answer) ->
-                    answer.getShardsList().forEach(shard -> answers.add(state, shard, node));
+                case NodeClient.Answered<ShardsResponse>(ShardsResponse answer) -> {
+                    answers.removed.add(state, node, answer);
+                    answer.getShardsList().forEach(shard -> answers.add(shard, node));
+                }
             }
         });
     }
