@@ -205,7 +205,7 @@ public final class DocumentReader {
         }
 
         /** Sends the first requests. The results are in the order of the items. */
-        public PendingResult<List<GetResult>> start() {
+        PendingResult<List<GetResult>> start() {
             return send().then(fanOut -> {
                 receive(fanOut);
                 while (!missing.isEmpty()) {
