@@ -3,7 +3,7 @@ package io.diagon.coordinator.config;
 import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
-import io.diagon.tls.CertificateRoles;
+import io.diagon.tls.NodeChannels;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
@@ -12,8 +12,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
-import org.springframework.grpc.client.ChannelBuilderOptions;
-import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
 import org.springframework.grpc.client.GrpcChannelFactory;
 import reactor.netty.resources.LoopResources;
 
@@ -51,33 +49,24 @@ final class GrpcChannels {
 
     /** Opens a channel to a master. */
     ManagedChannel open(String address) {
-        return open(address, CertificateRoles.channelTo(NodeRole.MASTER));
-    }
-
-    ManagedChannel open(Node node, EventLoop loop) {
-        NodeRole role = node.getRolesList().contains(NodeRole.MASTER) ? NodeRole.MASTER : NodeRole.DATA;
-        return open(node.getHost() + ':' + node.getGrpcPort(), optionsFor(role, loop));
+        return NodeChannels.builder(factory, NodeRole.MASTER, address).build();
     }
 
     /** Decodes responses directly on the event loop, which is safe because the callbacks only complete futures. */
-    private <B extends ManagedChannelBuilder<B>> ChannelBuilderOptions optionsFor(NodeRole role, EventLoop loop) {
-        GrpcChannelBuilderCustomizer<B> settings = (target, builder) -> {
-            if (builder instanceof NettyChannelBuilder network) {
-                network.eventLoopGroup(loop)
-                        .channelFactory(() -> resources.onChannel(SocketChannel.class, group))
-                        .directExecutor()
-                        .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
-                        .maxInboundMessageSize((int)
-                                Math.min(MAX_MESSAGE_BYTES, Runtime.getRuntime().maxMemory() * MAX_HEAP_SHARE));
-            } else {
-                builder.executor(loop);
-            }
-        };
-        return CertificateRoles.channelTo(role).withCustomizer(settings);
-    }
-
-    /** Synchronized, because Spring's factory stores channels in a list that is not thread-safe. */
-    private synchronized ManagedChannel open(String target, ChannelBuilderOptions options) {
-        return factory.createChannel(target, options);
+    ManagedChannel open(Node node, EventLoop loop) {
+        NodeRole role = node.getRolesList().contains(NodeRole.MASTER) ? NodeRole.MASTER : NodeRole.DATA;
+        ManagedChannelBuilder<?> builder =
+                NodeChannels.builder(factory, role, node.getHost() + ':' + node.getGrpcPort());
+        if (builder instanceof NettyChannelBuilder network) {
+            network.eventLoopGroup(loop)
+                    .channelFactory(() -> resources.onChannel(SocketChannel.class, group))
+                    .directExecutor()
+                    .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+                    .maxInboundMessageSize((int)
+                            Math.min(MAX_MESSAGE_BYTES, Runtime.getRuntime().maxMemory() * MAX_HEAP_SHARE));
+        } else {
+            builder.executor(loop);
+        }
+        return builder.build();
     }
 }

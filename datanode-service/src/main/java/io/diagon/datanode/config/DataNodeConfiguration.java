@@ -12,7 +12,7 @@ import io.diagon.engine.NativeTexts;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.metrics.ServiceCollector;
 import io.diagon.protocol.cluster.NodeRole;
-import io.diagon.tls.CertificateRoles;
+import io.diagon.tls.NodeChannels;
 import io.grpc.ManagedChannel;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -87,11 +87,8 @@ class DataNodeConfiguration {
         return node;
     }
 
-    /** Synchronized, because Spring's factory keeps its channels in a plain list. */
-    private static ManagedChannel open(GrpcChannelFactory channels, NodeRole role, String target) {
-        synchronized (channels) {
-            return channels.createChannel(target, CertificateRoles.channelTo(role));
-        }
+    private static ManagedChannel open(GrpcChannelFactory channels, NodeRole role, String address) {
+        return NodeChannels.builder(channels, role, address).build();
     }
 
     @Bean

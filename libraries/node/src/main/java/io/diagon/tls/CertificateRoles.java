@@ -1,17 +1,15 @@
 package io.diagon.tls;
 
 import io.diagon.protocol.cluster.NodeRole;
-import io.grpc.ManagedChannelBuilder;
 import java.security.cert.X509Certificate;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLEngine;
-import org.springframework.grpc.client.ChannelBuilderOptions;
-import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
 
 /** The roles of a node are the organizational units (OU) in the subject of its certificate. */
 public final class CertificateRoles {
@@ -43,13 +41,9 @@ public final class CertificateRoles {
         return roles;
     }
 
-    /**
-     * The options of a channel to a node with this role. The role takes the place of the host name, which
-     * {@link #isExpected} reads.
-     */
-    public static <B extends ManagedChannelBuilder<B>> ChannelBuilderOptions channelTo(NodeRole role) {
-        GrpcChannelBuilderCustomizer<B> authority = (_, builder) -> builder.overrideAuthority(UNITS.get(role));
-        return ChannelBuilderOptions.defaults().withCustomizer(authority);
+    /** In a channel, the role of the peer takes the place of the host name, which {@link #isExpected} reads. */
+    static String authority(NodeRole role) {
+        return Objects.requireNonNull(UNITS.get(role));
     }
 
     /** Whether a server has the role that its client expects. */

@@ -25,6 +25,7 @@ import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.tls.CertificateRoles;
 import io.diagon.tls.Certificates;
+import io.diagon.tls.NodeChannels;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.ServerBuilder;
@@ -189,14 +190,17 @@ public class MasterConfiguration {
     }
 
     private static ManagedChannel open(GrpcChannelFactory channels, NodeRole role, String address) {
-        synchronized (channels) { // Spring's factory is not thread-safe
-            return channels.createChannel(address, CertificateRoles.channelTo(role));
-        }
+        return NodeChannels.builder(channels, role, address).build();
     }
 
     @Bean
-    Upgrade upgrade(MasterProperties properties, RaftNode raft, GrpcChannelFactory channels) {
-        Upgrade upgrade = new Upgrade(raft, new MasterVersions(address -> open(channels, NodeRole.MASTER, address)));
+    MasterVersions masterVersions(GrpcChannelFactory channels) {
+        return new MasterVersions(address -> open(channels, NodeRole.MASTER, address));
+    }
+
+    @Bean
+    Upgrade upgrade(MasterProperties properties, RaftNode raft, MasterVersions masters) {
+        Upgrade upgrade = new Upgrade(raft, masters);
         upgrade.configure(properties.cluster().featureLevel());
         return upgrade;
     }
