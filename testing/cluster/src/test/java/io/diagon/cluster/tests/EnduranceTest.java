@@ -166,6 +166,7 @@ class EnduranceTest {
             }
             attempt(this::awaitRepair);
             underLoad(this::checkTable);
+            MEASURED.forEach(node -> Footprint.collectGarbage(cluster.pid(node)));
             log(indices);
         }
     }

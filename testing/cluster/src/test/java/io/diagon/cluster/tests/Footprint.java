@@ -19,6 +19,14 @@ final class Footprint {
 
     private Footprint() {}
 
+    /**
+     * Some garbage needs two full collections: TLS engines have finalizers, and Ratis empties its weak cache of log
+     * positions only every 4,096 entries. A node that never had a full collection would show all that as live.
+     */
+    static void collectGarbage(long pid) {
+        jcmd(pid, "GC.run");
+    }
+
     /** @param report gets the live objects, the threads and the open files, which explain a leak */
     static Map<String, Long> of(long pid, Path report) throws IOException {
         String objects = jcmd(pid, "GC.class_histogram");
