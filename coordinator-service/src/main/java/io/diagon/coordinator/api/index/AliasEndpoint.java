@@ -1,6 +1,8 @@
 package io.diagon.coordinator.api.index;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.index.AliasJson;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.IndexResolver;
@@ -20,6 +22,7 @@ import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.UpdateAliasesCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,9 +40,11 @@ final class AliasEndpoint implements RestEndpoint {
             ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
 
     private final IndexCommands commands;
+    private final ShardBroadcast broadcast;
 
-    AliasEndpoint(IndexCommands commands) {
+    AliasEndpoint(IndexCommands commands, ShardBroadcast broadcast) {
         this.commands = commands;
+        this.broadcast = broadcast;
     }
 
     @Override
@@ -65,11 +70,20 @@ final class AliasEndpoint implements RestEndpoint {
         routes.on(RestMethod.POST, "/_alias/{name}", Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
     }
 
+    /** Waits for the shards too, because a query on {@code _index} matches aliases. */
+    private RestResponse apply(RestRequest request, List<UpdateAliasesCommand.Action> actions) {
+        commands.updateAliases(actions, TimeoutParameters.master(request));
+        ClusterState state = commands.state();
+        List<IndexMetadata> changed = actions.stream()
+                .map(UpdateAliasesCommand.Action::getIndexUuid)
+                .distinct()
+                .flatMap(uuid -> state.indexByUuid(uuid).stream())
+                .toList();
+        return RestResponse.acknowledged(broadcast.awaitMappings(state, changed));
+    }
+
     private RestResponse update(RestRequest request) {
-        commands.updateAliases(
-                AliasActions.parse(commands.state(), request.access(), request.json()),
-                TimeoutParameters.master(request));
-        return RestResponse.acknowledged(true);
+        return apply(request, AliasActions.parse(commands.state(), request.access(), request.json()));
     }
 
     private RestResponse put(RestRequest request) {
@@ -87,10 +101,10 @@ final class AliasEndpoint implements RestEndpoint {
         if (!missing.isEmpty()) {
             throw SearchException.validation(missing);
         }
-        commands.updateAliases(
-                AliasActions.add(commands.state(), request.access(), index.isEmpty() ? "_all" : index, alias, metadata),
-                TimeoutParameters.master(request));
-        return RestResponse.acknowledged(true);
+        return apply(
+                request,
+                AliasActions.add(
+                        commands.state(), request.access(), index.isEmpty() ? "_all" : index, alias, metadata));
     }
 
     /** The body overrides the path. */
@@ -100,11 +114,10 @@ final class AliasEndpoint implements RestEndpoint {
     }
 
     private RestResponse delete(RestRequest request) {
-        commands.updateAliases(
+        return apply(
+                request,
                 AliasActions.remove(
-                        commands.state(), request.access(), request.variable("index"), request.variableList("name")),
-                TimeoutParameters.master(request));
-        return RestResponse.acknowledged(true);
+                        commands.state(), request.access(), request.variable("index"), request.variableList("name")));
     }
 
     private Map<IndexMetadata, SortedMap<String, AliasMetadata>> select(RestRequest request) {

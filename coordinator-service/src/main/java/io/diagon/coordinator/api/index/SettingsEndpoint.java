@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.index;
 
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.SettingsParser;
@@ -45,9 +46,11 @@ final class SettingsEndpoint implements RestEndpoint {
             Parameter.withoutEffect("flat_settings", "The response has no settings."));
 
     private final IndexCommands commands;
+    private final ShardBroadcast broadcast;
 
-    SettingsEndpoint(IndexCommands commands) {
+    SettingsEndpoint(IndexCommands commands, ShardBroadcast broadcast) {
         this.commands = commands;
+        this.broadcast = broadcast;
     }
 
     @Override
@@ -103,11 +106,12 @@ final class SettingsEndpoint implements RestEndpoint {
     private RestResponse put(RestRequest request) {
         Json body = request.json();
         Json nested = body.members().size() == 1 ? body.members().get("settings") : null;
+        List<IndexMetadata> indices = resolve(request, IndexParameters.EXISTING);
         commands.putSettings(
-                resolve(request, IndexParameters.EXISTING),
+                indices,
                 SettingsParser.parse(nested == null ? body : nested),
                 request.get(PRESERVE_EXISTING, false),
                 TimeoutParameters.master(request));
-        return RestResponse.acknowledged(true);
+        return RestResponse.acknowledged(broadcast.awaitMappings(commands.state(), indices));
     }
 }

@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.IndexRevision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -129,8 +130,8 @@ public final class ShardBroadcast {
     }
 
     /**
-     * Waits until the active copies of the indices have the mappings and analyzers of this state, so that the next
-     * write uses them. Returns false if a copy is late.
+     * Waits until the active copies of the indices have the mappings, analyzers, settings and aliases of this
+     * state, so that the next request uses them. Returns false if a copy is late.
      */
     public boolean awaitMappings(ClusterState state, List<IndexMetadata> indices) {
         Map<String, Long> versions = new HashMap<>();
@@ -139,9 +140,14 @@ public final class ShardBroadcast {
                 .toList();
         current.forEach(
                 index -> versions.put(index.getUuid(), index.getMapping().getVersion()));
+        Map<String, Long> revisions = new HashMap<>();
+        if (state.featureLevel() >= 2) {
+            current.forEach(index -> revisions.put(index.getUuid(), IndexRevision.of(index)));
+        }
         Function<List<ShardId>, AwaitMappingsRequest> request = shards -> AwaitMappingsRequest.newBuilder()
                 .addAllShards(shards)
                 .putAllVersions(versions)
+                .putAllRevisions(revisions)
                 .build();
         return run(
                         state,

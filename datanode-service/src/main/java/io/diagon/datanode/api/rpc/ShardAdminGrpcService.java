@@ -183,7 +183,9 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
                 () -> each(
                         request.getShardsList(),
                         shard -> shard.awaitMapping(
-                                request.getVersionsOrThrow(shard.id().getIndexUuid()), MAPPING_TIMEOUT)));
+                                request.getVersionsOrThrow(shard.id().getIndexUuid()),
+                                request.getRevisionsOrDefault(shard.id().getIndexUuid(), 0),
+                                MAPPING_TIMEOUT)));
     }
 
     @Override

@@ -198,7 +198,7 @@ public final class ReplicaSession {
      */
     public long install(ShardView view, Runnable refreshRequest) {
         IndexShard copy = required(shard);
-        copy.awaitMapping(view.getMappingVersion(), MAPPING_TIMEOUT);
+        copy.awaitMapping(view.getMappingVersion(), 0, MAPPING_TIMEOUT);
         return locked((_, position) -> {
             position.requireCompared(term);
             position.requireSuccessor(

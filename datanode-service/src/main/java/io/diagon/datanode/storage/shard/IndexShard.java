@@ -7,6 +7,7 @@ import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.index.IndexRevision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.mapping.AnalysisSettings;
@@ -118,6 +119,7 @@ public final class IndexShard {
             try {
                 replicationState.resetMaxSeqNo(result.maxSeqNo());
                 lifecycle.mappingApplied(index.getMapping().getVersion());
+                lifecycle.revisionApplied(IndexRevision.of(index));
                 opened = result;
                 if (assignment().primary()) {
                     becomePrimary(assignment());
@@ -161,6 +163,7 @@ public final class IndexShard {
             appliedMapping = mapping;
             lifecycle.mappingApplied(index.getMapping().getVersion());
         }
+        lifecycle.revisionApplied(IndexRevision.of(index));
     }
 
     /** Waits for the batch that is being applied. Later ones see the write blocks that this node knows now. */
@@ -171,11 +174,12 @@ public final class IndexShard {
     }
 
     /**
+     * @param revision an {@link IndexRevision} to wait for too
      * @throws SearchException PROCESS_CLUSTER_EVENT_TIMEOUT if the engine does not have this version of the mapping in
      *     time
      */
-    public void awaitMapping(long version, Duration timeout) {
-        lifecycle.awaitMapping(version, timeout);
+    public void awaitMapping(long version, long revision, Duration timeout) {
+        lifecycle.awaitMapping(version, revision, timeout);
     }
 
     /**

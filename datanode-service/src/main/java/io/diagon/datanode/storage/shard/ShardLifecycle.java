@@ -2,6 +2,7 @@ package io.diagon.datanode.storage.shard;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.IndexRevision;
 import io.diagon.protocol.common.ShardId;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +23,8 @@ final class ShardLifecycle {
     private volatile CompletableFuture<Void> failureHandled = CompletableFuture.completedFuture(null);
     private volatile ShardState state = ShardState.CREATED;
     private volatile long mappingVersion = -1;
+    /** The newest {@link IndexRevision} that the shard has applied. */
+    private long revision;
 
     ShardLifecycle(ShardId id, RefreshListeners refreshListeners) {
         this.id = id;
@@ -151,9 +154,15 @@ final class ShardLifecycle {
         notifyAll();
     }
 
+    synchronized void revisionApplied(long applied) {
+        revision = Math.max(revision, applied);
+        notifyAll();
+    }
+
     /** Also returns when the shard fails or closes. */
-    synchronized void awaitMapping(long version, Duration timeout) {
-        if (!Monitors.await(this, timeout, () -> mappingVersion >= version || isClosedOrFailed())) {
+    synchronized void awaitMapping(long version, long wantedRevision, Duration timeout) {
+        if (!Monitors.await(
+                this, timeout, () -> (mappingVersion >= version && revision >= wantedRevision) || isClosedOrFailed())) {
             throw new SearchException(
                     ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT,
                     "the shard has not applied the mapping within [" + timeout + "]");
