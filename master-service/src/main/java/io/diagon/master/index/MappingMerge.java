@@ -154,6 +154,11 @@ public final class MappingMerge {
         }
         merged.clearFields().addAllFields(mergeFields(known.getFieldsList(), update.getFieldsList(), path + "."));
         for (FieldDescriptor parameter : FieldMapping.getDescriptor().getFields()) {
+            if (isOnByDefault(known.getType(), parameter.getName())
+                    && !update.hasField(parameter)
+                    && known.getField(parameter).equals(true)) {
+                continue; // a returned mapping leaves the default out
+            }
             boolean replacesDefault =
                     parameter.hasPresence() && update.hasField(parameter) && !known.hasField(parameter);
             FieldMapping effective = replacesDefault && isOnByDefault(known.getType(), parameter.getName())

@@ -61,18 +61,22 @@ class DeclaredFieldsTest {
     void eachParameterComesBackAsInOpenSearch(LocalCluster cluster) {
         BothServers servers = create(cluster, "/parameters");
         for (FieldDeclaration type : FieldDeclarations.ALL) {
+            if (type.name().equals(SEMANTIC)) {
+                continue;
+            }
+            ObjectNode fields = JsonMapper.shared().createObjectNode();
             type.parameters().forEach((key, parameter) -> {
-                for (int i = 0; i < parameter.examples().size() && !type.name().equals(SEMANTIC); i++) {
+                for (int i = 0; i < parameter.examples().size(); i++) {
                     JsonNode value =
                             JsonMapper.shared().readTree(parameter.examples().get(i));
-                    map(
-                            servers,
-                            "/parameters",
-                            type,
-                            type.name() + "-" + key + i,
-                            definition(type).set(key, value));
+                    fields.set(type.name() + "-" + key + i, definition(type).set(key, value));
                 }
             });
+            // An update is slow, so the fields go one by one only if a server refuses some of them.
+            BothServers.Answers all = servers.send("PUT", "/parameters/_mapping", "{\"properties\": " + fields + "}");
+            if (all.ours().status() != 200 || (all.theirs().status() != 200 && !ONLY_OURS.contains(type.name()))) {
+                fields.forEachEntry((name, field) -> map(servers, "/parameters", type, name, field));
+            }
         }
         BothServers.Answers answers = servers.send("GET", "/parameters/_mapping", "");
         JsonNode ours = answers.ours().json().at("/parameters/mappings/properties");
