@@ -150,6 +150,12 @@ final class OpenApiDocument {
             declared.members().stream()
                     .filter(member -> !member.type().description().startsWith("the same as"))
                     .forEach(member -> schema.withObjectProperty("properties").set(member.name(), schemaOf(member)));
+            // A generated client would give both members of these pairs one name.
+            Map.of("value_type", "valueType", "name", "_name").forEach((kept, twin) -> {
+                if (schema.path("properties").has(kept)) {
+                    schema.withObjectProperty("properties").remove(twin);
+                }
+            });
             String name = camelCase(declared.name()) + kind;
             schemas.put(name, schema);
             all.withObjectProperty("properties")
