@@ -10,9 +10,13 @@ import io.diagon.testing.Suite;
 import io.diagon.testing.UsesCluster;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -93,6 +97,28 @@ class DataNodeFaultTest {
 
         assertThat(rest.search("starved", "{}").at("/_shards/failed").asInt()).isZero();
         assertThat(cluster.log("master-0").substring(before)).doesNotContain("node left");
+    }
+
+    @Test
+    @Tag("full")
+    void changesOfAliasesAndSettingsWaitForALateNode() throws Exception {
+        rest.put("/late", "{\"settings\": {\"number_of_shards\": 8, \"number_of_replicas\": 0}}");
+        RestClient master = cluster.http("master-0");
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            cluster.freezeNode("data-node-1");
+            List<Future<JsonNode>> changes = List.of(
+                    threads.submit(() -> rest.put("/late/_alias/new", "")),
+                    threads.submit(() -> rest.put("/late/_settings", "{\"query.default_field\": \"a\"}")));
+            try {
+                Poll.until("the node is late", () -> heartbeatAge(master) > 2);
+                assertThat(changes).noneMatch(Future::isDone);
+            } finally {
+                cluster.thawNode("data-node-1");
+            }
+            for (Future<JsonNode> change : changes) {
+                assertThat(change.get().path("acknowledged").asBoolean()).isTrue();
+            }
+        }
     }
 
     /** The longest time since the last heartbeat of a node, in seconds. */
