@@ -32,7 +32,7 @@ import org.slf4j.MDC;
 
 /**
  * Processes every request of the REST API: finds its route, authorizes it, calls the handler, writes the response or
- * the error, and records metrics.
+ * the error, and records metrics. This is one file, because all these steps share the state of a request.
  */
 final class RestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RestDispatcher.class);

@@ -94,7 +94,7 @@ public final class SearchException extends RuntimeException {
         return code.status() >= 500;
     }
 
-    /** Determines the HTTP status, the error type, and whether a retry may succeed. */
+    /** The code sets the HTTP status and the error type. It also marks retryable errors. */
     public ErrorCode code() {
         return code;
     }

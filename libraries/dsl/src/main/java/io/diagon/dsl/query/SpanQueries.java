@@ -112,7 +112,7 @@ final class SpanQueries {
                 members);
     }
 
-    /** The clauses have this order, whatever their order is in the request. */
+    /** The builder gets the first clause before the second. The request may have any order. */
     private static Members<SpanQuery.Builder> pair(String first, String second, String missing) {
         return new Members<SpanQuery.Builder>()
                 .optional(first, SPAN, (span, clause) -> span.addClauses(0, clause))

@@ -51,7 +51,7 @@ public final class SearchBodyParser {
         return body;
     }
 
-    /** Fills the builder. It reads derived fields and queries first, whatever the order of the members is. */
+    /** Fills the builder. It reads derived fields and queries before the other members. */
     public static void parse(Json json, SearchBody.Builder body, QueryContext context) {
         if (!json.isObject()) {
             throw json.error(
