@@ -17,6 +17,7 @@ HWY_ATTR AsciiScan::Bits AsciiScan::classify(const uint8_t* bytes) {
   for (size_t i = 0; i < 4; ++i) {
     const auto byte = hn::LoadU(d, bytes + 16 * i);
     auto within = [&](auto value, uint8_t first, uint8_t last) HWY_ATTR {
+      // A byte below `first` wraps around to a large distance, so one comparison checks both bounds.
       const auto distance = hn::Sub(value, hn::Set(d, first));
       return hn::Eq(hn::Min(distance, hn::Set(d, static_cast<uint8_t>(last - first))), distance);
     };
@@ -37,6 +38,7 @@ void AsciiScan::read() {
     bits_ = classify(bytes);
     return;
   }
+  // classify() always reads 64 bytes. A zero byte is in no class, so the padding adds no word.
   uint8_t padded[64] = {};
   std::memcpy(padded, bytes, left);
   bits_ = classify(padded);

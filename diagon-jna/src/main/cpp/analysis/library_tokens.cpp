@@ -99,6 +99,7 @@ void PreparedTokens::flush() {
   for (const auto& [analyzer, text] : waiting_) add_text(*analyzer, text, *request.mutable_tokenize()->add_texts());
   v1::TextResponse response = AnalysisScope::call(*registry_, request);
   for (int i = 0; i < std::ssize(waiting_); ++i) {
+    // The library ends a large response early. Analyzer::analyze requests the missing texts one by one.
     if (i >= response.tokens_size()) {
       tokens_.erase(waiting_[i]);
       continue;

@@ -42,6 +42,7 @@ class PorterStemmer {
     if (ends("y") && has_vowel(word.size() - 1)) replace(1, "i");
     apply(kStep2, 1);
     apply(kStep3, 1);
+    // Step 4 removes "ion" only after s or t. A SuffixRule cannot express that condition.
     if (!ends("sion") && !ends("tion"))
       apply(kStep4, 2);
     else if (measure(word.size() - 3) >= 2)
@@ -67,12 +68,14 @@ class PorterStemmer {
     return c == 'a' || c == 'e' || c == 'i' || c == 'o' || c == 'u' || (c == 'y' && after_consonant);
   }
   bool is_vowel_at(size_t at) const {
+    // The letters in a run of y alternate between vowel and consonant, so the letter before the run decides.
     size_t first = at;
     while (first > 0 && word[first] == 'y') --first;
     return is_vowel(word[first], false) == ((at - first) % 2 == 0);
   }
   bool has_vowel(size_t end) const {
     for (size_t at = 0; at < end; ++at) {
+      // The loop ends at the first vowel, so every earlier letter is a consonant.
       if (is_vowel(word[at], at > 0)) return true;
     }
     return false;
@@ -140,6 +143,7 @@ bool stem_by_porter(TokenStream& tokens) {
       stemmer.stem();
       icu::UnicodeString(word.data(), static_cast<int32_t>(word.size())).toUTF8String(stem);
     }
+    // A stem that is a prefix of its token needs no copy.
     text = text.starts_with(stem) ? text.substr(0, stem.size()) : tokens.keep(stem);
   }
   return true;

@@ -24,6 +24,7 @@ void close_in_library(uint64_t handle) noexcept {
 
 AnalyzerRegistry::AnalyzerRegistry(v1::AnalysisSettings settings, std::string index_name)
     : settings_(std::move(settings)), index_name_(std::move(index_name)) {
+  // The library validates the settings when it opens them, so invalid settings fail here and not at their first use.
   if (!NativeChain::supports_all(settings_)) library_handle();
 }
 
@@ -37,6 +38,7 @@ uint64_t AnalyzerRegistry::library_handle() const {
   request.mutable_open()->set_index_name(index_name_);
   *request.mutable_open()->mutable_settings() = settings_;
   const uint64_t opened = text_library::call(request).analysis();
+  // The call holds no lock, so several threads may open a handle. The first one wins.
   if (uint64_t none = 0; !handle_.compare_exchange_strong(none, opened)) close_in_library(opened);
   return handle_;
 }
@@ -68,6 +70,7 @@ const Analyzer* AnalyzerRegistry::lookup(const Key& key) const {
     description = response.description();
   }
   std::lock_guard lock(mutex_);
+  // Another thread may have added the analyzer meanwhile. Its entry stays, because callers hold pointers to it.
   return &analyzers_.try_emplace(key, *this, name, description, std::move(chain)).first->second;
 }
 

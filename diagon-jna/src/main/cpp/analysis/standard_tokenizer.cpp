@@ -166,6 +166,8 @@ bool standard_tokens(std::string_view text, TokenStream& out) {
     if (at == text.size()) break;
     if (!is_keycap) {
       const AsciiScan::Run run = scan.run(at);
+      // A plain ASCII word needs no rules. A word that may continue, as in "3.14" or "don't", or is too long needs
+      // them.
       if (run.end > at && run.end - at <= kMaxTokenLength && ends_ascii_word(text, run.end)) {
         if (run.letters || run.digits) out.add(text, at, run.end, run.letters ? "<ALPHANUM>" : "<NUM>");
         at = run.end;

@@ -201,6 +201,7 @@ size_t next_word(std::string_view text, size_t start) {
     Reader run = c;
     while (kind(run) || is_kana_mark(run.character())) run.next();
     if (kind(c) || kind == is_hiragana) return run.at();
+    // A kana mark belongs to both scripts, so the longer run wins.
     Reader other = c;
     while (is_hiragana(other) || is_kana_mark(other.character())) other.next();
     return run.at() > other.at() ? run.at() : other.at();

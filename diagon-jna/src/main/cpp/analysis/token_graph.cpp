@@ -76,6 +76,7 @@ TokenGraph::TokenGraph(const TokenStream& tokens, size_t max_paths) {
   for (size_t next = 0; next < edges.size();) {
     const uint32_t from = edges[next].from;
     uint32_t end = edges[next].to;
+    // A part ends at a position that no edge spans. All paths pass through it, so each part lists its paths alone.
     for (; next < edges.size() && edges[next].from < end; ++next) end = std::max(end, edges[next].to);
     Path path;
     add_paths(edges, from, end, path, limit, parts.emplace_back());

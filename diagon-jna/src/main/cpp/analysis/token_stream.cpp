@@ -49,6 +49,7 @@ std::string_view TokenStream::keep(std::string_view bytes) {
   if (chunks_.empty() || chunks_.back().capacity - chunks_.back().size < bytes.size()) {
     if (kept_bytes() + bytes.size() > AnalysisLimits::kTextBytes)
       AnalysisLimits::exceeded("bytes of text", AnalysisLimits::kTextBytes);
+    // Tokens point into the chunks, so a full chunk cannot be reallocated.
     size_t capacity = std::max({kMinChunk, bytes.size(), chunks_.empty() ? 0 : 2 * chunks_.back().capacity});
     chunks_.push_back({std::make_unique_for_overwrite<char[]>(capacity), 0, capacity});
   }

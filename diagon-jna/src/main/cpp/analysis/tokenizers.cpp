@@ -37,6 +37,7 @@ bool letter_tokens(std::string_view text, TokenStream& out) {
   bool is_known = true;
   add_runs(text, out, [&](UChar32 c) {
     const uint32_t category = U_GET_GC_MASK(c);
+    // Java may know a letter that ICU's version of Unicode lacks, so the text library analyzes such a text.
     is_known &= category != U_GC_CN_MASK;
     return (category & U_GC_L_MASK) != 0;
   });

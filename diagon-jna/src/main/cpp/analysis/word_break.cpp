@@ -63,6 +63,7 @@ uint32_t word_classes(char32_t code_point) noexcept {
   // Each character takes several lookups in ICU. The table only occupies the pages of the scripts that occur.
   static std::array<std::atomic<uint32_t>, 0x20000> known;
   if (code_point >= known.size()) return classify(static_cast<UChar32>(code_point));
+  // Relaxed order is enough, because all threads compute the same value.
   uint32_t classes = known[code_point].load(std::memory_order_relaxed);
   if (classes == 0) {
     classes = classify(static_cast<UChar32>(code_point)) | kKnown;

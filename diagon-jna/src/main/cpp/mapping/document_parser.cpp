@@ -20,7 +20,6 @@ namespace {
 using simdjson::dom::element;
 using simdjson::dom::element_type;
 
-// Parses one document.
 class DocumentWalker {
  public:
   DocumentWalker(const Schema& schema, const SourceParser& source, std::string_view id, const ParseOptions& options,
@@ -48,6 +47,7 @@ class DocumentWalker {
     for (auto [key, child] : value) {
       size_t length = path.size();
       try {
+        // A mapped member is found by its key, which saves checking the name and building the path of a field.
         const Members::Member* direct = known == nullptr ? nullptr : known->members.find(key);
         if (direct != nullptr && direct->field != nullptr && !child.is_object()) {
           field_values(*direct->field, child);
@@ -70,6 +70,7 @@ class DocumentWalker {
         else
           member(path, child, depth, 0);
       } catch (const Error& error) {
+        // An acknowledged document skips a value that does not fit. Lack of memory must not drop a valid value.
         if (!options_.acknowledged || error.code() == ErrorCode::kCircuitBreaking) throw;
       }
       path.resize(length);
@@ -94,6 +95,7 @@ class DocumentWalker {
     for (auto [key, child] : value) {
       if ((repeated_bits & bit_of(key)) != 0) names.push_back(key);
     }
+    // Any order makes equal names adjacent, and lengths are cheaper to compare than bytes.
     std::ranges::sort(names, {}, [](std::string_view name) { return std::pair(name.size(), name); });
     auto repeated = std::adjacent_find(names.begin(), names.end());
     if (repeated == names.end()) return;
@@ -199,6 +201,7 @@ class DocumentWalker {
                                                  std::to_string(options_.max_nested) +
                                                  "]. This limit can be set by changing the "
                                                  "[index.mapping.nested_objects.limit] index level setting.");
+    // Ends the nested document after an error too, because the walk of an acknowledged document continues.
     struct Scope {
       FieldSink& sink;
       ~Scope() { sink.end_nested(); }

@@ -24,7 +24,7 @@ bool is_date(const v1::IndexMapping& mapping, std::string_view text, std::string
     if (text.size() >= 10 && text[4] == '/' && text[7] == '/')
       formats.emplace_back("yyyy/MM/dd HH:mm:ss||yyyy/MM/dd||epoch_millis");
   }
-  if (parse_number(text)) return false;  // a plain number is not a date
+  if (parse_number(text)) return false;  // a format such as epoch_millis would accept a plain number
   for (const auto& one : formats) {
     if (!DateFormat(one).parse(text, ZoneRules(), false)) continue;
     format = one == "strict_date_optional_time" ? "" : one;

@@ -123,6 +123,7 @@ EncodedBound encode_bound(const FieldDef& field, const Number& number, bool is_l
     double real = number.as_double();
     // Bounds are rounded as the values are, so that a float of 2.1 is within [2.1, 3].
     if (field.type == v1::FLOAT || field.type == v1::SCALED_FLOAT) real = real_value(field, real);
+    // The encoding sorts -0.0 below 0.0. A bound of zero includes both or excludes both.
     if (is_lower && real == 0) real = inclusive ? -0.0 : 0.0;
     if (!is_lower && real == 0) real = inclusive ? 0.0 : -0.0;
     step(to_sortable(real));
@@ -136,6 +137,7 @@ EncodedBound encode_bound(const FieldDef& field, const Number& number, bool is_l
   if (number.real >= 9223372036854775808.0) return {0, false, true};
   if (number.real < -9223372036854775808.0) return {0, true, false};
   double rounded = is_lower ? std::ceil(number.real) : std::floor(number.real);
+  // Rounding has already moved the bound into the range: x > 1.5 means x >= 2.
   if (rounded != number.real) inclusive = true;
   step(static_cast<int64_t>(rounded));
   return bound;

@@ -23,6 +23,7 @@ void ValueParser::feature(const FieldDef& field, std::string_view name, const Js
                     : "featureValue must be a positive normal float" + seen +
                           " which is less than the minimum positive normal float: " + float_text(kLeast));
   }
+  // The term frequency holds the exponent and 8 bits of the mantissa, so frequencies sort like the values.
   if (sink_.feature(field, name, std::bit_cast<uint32_t>(feature) >> 15)) return;
   throw Error(ErrorCode::kIllegalArgument,
               field.type == v1::RANK_FEATURE

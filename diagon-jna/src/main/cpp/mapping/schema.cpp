@@ -99,6 +99,7 @@ void Schema::find_members() {
   std::map<std::string_view, std::vector<Members::Member>> by_parent;
   auto add = [&](std::string_view path, const FieldDef* field, const ObjectDef* object) {
     const size_t begin = path.rfind('.') + 1;  // 0 without a dot
+    // The document parser skips its name checks for members, so hidden fields and possible metadata names stay out.
     if (begin < path.size() && begin != 1 && path[begin] != '_' && find(path) == field)
       by_parent[path.substr(0, begin == 0 ? 0 : begin - 1)].push_back({path.substr(begin), field, object});
   };
@@ -370,6 +371,7 @@ void Schema::add_join(const v1::FieldMapping& mapping, FieldDef& field) {
   }
 }
 
+// More than half of the slots stay empty, so linear probing is short and always ends.
 Members::Members(const std::vector<Member>& members) : slots_(std::bit_ceil(2 * members.size() + 1)) {
   for (const Member& member : members) {
     size_t at = XXH3_64bits(member.name.data(), member.name.size());
@@ -423,6 +425,7 @@ std::vector<const FieldDef*> Schema::expand(std::string_view pattern) const {
     if (!field.is_hidden() && matches_wildcard(pattern, name)) found.push_back(&field);
   }
   for (const auto& [name, target] : aliases_) {
+    // The loop above has already added a target that matches the pattern.
     if (!matches_wildcard(pattern, name) || matches_wildcard(pattern, target)) continue;
     if (const FieldDef* field = find(name)) found.push_back(field);
   }
@@ -452,6 +455,7 @@ bool matches_wildcard(std::string_view pattern, std::string_view text) noexcept 
       ++p;
       ++t;
     } else if (star != std::string_view::npos) {
+      // Only the last "*" needs to take more text, because it can also take the text that an earlier one could.
       p = star + 1;
       t = ++mark;
     } else {

@@ -63,6 +63,7 @@ void append_in_range(std::string_view number, std::string& out) {
   }
   out += number;
   auto parsed = parse_number(number);
+  // simdjson rejects an integer beyond 64 bits. With an exponent, it parses the number as a double.
   if (parsed && parsed->kind == Number::Kind::kDouble && number.find_first_of(".eE") == std::string_view::npos)
     out += "e0";
 }
@@ -91,6 +92,7 @@ simdjson::simdjson_result<SourceParser::Json> SourceParser::parse(std::string_vi
   padded_.reserve(source.size() + simdjson::SIMDJSON_PADDING);
   padded_.assign(source);
   auto parsed = parser_.parse(padded_.data(), padded_.size(), false);
+  // The rewrite costs a pass and a copy, so it runs only after simdjson rejects the source.
   if (parsed.error() && parsed.error() != simdjson::MEMALLOC) {
     const std::string strict = to_strict_json(source);
     parsed = parser_.parse(strict.data(), strict.size());
@@ -119,6 +121,7 @@ void SourceParser::add_spellings(const Json& value, size_t& at) const {
 
 std::string SourceParser::text(const Json& value) const {
   if (value.is_string()) return std::string(value.get_string().value_unsafe());
+  // Parsing loses the spelling of doubles (1.50) and of -0. Only these need another scan of the source.
   const bool may_be_negative_zero = value.is_int64() && value.get_int64().value_unsafe() == 0;
   if (value.type() != simdjson::dom::element_type::DOUBLE && !may_be_negative_zero) return simdjson::minify(value);
   if (size_t at = 0; spellings_.empty()) add_spellings(root_, at);

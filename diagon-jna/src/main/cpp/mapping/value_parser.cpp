@@ -407,6 +407,7 @@ void ValueParser::string(const FieldDef& field, std::string_view value) {
     if (field.terms != nullptr) sink_.term(*field.terms, value);
     return;
   }
+  // A value has no more code points than bytes, so a short value needs no count.
   if (field.ignore_above > 0 && value.size() > field.ignore_above && count_code_points(value) > field.ignore_above)
     return sink_.too_long(field);
   if (field.type == v1::BINARY) {

@@ -15,6 +15,7 @@ ValueRange date_range(const FieldDef& field, const v1::RangeQuery& query, int64_
   const DateFormat& format = given ? *given : *field.format;
   ValueRange bounds;
   if (query.has_from()) {
+    // gt excludes the whole unit of a rounded date and lte includes it, so these two round up.
     bounds.low = date_value(field, text_of(query.from()), format, zone, now, rounds && !query.include_from());
     if (!query.include_from()) {
       bounds.empty |= bounds.low == INT64_MAX;
@@ -33,6 +34,7 @@ ValueRange date_range(const FieldDef& field, const v1::RangeQuery& query, int64_
 
 ValueRange number_range(const FieldDef& field, const v1::RangeQuery& query) {
   ValueRange bounds;
+  // In an unsigned column, -1 stands for the largest value.
   if (field.column_kind() == Column::Kind::kUnsigned) bounds = {0, -1, false};
   if (query.has_from()) {
     EncodedBound low = encode_bound(field, number_of(query.from()), true, query.include_from());
@@ -49,6 +51,7 @@ ValueRange number_range(const FieldDef& field, const v1::RangeQuery& query) {
 
 // Eight bytes, the most significant one first.
 std::string ordered_bytes(int64_t value) {
+  // With the sign bit flipped, negative values sort before positive ones as bytes.
   uint64_t shifted = static_cast<uint64_t>(value) ^ uint64_t { 1 } << 63;
   std::string bytes(8, '\0');
   for (size_t i = 0; i < 8; ++i) bytes[i] = static_cast<char>(shifted >> (56 - 8 * i));
@@ -91,6 +94,7 @@ int64_t date_value(const FieldDef& field, const std::string& text, const DateFor
   Instant time{parse_date_math(text, format, zone, now, round_up), round_up ? 999'999 : 0};
   if (field.type == v1::DATE) return time.millis;
   bool math = text.starts_with("now") || text.find("||") != std::string::npos;
+  // Date math works in milliseconds, so a plain date is parsed again for its nanoseconds.
   if (!math) time = format.parse_instant(text, zone, round_up).value_or(time);
   constexpr int64_t kLastMilli = INT64_MAX / 1'000'000;
   return time.millis < 0 ? -1 : time.millis >= kLastMilli ? INT64_MAX : to_nanos(time, text);

@@ -127,6 +127,7 @@ class BoolWeight final : public Weight {
     for (const auto& weight : clauses_.filter) {
       auto filter = weight->scorer(segment);
       if (filter == nullptr) return nullptr;
+      // Adjacent ranges on one column merge into one scorer. A scoring clause stays, because merging drops its score.
       auto both =
           required.empty() || required.back().scoring
               ? std::nullopt
@@ -209,6 +210,7 @@ class BoolWeight final : public Weight {
   std::unique_ptr<Scorer> conjunction(std::vector<RequiredClause> required, std::unique_ptr<Scorer> optional,
                                       Scorers excluded, uint32_t max_doc) const {
     if (required.empty()) required.push_back({std::make_unique<MatchAllScorer>(max_doc), false});
+    // A single filter still needs the conjunction in a scoring query, because its own score must not count.
     if (required.size() == 1 && optional == nullptr && excluded.empty() && (required[0].scoring || !scores_))
       return std::move(required[0].scorer);
     std::unique_ptr<Scorer> prohibited;
@@ -245,6 +247,7 @@ class BoolWeight final : public Weight {
     uint64_t sum = 0;
     for (const auto& weight : weights) {
       uint64_t count = weight->max_count(segment);
+      // An unknown count is UINT64_MAX and would overflow the sum.
       if (count > UINT32_MAX) return UINT64_MAX;
       sum += count;
     }

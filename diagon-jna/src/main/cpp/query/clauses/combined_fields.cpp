@@ -32,6 +32,7 @@ class CombinedFieldsScorer final : public Scorer {
     for (Field& field : fields_) {
       if (field.cursor == nullptr) continue;
       uint32_t doc = field.cursor->doc();
+      // A new cursor also reports kNoMoreDocs. Only its block distinguishes it from an exhausted one.
       if (doc < target || field.cursor->block() == UINT32_MAX) doc = field.cursor->advance(target);
       next = std::min(next, doc);
     }
@@ -83,6 +84,7 @@ class CombinedFieldsWeight final : public Weight {
       const InvertedField* inverted = snapshot_.segment(segment).inverted(field->name);
       if (inverted == nullptr) continue;
       auto found = inverted->find(term_);
+      // A field without the term still adds to the combined length.
       fields.push_back({weight, inverted->norms(), found ? inverted->postings(*found) : nullptr});
       cost += found ? found->doc_freq : 0;
     }
@@ -138,6 +140,7 @@ WeightPtr compile_combined_fields(Compiler& compiler, const v1::CombinedFieldsQu
   Compiler::FieldStatistics sum;
   for (const auto& [field, weight] : fields) {
     Compiler::FieldStatistics own = compiler.statistics(*field);
+    // The fields share documents, so a sum would count them several times. The same holds for doc_freq below.
     sum.doc_count = std::max(sum.doc_count, own.doc_count);
     sum.token_count += static_cast<uint64_t>(static_cast<double>(weight) * static_cast<double>(own.token_count));
   }

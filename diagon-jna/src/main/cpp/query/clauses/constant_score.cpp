@@ -71,6 +71,7 @@ class ConstantScoreScorer final : public Scorer {
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
     DIAGON_ASSERT(is_batch(docs, count));
     if (scores == nullptr || occur == Occur::kMustNot) return filter_->apply(occur, docs, scores, count);
+    // The filter runs on a copy without scores: its own scores must not count, and kShould keeps all documents.
     std::vector<uint32_t> matches(docs, docs + count);
     uint32_t matching = filter_->apply(Occur::kMust, matches.data(), nullptr, count);
     for_each_kept(docs, matches.data(), matching, [&](uint32_t k, uint32_t i) {

@@ -97,6 +97,7 @@ WeightPtr compile_derived(Compiler& compiler, const v1::Query& query, float boos
   if (field == nullptr) return match_none_weight();
   v1::Query plain = query;
   plain.clear_boost();
+  // Compiling against an empty index reports an invalid query even if no document is a candidate.
   const auto empty = field->index(0, {});
   if (Compiler(empty->context, false).compile(plain, 1)->has_no_tokens()) return no_tokens_weight();
   WeightPtr prefilter = prefilter_weight(compiler, *field, plain);

@@ -193,6 +193,7 @@ class FunctionScoreWeight final : public Weight {
     auto query = query_->scorer(segment);
     if (query == nullptr) return nullptr;
     SegmentFunctions functions(functions_, segment);
+    // Scripts run on batches, and only on documents that the other clauses accept. Other functions need neither.
     if (!query->runs_scripts() && !functions.runs_scripts())
       return std::make_unique<FunctionScorer>(snapshot_.segment(segment).live_docs(), std::move(query),
                                               std::move(functions), functions_.min_score);
@@ -240,6 +241,7 @@ class FunctionScoreWeight final : public Weight {
 }  // namespace
 
 WeightPtr compile_function_score(Compiler& compiler, const v1::FunctionScoreQuery& query, float boost) {
+  // min_score decides which documents match, so even a filter needs the scores.
   bool scores = compiler.scores() || query.has_min_score();
 
   v1::Query all;

@@ -61,6 +61,7 @@ WeightPtr compile_fuzzy(Compiler& compiler, const v1::FuzzyQuery& query, float b
   if (!field->has_terms()) fail_not_indexed(*field);
   std::string term = term_of(*field, query.value());
   FuzzyOptions options;
+  // A term of a flat_object begins with its path. The path must match exactly and does not count for AUTO.
   options.edits = edits_of(query.fuzziness(), term.substr(field->path.size()));
   if (options.edits > 2) reject_argument("Valid edit distances are [0, 1, 2]");
   options.prefix_length = query.prefix_length() + static_cast<uint32_t>(count_code_points(field->path));

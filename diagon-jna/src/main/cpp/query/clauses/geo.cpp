@@ -39,6 +39,7 @@ WeightPtr circle_weight(Compiler& compiler, const FieldDef& field, const v1::Geo
   GeoPoint center = geo_point_of(circle.center());
   Extent extent = extent_of_circle({center.longitude, center.latitude}, circle.radius_meters());
   GeoBox box(extent.south, extent.west, extent.north, extent.east);
+  // The haversine grows with the distance, so converting the radius once saves an arcsine for each point.
   double half_chord = std::sin(std::min(circle.radius_meters() / kEarthRadiusMeters, std::numbers::pi) / 2);
   return region_weight(compiler, field, box, [center, limit = half_chord * half_chord](GeoPoint point) {
     return haversine(center, point) <= limit;
@@ -70,6 +71,7 @@ class Ring {
       bool within = std::min(a.longitude, b.longitude) <= point.longitude &&
                     point.longitude <= std::max(a.longitude, b.longitude);
       if (side == 0 && within) return true;
+      // An edge includes only its southern end, so a line that crosses the ring at a vertex counts once.
       if ((a.latitude > point.latitude) != (b.latitude > point.latitude))
         inside ^= (side > 0) == (b.latitude > a.latitude);
     }

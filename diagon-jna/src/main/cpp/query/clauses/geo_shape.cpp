@@ -72,8 +72,10 @@ class ShapeMatcher {
   bool matches(std::string_view value) {
     StoredExtent extent = StoredExtent::of(value);
     if (!may_match(extent, false)) return false;
+    // Testing an extent against a box is cheap. A polygon needs edge tests, as the exact check below does.
     if (has_boxes_ && is_covered(extent)) return true;
     shape_.decode(value);
+    // Shapes differ widely in size, so the deadline is checked by estimated work and not by the number of shapes.
     work_ += shape_.vertices().size() * edges_ / 16 + 1;
     switch (relation_) {
       case ShapeQuery::WITHIN: return is_within(shape_, regions_);

@@ -46,6 +46,7 @@ class RuleCompiler {
     excluded_ += is_difference ? 1 : 0;
     PositionClause reference = compile(rule.filter().rule(), searched, analyzed);
     excluded_ -= is_difference ? 1 : 0;
+    // A negated filter also accepts documents without the reference, so the reference cannot narrow the candidates.
     return {rules_.filter(result.source, type, reference.source),
             is_difference ? result.documents : query_.all_of({result, reference})};
   }

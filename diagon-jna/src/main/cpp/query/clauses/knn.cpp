@@ -86,6 +86,7 @@ KnnOptions options_of(const v1::KnnQuery& query, const FieldDef& field) {
     reject_query("[knn] requires k to be in the range (0, " + std::to_string(kMaxK) + "]");
   }
   uint32_t ef_search = kDefaultEfSearch;
+  // The most specific setting comes last and wins.
   for (uint32_t given : {query.index_ef_search(), field.ef_search, query.ef_search()}) {
     if (given != 0) ef_search = given;
   }

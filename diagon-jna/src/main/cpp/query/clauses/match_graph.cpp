@@ -113,6 +113,7 @@ TextClauses graph_clauses(Compiler& compiler, const FieldDef& field, const Token
 WeightPtr graph_phrase_weight(Compiler& compiler, const FieldDef& field, const TokenGraph& graph,
                               const v1::MatchPhraseQuery& query, float boost) {
   if (graph.parts.empty()) return match_none_weight();
+  // Spans list the alternatives part by part. Phrases need one clause for each combination of the alternatives.
   if (query.slop() == 0 && field.type == v1::TEXT) {
     v1::SpanQuery spans;
     GraphSpans(compiler, field, query).write(graph, spans);

@@ -65,6 +65,7 @@ WeightPtr indexed_prefix_weight(Compiler& compiler, const FieldDef& field, const
       gap.set_field(field.name);
       gap.set_gap(static_cast<int32_t>(text.positions[i] - text.positions[i - 1] - 1));
     }
+    // The last position reads the prefix field, but span_near requires one field for all clauses.
     v1::SpanQuery& masked = add(v1::SpanQuery::FIELD_MASKING, near);
     masked.set_field(field.name);
     v1::SpanQuery& any = add(v1::SpanQuery::OR, masked);

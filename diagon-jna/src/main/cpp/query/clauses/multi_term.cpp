@@ -221,6 +221,7 @@ std::vector<std::string> expand_terms(const Compiler& compiler, const FieldDef& 
     if (inverted == nullptr) continue;
     auto terms = inverted->terms();
     for (bool at = terms->seek_ceil(prefix); at && starts_with(terms->term(), prefix); at = terms->next()) {
+      // The smallest terms of the shard are kept, so the result does not depend on the order of the segments.
       if (found.size() >= limit && terms->term() > *found.rbegin()) break;
       if (!accept(terms->term())) continue;
       found.emplace(terms->term());

@@ -71,6 +71,7 @@ class NestedScorer final : public Scorer {
   // Makes the window contain the document. Windows only move forward.
   void load(uint32_t doc) {
     if (doc >= window_ && doc < window_to_) return;
+    // The window starts at a multiple of 64, so into_bit_set copies words without shifting them.
     window_ = doc & ~63u;
     window_to_ = std::min(window_ + kBatch, max_doc_);
     words_.fill(0);

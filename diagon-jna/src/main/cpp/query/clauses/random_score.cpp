@@ -56,6 +56,7 @@ class RandomScore final : public ScoreFunction {
   }
 
   double value(size_t segment, uint32_t doc) const override {
+    // A float holds 24 bits exactly, so the score never rounds up to 1.
     return static_cast<double>(hash(segment, doc) & 0xFFFFFF) / (1 << 24);
   }
 

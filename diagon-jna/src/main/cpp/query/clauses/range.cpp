@@ -49,6 +49,7 @@ WeightPtr range_relation_weight(Compiler& compiler, const FieldDef& field, const
       count += accepted[i] ? 1 : 0;
     }
     if (count == 0) return nullptr;
+    // The estimate assumes that all values are equally frequent.
     uint64_t cost = column->docs_with_value * count / accepted.size() + 1;
     return column_scorer(
         *column, [accepted = std::move(accepted)](uint64_t code) { return bool{accepted[code]}; }, cost);
@@ -84,6 +85,7 @@ WeightPtr compile_range(Compiler& compiler, const v1::RangeQuery& query, float b
       TermRange range;
       if (!field->path.empty()) {  // all values of the path
         range.low = field->path;
+        // UTF-8 has no byte 0xFF, so this bound is above every value.
         range.high = field->path + '\xFF';
       }
       auto bound = [field](const v1::Value& value) {

@@ -79,6 +79,7 @@ class TermModel {
   double information(double freq) const {
     const bool of_tokens = definition_.uses_total_term_freq();
     auto rate = static_cast<float>(((of_tokens ? occurrences_ : doc_freq_) + 1) / (documents_ + 1));
+    // The last formula divides by 1 - lambda and takes the logarithm of power - lambda, so neither may be 0.
     if (rate == 1) rate = std::nextafter(rate, of_tokens ? 2.0f : 0.0f);
     const double lambda = rate;
     if (definition_.model() == Definition::LL) return -std::log(lambda / (freq + lambda));

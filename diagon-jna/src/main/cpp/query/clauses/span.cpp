@@ -77,6 +77,7 @@ class SpanCompiler {
         --excluded_;
         require_same_field({include, exclude}, "Clauses must have same field.");
         Span result = join(PositionOperator::kSpanNot, {include, exclude}, query.pre(), query.post());
+        // A document without the excluded span can match, so only the included span selects the candidates.
         result.clause.documents = include.clause.documents;
         return result;
       }

@@ -22,6 +22,7 @@ class SynonymScorer final : public Scorer {
     uint32_t min_doc = kNoMoreDocs;
     for (auto& cursor : cursors_) {
       uint32_t doc = cursor->doc();
+      // kNoMoreDocs means a new cursor here, because exhausted cursors are removed below.
       if (doc < target || doc == kNoMoreDocs) doc = cursor->advance(target);
       min_doc = std::min(min_doc, doc);
     }
@@ -107,6 +108,7 @@ WeightPtr synonym_weight(Compiler& compiler, const FieldDef& field, const std::v
   for (const std::string& term : terms) {
     if (compiler.visitor() != nullptr) compiler.visitor()->visit_term(field, term);
     const auto [doc_freq, total_term_freq] = compiler.statistics(field, term);
+    // Synonyms may share documents, so a sum of their document frequencies could exceed the number of documents.
     all = {std::max(all.doc_freq, doc_freq), all.total_term_freq + total_term_freq};
   }
   if (all.doc_freq == 0) return match_none_weight();

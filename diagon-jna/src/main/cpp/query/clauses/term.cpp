@@ -183,6 +183,7 @@ WeightPtr compile_terms(Compiler& compiler, const v1::TermsQuery& query, float b
     for (const auto& value : query.values()) terms.push_back(term_of(*field, value));
     return term_in_set_weight(compiler, *field, std::move(terms), boost);
   }
+  // These values are no single numbers in a column: a date or a network, for example, stands for a range.
   if (single_terms || field->type == v1::IP || field->is_date() || field->is_range() || field->is_feature() ||
       field->vector || field->is_hash) {
     std::vector<WeightPtr> values;
