@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.github.resilience4j</groupId>
-      <artifactId>resilience4j-core</artifactId>
+      <artifactId>resilience4j-retry</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>

@@ -11,11 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -24,7 +27,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * The REST API of a cluster. It follows no redirects. It repeats a request after a lost connection, a timeout and a
- * {@linkplain Backoff#isTransient transient} status, so a request may run twice. All failures are a
+ * {@linkplain Retries#isTransient transient} status, so a request may run twice. All failures are a
  * {@link RemoteFailure}. Thread-safe.
  *
  * @param url without credentials and without a slash at its end
@@ -104,9 +107,9 @@ public record RemoteCluster(
         return new RemoteCluster(http, url, headers, timeout, Duration.ZERO, listener);
     }
 
-    /** Returns a new backoff for one request. It ends after the retry time, or when the listener cancels. */
-    public Backoff backoff() {
-        return new Backoff(retryTime, listener::isCancelled);
+    /** They end after the retry time, or when the listener cancels. */
+    public Retries retries() {
+        return new Retries(retryTime, listener::isCancelled);
     }
 
     /** Blocks for the JSON response. Fails unless the status is 2xx. */
@@ -128,23 +131,25 @@ public record RemoteCluster(
     public Response send(String method, String path, @Nullable Object body) {
         HttpRequest request = request(method, path, body);
         String origin = "[" + url + "] " + method + " " + path.split("\\?", 2)[0];
-        for (Backoff backoff = backoff(); ; ) {
-            String problem;
+        AtomicReference<String> problem = new AtomicReference<>();
+        Supplier<Response> attempt = () -> {
+            Optional.ofNullable(problem.get()).ifPresent(listener::onRetry);
             try {
                 Response response = attempt(request, origin);
-                if (!Backoff.isTransient(response.status()) || !backoff.pause()) {
-                    return response;
-                }
-                problem = "has the status " + response.status();
+                problem.set(origin + " has the status " + response.status());
+                return response;
             } catch (IOException failure) {
-                problem = "has no response: "
+                String reason = origin + " has no response: "
                         + (failure instanceof ConnectException ? "cannot connect" : failure.getMessage());
-                if (failure instanceof SSLException || !backoff.pause()) {
-                    throw new RemoteFailure(RemoteFailure.NO_RESPONSE, origin + " " + problem, failure);
-                }
+                problem.set(reason);
+                throw new RemoteFailure(RemoteFailure.NO_RESPONSE, reason, failure);
             }
-            listener.onRetry(origin + " " + problem);
-        }
+        };
+        return retries()
+                .until(
+                        attempt,
+                        response -> !Retries.isTransient(response.status()),
+                        failure -> failure.getCause() instanceof IOException cause && !(cause instanceof SSLException));
     }
 
     private HttpRequest request(String method, String path, @Nullable Object body) {

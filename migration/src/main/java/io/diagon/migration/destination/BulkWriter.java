@@ -1,6 +1,5 @@
 package io.diagon.migration.destination;
 
-import io.diagon.client.Backoff;
 import io.diagon.client.Document;
 import io.diagon.client.Response;
 import io.diagon.migration.metadata.Kind;
@@ -114,42 +113,49 @@ public final class BulkWriter {
     /** Returns the documents with a version conflict. */
     private List<Document> write(List<Document> operations) {
         List<Document> conflicts = new ArrayList<>();
-        Backoff backoff = target.diagon().backoff();
-        for (List<Document> open = operations; !open.isEmpty(); ) {
-            JsonNode items = target.diagon()
-                    .call(
-                            "POST",
-                            Kind.INDEX.path(index) + "/_bulk?pipeline=_none&filter_path=items.*.status,items.*.error",
-                            body(open))
-                    .path("items");
-            List<Document> again = new ArrayList<>();
-            String reason = "";
-            for (int i = 0; i < open.size(); i++) {
-                JsonNode item = items.required(i).values().iterator().next();
-                int status = item.path("status").asInt();
-                if (!item.has("error")) {
-                    created += status == 201 ? 1 : 0;
-                } else if (status == 409) {
-                    conflicts.add(open.get(i));
-                } else if (status == 400 && !item.at("/error/type").asString("").equals("index_closed_exception")) {
-                    reject(open.get(i), Response.reason(item.path("error")));
-                    if (open.get(i).source().length > 0) {
-                        outdated.add(open.get(i));
-                    }
-                } else {
-                    again.add(open.get(i));
-                    reason = Response.reason(item.path("error"));
-                    if (status == 403) {
-                        throw new MigrationFailure("Diagon refuses writes to [" + index + "]: " + reason);
-                    }
-                }
-            }
-            if (!again.isEmpty() && !backoff.pause()) {
-                throw new MigrationFailure("Diagon does not take documents of [" + index + "]: " + reason);
-            }
-            open = again;
+        List<Document> open = new ArrayList<>(operations);
+        String reason = open.isEmpty()
+                ? ""
+                : target.diagon().retries().until(() -> attempt(open, conflicts), _ -> open.isEmpty());
+        if (!open.isEmpty()) {
+            throw new MigrationFailure("Diagon does not take documents of [" + index + "]: " + reason);
         }
         return conflicts;
+    }
+
+    /** Leaves the documents in {@code open} that need another attempt, and returns the reason of the last one. */
+    private String attempt(List<Document> open, List<Document> conflicts) {
+        JsonNode items = target.diagon()
+                .call(
+                        "POST",
+                        Kind.INDEX.path(index) + "/_bulk?pipeline=_none&filter_path=items.*.status,items.*.error",
+                        body(open))
+                .path("items");
+        List<Document> again = new ArrayList<>();
+        String reason = "";
+        for (int i = 0; i < open.size(); i++) {
+            JsonNode item = items.required(i).values().iterator().next();
+            int status = item.path("status").asInt();
+            if (!item.has("error")) {
+                created += status == 201 ? 1 : 0;
+            } else if (status == 409) {
+                conflicts.add(open.get(i));
+            } else if (status == 400 && !item.at("/error/type").asString("").equals("index_closed_exception")) {
+                reject(open.get(i), Response.reason(item.path("error")));
+                if (open.get(i).source().length > 0) {
+                    outdated.add(open.get(i));
+                }
+            } else {
+                again.add(open.get(i));
+                reason = Response.reason(item.path("error"));
+                if (status == 403) {
+                    throw new MigrationFailure("Diagon refuses writes to [" + index + "]: " + reason);
+                }
+            }
+        }
+        open.clear();
+        open.addAll(again);
+        return reason;
     }
 
     private static byte[] body(List<Document> operations) {

@@ -1,6 +1,5 @@
 package io.diagon.migration.destination;
 
-import io.diagon.client.Backoff;
 import io.diagon.client.RemoteCluster;
 import io.diagon.client.Response;
 import io.diagon.migration.metadata.Definition;
@@ -119,18 +118,16 @@ public record TargetIndex(RemoteCluster diagon, Journal journal, String name) {
     /** The end of each shard. It waits for shards that are starting. */
     public List<ShardPosition> positions() {
         JsonNode settings = settings();
-        for (Backoff backoff = diagon.backoff(); ; ) {
-            Map<Integer, ShardPosition> shards = ShardPosition.read(diagon, name)
-                    .getOrDefault(settings.path("index.uuid").asString(), Map.of());
-            if (shards.size() == settings.path("index.number_of_shards").asInt()) {
-                return shards.values().stream()
-                        .map(shard -> new ShardPosition(shard.maxSeqNo(), shard.maxSeqNo(), shard.documents()))
-                        .toList();
-            }
-            if (!backoff.pause()) {
-                throw new MigrationFailure("a shard of [" + name + "] has no primary in Diagon");
-            }
+        String uuid = settings.path("index.uuid").asString();
+        int count = settings.path("index.number_of_shards").asInt();
+        Map<Integer, ShardPosition> shards = diagon.retries()
+                .until(() -> ShardPosition.read(diagon, name).getOrDefault(uuid, Map.of()), all -> all.size() == count);
+        if (shards.size() != count) {
+            throw new MigrationFailure("a shard of [" + name + "] has no primary in Diagon");
         }
+        return shards.values().stream()
+                .map(shard -> new ShardPosition(shard.maxSeqNo(), shard.maxSeqNo(), shard.documents()))
+                .toList();
     }
 
     /**

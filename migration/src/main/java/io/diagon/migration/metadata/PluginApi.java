@@ -1,8 +1,8 @@
 package io.diagon.migration.metadata;
 
-import io.diagon.client.Backoff;
 import io.diagon.client.RemoteCluster;
 import io.diagon.client.Response;
+import io.diagon.client.Retries;
 import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ record PluginApi(RemoteCluster cluster, List<Finding> findings) {
             if (response.status() == 401
                     || response.status() == 403
                     || hasFailed
-                    || Backoff.isTransient(response.status())) {
+                    || Retries.isTransient(response.status())) {
                 findings.add(Finding.blocks(
                         kind, path.split("\\?", 2)[0], "the old cluster refuses the request: " + response.reason()));
                 break;

@@ -1,7 +1,7 @@
 package io.diagon.migration.snapshot;
 
-import io.diagon.client.Backoff;
 import io.diagon.client.Response;
+import io.diagon.client.Retries;
 import io.diagon.migration.metadata.MigrationFailure;
 import io.diagon.storage.BlobStore;
 import io.diagon.storage.FileBlobStore;
@@ -10,6 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
@@ -20,6 +21,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
@@ -88,7 +91,7 @@ public record Repository(BlobStore store, String basePath) implements AutoClosea
      * @throws NoSuchFileException if the blob does not exist
      */
     static byte[] read(BlobStore store, String blob, long from, long to) throws IOException {
-        for (Backoff backoff = new Backoff(RETRY_TIME, () -> false); ; ) {
+        Supplier<byte[]> attempt = () -> {
             try (InputStream content = Channels.newInputStream(store.read(blob, from, to))) {
                 byte[] bytes = content.readNBytes((int) Math.min(to - from, Integer.MAX_VALUE));
                 if (to != Long.MAX_VALUE && bytes.length != to - from) {
@@ -96,10 +99,15 @@ public record Repository(BlobStore store, String basePath) implements AutoClosea
                 }
                 return bytes;
             } catch (IOException failure) {
-                if (failure instanceof NoSuchFileException || store instanceof FileBlobStore || !backoff.pause()) {
-                    throw failure;
-                }
+                throw new UncheckedIOException(failure);
             }
+        };
+        Predicate<Throwable> isTransient = failure -> failure instanceof UncheckedIOException
+                && !(failure.getCause() instanceof NoSuchFileException || store instanceof FileBlobStore);
+        try {
+            return new Retries(RETRY_TIME, () -> false).until(attempt, _ -> true, isTransient);
+        } catch (UncheckedIOException failure) {
+            throw failure.getCause();
         }
     }
 

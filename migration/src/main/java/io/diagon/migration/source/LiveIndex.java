@@ -1,6 +1,5 @@
 package io.diagon.migration.source;
 
-import io.diagon.client.Backoff;
 import io.diagon.client.Document;
 import io.diagon.client.RemoteCluster;
 import io.diagon.client.RemoteFailure;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -42,17 +42,14 @@ public record LiveIndex(
         return "/" + RemoteCluster.escape(name) + "/" + endpoint;
     }
 
-    /** Blocks and retries until no shard fails. Throws {@link MigrationFailure} if the backoff ends first. */
+    /** Blocks and retries until no shard fails. Throws {@link MigrationFailure} if the retries end first. */
     public void refresh() {
-        for (Backoff backoff = cluster.backoff(); ; ) {
-            JsonNode shards = cluster.call("POST", path("_refresh"), null).path("_shards");
-            if (shards.path("failed").asInt() == 0) {
-                return;
-            }
-            if (!backoff.pause()) {
-                throw new MigrationFailure("[" + cluster + "] cannot refresh [" + name + "]: "
-                        + Response.reason(shards.at("/failures/0/reason")));
-            }
+        Predicate<JsonNode> isWhole = shards -> shards.path("failed").asInt() == 0;
+        JsonNode last = cluster.retries()
+                .until(() -> cluster.call("POST", path("_refresh"), null).path("_shards"), isWhole);
+        if (!isWhole.test(last)) {
+            throw new MigrationFailure("[" + cluster + "] cannot refresh [" + name + "]: "
+                    + Response.reason(last.at("/failures/0/reason")));
         }
     }
 
