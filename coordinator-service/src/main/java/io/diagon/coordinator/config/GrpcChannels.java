@@ -49,7 +49,7 @@ final class GrpcChannels {
 
     /** Opens a channel to a master. */
     ManagedChannel open(String address) {
-        return NodeChannels.builder(factory, NodeRole.MASTER, address).build();
+        return NodeChannels.open(factory, NodeRole.MASTER, address);
     }
 
     /** Decodes responses directly on the event loop, which is safe because the callbacks only complete futures. */

@@ -11,9 +11,7 @@ import io.diagon.datanode.storage.shard.NativeEngines;
 import io.diagon.engine.NativeTexts;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.metrics.ServiceCollector;
-import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.tls.NodeChannels;
-import io.grpc.ManagedChannel;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -80,15 +78,11 @@ class DataNodeConfiguration {
         DataNode node = new DataNode(
                 properties.toSettings(httpPort, properties.attributes(found)),
                 engines,
-                (role, target) -> open(channels, role, target),
+                (role, target) -> NodeChannels.open(channels, role, target),
                 meters,
                 statefulSet == null ? () -> ShutdownReason.RESTART : statefulSet::shutdownReason);
         var _ = late.thenAccept(known -> node.attributes(properties.attributes(known)));
         return node;
-    }
-
-    private static ManagedChannel open(GrpcChannelFactory channels, NodeRole role, String address) {
-        return NodeChannels.builder(channels, role, address).build();
     }
 
     @Bean

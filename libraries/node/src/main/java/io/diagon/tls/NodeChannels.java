@@ -1,6 +1,7 @@
 package io.diagon.tls;
 
 import io.diagon.protocol.cluster.NodeRole;
+import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import org.springframework.grpc.client.ChannelBuilderOptions;
 import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
@@ -15,6 +16,11 @@ import org.springframework.grpc.client.GrpcChannelFactory;
  */
 public final class NodeChannels {
     private NodeChannels() {}
+
+    /** Builds the channel of {@link #builder} without further settings. */
+    public static ManagedChannel open(GrpcChannelFactory factory, NodeRole role, String target) {
+        return builder(factory, role, target).build();
+    }
 
     /** @param role that the certificate of the peer must have */
     public static <B extends ManagedChannelBuilder<B>> ManagedChannelBuilder<?> builder(

@@ -27,7 +27,6 @@ import io.diagon.tls.CertificateRoles;
 import io.diagon.tls.Certificates;
 import io.diagon.tls.NodeChannels;
 import io.grpc.BindableService;
-import io.grpc.ManagedChannel;
 import io.grpc.ServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -88,7 +87,7 @@ public class MasterConfiguration {
                         .filter(peer -> !peer.equals(peers.self()))
                         .map(RaftPeers.Peer::grpcAddress)
                         .toList(),
-                address -> open(channels, NodeRole.MASTER, address));
+                address -> NodeChannels.open(channels, NodeRole.MASTER, address));
         Files.createDirectories(properties.raft().directory());
         RaftNode node = new RaftNode(
                 peers,
@@ -186,16 +185,13 @@ public class MasterConfiguration {
 
     @Bean(destroyMethod = "close")
     DefinitionChecks definitionChecks(GrpcChannelFactory channels) {
-        return new DefinitionChecks(node -> open(channels, NodeRole.DATA, node.getHost() + ':' + node.getGrpcPort()));
-    }
-
-    private static ManagedChannel open(GrpcChannelFactory channels, NodeRole role, String address) {
-        return NodeChannels.builder(channels, role, address).build();
+        return new DefinitionChecks(
+                node -> NodeChannels.open(channels, NodeRole.DATA, node.getHost() + ':' + node.getGrpcPort()));
     }
 
     @Bean
     MasterVersions masterVersions(GrpcChannelFactory channels) {
-        return new MasterVersions(address -> open(channels, NodeRole.MASTER, address));
+        return new MasterVersions(address -> NodeChannels.open(channels, NodeRole.MASTER, address));
     }
 
     @Bean

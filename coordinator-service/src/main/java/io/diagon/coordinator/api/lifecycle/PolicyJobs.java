@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -27,7 +28,8 @@ public final class PolicyJobs {
                 "policy of index",
                 state -> ClusterSettings.ISM_INTERVAL.in(state.settings()),
                 PolicyJobs::managed,
-                indices::run);
+                name -> Optional.ofNullable(cluster.commands().state().indices().get(name))
+                        .ifPresent(index -> indices.run(index.getUuid())));
         AtomicLong attached = new AtomicLong();
         jobs.schedule(
                 "policies for",
@@ -58,7 +60,7 @@ public final class PolicyJobs {
         return ClusterSettings.ISM_ENABLED.in(state.settings())
                 ? state.indices().values().stream()
                         .filter(ManagedIndices::isRunning)
-                        .map(IndexMetadata::getUuid)
+                        .map(IndexMetadata::getName)
                 : Stream.of();
     }
 

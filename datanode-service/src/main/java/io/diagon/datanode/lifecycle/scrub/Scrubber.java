@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.base.disk.DiskSpace;
 import io.diagon.datanode.lifecycle.cluster.MasterGateway;
+import io.diagon.datanode.storage.repository.BlobRepository;
 import io.diagon.datanode.storage.repository.FileCache;
 import io.diagon.datanode.storage.repository.Repositories;
 import io.diagon.datanode.storage.shard.ShardRegistry;
@@ -20,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -58,9 +58,6 @@ public final class Scrubber implements AutoCloseable {
         boolean verifyCopy(Node node, ShardId shard);
     }
 
-    /** Finds the blob in the reason of a failed restore or resize. */
-    private static final Pattern DAMAGED_UPLOAD = Pattern.compile("blob \\[(indices/[^]]+)].* is (damaged|missing)");
-
     private final Context node;
     private final ScrubThreads threads;
     private final Map<ShardKey, ScrubbedCopy> copies = new ConcurrentHashMap<>();
@@ -90,9 +87,7 @@ public final class Scrubber implements AutoCloseable {
                 .flatMap(upload -> upload.getCheck().getDamagedList().stream());
         Stream<String> ofFailedCopies = state.table().recovering().stream()
                 .flatMap(uuid -> state.shards(uuid).stream())
-                .flatMap(copy ->
-                        DAMAGED_UPLOAD.matcher(copy.getUnassignedDetails()).results())
-                .map(match -> match.group(1));
+                .flatMap(copy -> BlobRepository.damagedUploadsIn(copy.getUnassignedDetails()));
         Set<String> damaged = Stream.concat(reported, ofFailedCopies).collect(Collectors.toSet());
         Set<String> news = damaged.stream().filter(blob -> !told.contains(blob)).collect(Collectors.toSet());
         told = damaged;

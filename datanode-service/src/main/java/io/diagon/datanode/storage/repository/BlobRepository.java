@@ -34,7 +34,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,7 @@ import org.jspecify.annotations.Nullable;
  * byte tells whether the message is compressed, and the others are its version.
  */
 public final class BlobRepository {
+    private static final Pattern DAMAGED_UPLOAD = Pattern.compile("blob \\[(indices/[^]]+)].* is (damaged|missing)");
     static final String SNAPSHOTS = "snapshots";
     static final String METADATA = "metadata";
     static final String SHARDS = "shards";
@@ -137,6 +140,15 @@ public final class BlobRepository {
         } catch (IOException e) {
             throw failure(name, e);
         }
+    }
+
+    /** The uploads that the message of a {@link #failure} calls damaged or missing. The masters keep only messages. */
+    public static Stream<String> damagedUploadsIn(String message) {
+        return DAMAGED_UPLOAD.matcher(message).results().map(match -> match.group(1));
+    }
+
+    SearchException damaged(String name, Exception cause) {
+        return failure(name, new IOException("it is damaged: " + cause.getMessage(), cause));
     }
 
     SearchException failure(String name, IOException cause) {

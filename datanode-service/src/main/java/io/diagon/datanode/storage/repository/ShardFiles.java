@@ -290,9 +290,7 @@ public final class ShardFiles {
         try {
             NativeShardEngine.verifyFile(path);
         } catch (SearchException e) {
-            throw e.code() == ErrorCode.CORRUPT_INDEX
-                    ? repository.failure(name, new IOException("it is damaged: " + e.getMessage(), e))
-                    : e;
+            throw e.code() == ErrorCode.CORRUPT_INDEX ? repository.damaged(name, e) : e;
         }
     }
 
