@@ -64,6 +64,15 @@ public final class Uploads {
         return isIdle(index, shard) ? 0 : index.getNumberOfReplicas();
     }
 
+    /** An uploaded shard is then not green until a node has found its blobs. Needs {@link #SCRUB_LEVEL}. */
+    public static void requestCheck(IndexMetadata.Builder index, int shard) {
+        if (index.containsUploads(shard)) {
+            ShardUpload.Builder upload = index.getUploadsOrThrow(shard).toBuilder();
+            upload.getCheckBuilder().setPending(true);
+            index.putUploads(shard, upload.build());
+        }
+    }
+
     /** The record for a manifest that no primary of this index has uploaded. */
     public static ShardUpload idle(String manifest, ViewSummary summary) {
         return ShardUpload.newBuilder()

@@ -1,8 +1,8 @@
 package io.diagon.master.allocation;
 
+import io.diagon.cluster.Uploads;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
-import io.diagon.protocol.upload.ShardUpload;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -93,13 +93,8 @@ final class MutableIndexRouting {
         metadata.setPrimaryTerms(number, metadata.getPrimaryTerms(number) + 1);
     }
 
-    /** An uploaded shard is not green until a node has found its blobs. */
     void requestBlobCheck(int number) {
-        if (metadata.containsUploads(number)) {
-            ShardUpload.Builder upload = metadata.getUploadsOrThrow(number).toBuilder();
-            upload.getCheckBuilder().setPending(true);
-            metadata.putUploads(number, upload.build());
-        }
+        Uploads.requestCheck(metadata, number);
     }
 
     void removeFromRecoverySource(int number) {

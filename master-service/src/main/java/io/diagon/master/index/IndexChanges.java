@@ -3,6 +3,7 @@ package io.diagon.master.index;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.cluster.Snapshots;
+import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
@@ -10,6 +11,7 @@ import io.diagon.protocol.cluster.ChangeIndexStateCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ManageIndexCommand;
 import io.diagon.protocol.cluster.PutMappingCommand;
+import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.UpdateIndexSettingsCommand;
 import io.diagon.protocol.lifecycle.ManagedIndex;
 import io.diagon.protocol.mapping.AnalysisSettings;
@@ -164,25 +166,36 @@ public final class IndexChanges {
         }
     }
 
-    /** Opens or closes indices. Rejects an index in a running split, and closing a data stream's write index. */
+    /** Rejects an index in a running split. The write index of a data stream and an index in a snapshot stay open. */
     public static Decision changeState(ClusterState state, ChangeIndexStateCommand command) {
         for (String uuid : command.getIndexUuidsList()) {
             IndexMetadata index = find(state, uuid);
             InPlaceSplit.checkNotRunning(index);
             if (command.getState() == IndexMetadata.State.CLOSED) {
                 DataStreamChanges.checkNotWriteIndex(state, index);
+                IndexCreation.checkNotInSnapshot(state, List.of(index), "close");
             }
         }
         return new Decision(command.getIndexUuidsList().stream()
                 .map(uuid -> InPlaceSplit.listed(state, find(state, uuid)))
                 .filter(index -> index.getState() != command.getState())
-                .map(index -> command.getState() == IndexMetadata.State.OPEN
-                                && index.getAnalysis().getSerializedSize() > 0
+                .map(index -> command.getState() == IndexMetadata.State.OPEN ? opened(state, index) : index.toBuilder())
+                .map(index -> Decision.put(index.setState(command.getState()).build()))
+                .toList());
+    }
+
+    /** Nobody has read the blobs of a closed index. So its primaries check them, and read its word files again. */
+    private static IndexMetadata.Builder opened(ClusterState state, IndexMetadata index) {
+        IndexMetadata.Builder opened = (index.getAnalysis().getSerializedSize() > 0
                         ? withAnalysis(index, index.getAnalysis())
                         : index)
-                .map(index -> Decision.put(
-                        index.toBuilder().setState(command.getState()).build()))
-                .toList());
+                .toBuilder();
+        if (state.featureLevel() >= Uploads.SCRUB_LEVEL) {
+            state.shards(index.getUuid()).stream()
+                    .filter(ShardRouting::getPrimary)
+                    .forEach(primary -> Uploads.requestCheck(opened, primary.getShard()));
+        }
+        return opened;
     }
 
     static IndexMetadata find(ClusterState state, String uuid) {

@@ -217,6 +217,8 @@ class SnapshotTest extends SharedClusterTest {
         send("PUT", "/_snapshot/aborted/s", "{\"indices\": \"aborted\"}");
         assertThat(send("GET", "/_snapshot/_status", "")).contains("\"state\":\"STARTED\"");
         assertThatThrownBy(() -> send("DELETE", "/aborted", "")).hasMessageContaining("snapshot_in_progress_exception");
+        assertThatThrownBy(() -> send("POST", "/aborted/_close", ""))
+                .hasMessageContaining("snapshot_in_progress_exception");
         fill("aborted", 5000, 5001);
 
         send("DELETE", "/_snapshot/aborted/s", "");

@@ -201,6 +201,21 @@ class ScrubTest {
         }
     }
 
+    @Test
+    @Tag("full")
+    void anIndexChecksItsBlobsWhenItOpens() {
+        String node = createIdle();
+        rest.put("/logs/_settings", "{\"store.data_locality\": \"partial\"}");
+        awaitNoSegments(node);
+        rest.post("/logs/_close", "");
+        Directories.remove(blobs().getLast());
+
+        rest.post("/logs/_open", "");
+
+        assertThat(health("logs")).isNotEqualTo("green");
+        awaitHealth("logs", "red");
+    }
+
     private String failOverWithADamagedBlob() {
         String node = createIdle();
         flipBit(blobs().getLast());
