@@ -167,9 +167,10 @@ final class IndexEndpoint implements RestEndpoint {
                 new TreeSet<>(),
                 AnalysisSettings.getDefaultInstance());
         commands.putSettings(indices, setting, false, TimeoutParameters.master(request));
+        boolean isApplied = broadcast.awaitMappings(commands.state(), indices);
         return RestResponse.object(json -> {
             json.writeBooleanProperty("acknowledged", true);
-            json.writeBooleanProperty("shards_acknowledged", true);
+            json.writeBooleanProperty("shards_acknowledged", isApplied);
             json.writeArrayPropertyStart("indices");
             for (IndexMetadata index : indices) {
                 json.writeStartObject();

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -22,10 +23,12 @@ final class RolloverEndpoint implements RestEndpoint {
 
     private final IndexCommands commands;
     private final Rollovers rollovers;
+    private final ShardBroadcast broadcast;
 
-    RolloverEndpoint(IndexCommands commands, Rollovers rollovers) {
+    RolloverEndpoint(IndexCommands commands, Rollovers rollovers, ShardBroadcast broadcast) {
         this.commands = commands;
         this.rollovers = rollovers;
+        this.broadcast = broadcast;
     }
 
     @Override
@@ -70,9 +73,10 @@ final class RolloverEndpoint implements RestEndpoint {
             commands.execute(
                     ClusterCommand.newBuilder().setRollover(plan.command()), TimeoutParameters.master(request));
         }
+        boolean isApplied = rolls && broadcast.awaitMappings(commands.state(), List.of(plan.oldIndex()));
         boolean isActive = rolls && commands.awaitCopies(plan.newIndex(), copies, TimeoutParameters.nodes(request));
         return RestResponse.object(json -> {
-            json.writeBooleanProperty("acknowledged", rolls)
+            json.writeBooleanProperty("acknowledged", isApplied)
                     .writeBooleanProperty("shards_acknowledged", isActive)
                     .writeStringProperty("old_index", plan.oldIndex().getName())
                     .writeStringProperty("new_index", plan.newIndex())

@@ -103,11 +103,14 @@ class DataNodeFaultTest {
     @Tag("full")
     void changesOfAliasesAndSettingsWaitForALateNode() throws Exception {
         rest.put("/late", "{\"settings\": {\"number_of_shards\": 8, \"number_of_replicas\": 0}}");
+        rest.put("/late/_alias/rolling", "");
         RestClient master = cluster.http("master-0");
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             cluster.freezeNode("data-node-1");
             List<Future<JsonNode>> changes = List.of(
                     threads.submit(() -> rest.put("/late/_alias/new", "")),
+                    threads.submit(() -> rest.put("/late/_block/write", "")),
+                    threads.submit(() -> rest.post("/rolling/_rollover/next?wait_for_active_shards=0", "")),
                     threads.submit(() -> rest.put("/late/_settings", "{\"query.default_field\": \"a\"}")));
             try {
                 Poll.until("the node is late", () -> heartbeatAge(master) > 2);
