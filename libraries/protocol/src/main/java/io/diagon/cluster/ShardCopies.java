@@ -9,6 +9,12 @@ import java.util.Set;
 
 /** Questions about the copies in a routing table. */
 public final class ShardCopies {
+    /** The reason of an unassigned copy whose node has left the cluster. It may come back with its files. */
+    public static final String NODE_LEFT = "NODE_LEFT";
+
+    /** The reason of a new primary for which an operator has given up all earlier copies. */
+    public static final String FORCED_EMPTY_PRIMARY = "FORCED_EMPTY_PRIMARY";
+
     private ShardCopies() {}
 
     /** Whether the copy serves requests. A relocating copy serves until its target takes its place. */

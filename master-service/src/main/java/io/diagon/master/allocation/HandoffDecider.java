@@ -92,7 +92,7 @@ public final class HandoffDecider {
                 primary,
                 previous -> RoutingChanges.unassign(
                         previous.toBuilder().setPrimary(false).build(),
-                        isDiskFull ? "ALLOCATION_FAILED" : RoutingChanges.NODE_LEFT,
+                        isDiskFull ? "ALLOCATION_FAILED" : ShardCopies.NODE_LEFT,
                         "node [" + primary.getNodeId() + (isDiskFull ? "] has a full disk" : "] is shutting down"),
                         nowMillis));
     }

@@ -47,7 +47,7 @@ final class ReplicaShardAllocator {
         // restarted.
         boolean prefersLastNode = !lastNode.isEmpty()
                 && (copy.getFailedAllocations() == 0
-                        || copy.getUnassignedReason().equals(RoutingChanges.NODE_LEFT));
+                        || copy.getUnassignedReason().equals(ShardCopies.NODE_LEFT));
         Verdict onLastNode = prefersLastNode ? canAllocate(round, index, copy, lastNode) : Verdict.NO;
         if (onLastNode == Verdict.YES) {
             index.initialize(copy, lastNode, round.allocationIds().get(), false);
@@ -67,7 +67,7 @@ final class ReplicaShardAllocator {
 
     /** How long the copy still waits for its node to come back. */
     static long remainingDelayMillis(IndexMetadata index, ShardRouting copy, long nowMillis) {
-        if (copy.getSearchOnly() || !copy.getUnassignedReason().equals(RoutingChanges.NODE_LEFT)) {
+        if (copy.getSearchOnly() || !copy.getUnassignedReason().equals(ShardCopies.NODE_LEFT)) {
             return 0;
         }
         long delayMillis =

@@ -156,6 +156,12 @@ final class RerouteCommands {
         index.removeFromRecoverySource(step.getShard().getNumber());
         cancelSearchReplicas(index, primary);
         PrimaryShardAllocator.createEmpty(round, index, primary, node.getId());
+        ShardRouting assigned = index.primary(primary.getShard());
+        index.replace(
+                assigned,
+                assigned.toBuilder()
+                        .setUnassignedReason(ShardCopies.FORCED_EMPTY_PRIMARY)
+                        .build());
         return List.of(done(
                 step,
                 index.metadata().containsUploads(primary.getShard())

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * recovers like a replica and then replaces the source.
  */
 public final class RoutingChanges {
-    /** The node left the cluster. It may come back with its files. */
-    public static final String NODE_LEFT = "NODE_LEFT";
 
     private RoutingChanges() {}
 

@@ -74,7 +74,7 @@ public final class Membership {
 
     private static Decision remove(ClusterState state, String nodeId, boolean removeInSync, long nowMillis) {
         List<ClusterRecord> records =
-                new ArrayList<>(unassign(state, nodeId, RoutingChanges.NODE_LEFT, removeInSync, nowMillis));
+                new ArrayList<>(unassign(state, nodeId, ShardCopies.NODE_LEFT, removeInSync, nowMillis));
         records.add(ClusterRecord.newBuilder().setNodeRemoved(nodeId).build());
         return new Decision(records, true);
     }

@@ -2,6 +2,7 @@ package io.diagon.master.allocation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.cluster.ShardCopies;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -42,7 +43,7 @@ class BadIndexTest {
         IndexRouting.Builder routing = IndexRouting.newBuilder().setIndexUuid("bad");
         ShardRouting withoutPrimary = ShardRouting.newBuilder()
                 .setState(ShardRouting.State.UNASSIGNED)
-                .setUnassignedReason(RoutingChanges.NODE_LEFT)
+                .setUnassignedReason(ShardCopies.NODE_LEFT)
                 .build();
         cluster.apply(new Decision(
                 List.of(Decision.put(routing.addShards(withoutPrimary).build()))));

@@ -214,7 +214,7 @@ class RandomSettingsTest {
                 id,
                 new ShardStore(data.resolve(directory)),
                 index,
-                new ShardAssignment("allocation", 1, "cluster", true, false, false),
+                new ShardAssignment("allocation", 1, "cluster", true, false, false, false),
                 new RecoveryProgress(id, "allocation", true),
                 (failed, cause) -> failure.set(cause));
         shard.open(

@@ -142,7 +142,7 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
 
     /** A replica whose node left is not allocated elsewhere for a while, since most nodes return soon. */
     private static boolean isDelayed(IndexMetadata index, ShardRouting copy) {
-        if (copy.getPrimary() || !copy.getUnassignedReason().equals("NODE_LEFT")) {
+        if (copy.getPrimary() || !copy.getUnassignedReason().equals(ShardCopies.NODE_LEFT)) {
             return false;
         }
         long delay = IndexSettings.NODE_LEFT_DELAY.in(index.getSettingsMap()).toMillis();

@@ -89,7 +89,8 @@ public final class AssignmentPlan {
                 state.clusterUuid(),
                 copy.getPrimary(),
                 inSync(index, copy),
-                copy.getSearchOnly());
+                copy.getSearchOnly(),
+                copy.getUnassignedReason().equals(ShardCopies.FORCED_EMPTY_PRIMARY));
         LocalCopy view = local.get(key);
         if (view == null || view.state() == ShardState.CLOSED || view.state() == ShardState.FAILED) {
             actions.add(new ShardAction.Open(id, index, assignment, copy.getCreateEmpty(), copy.getSalvage()));

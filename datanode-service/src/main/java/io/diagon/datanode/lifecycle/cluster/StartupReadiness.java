@@ -1,6 +1,7 @@
 package io.diagon.datanode.lifecycle.cluster;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.storage.shard.ShardState;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -99,7 +100,7 @@ public final class StartupReadiness {
         return copy.getState() == ShardRouting.State.UNASSIGNED
                 && copy.getLastNodeId().equals(nodeId)
                 && copy.getFailedAllocations() == 0
-                && (copy.getUnassignedReason().equals("NODE_LEFT")
+                && (copy.getUnassignedReason().equals(ShardCopies.NODE_LEFT)
                         || copy.getUnassignedReason().equals("NODE_RESTARTED"));
     }
 }

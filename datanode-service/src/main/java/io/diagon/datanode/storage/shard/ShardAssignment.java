@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param inSync whether the copy is in the master's in-sync set
  * @param searchOnly whether it is a search replica
+ * @param forcedEmpty whether it is a new primary for which an operator has given up all earlier copies
  */
 public record ShardAssignment(
         String allocationId,
@@ -20,9 +21,10 @@ public record ShardAssignment(
         String clusterUuid,
         boolean primary,
         boolean inSync,
-        boolean searchOnly) {
+        boolean searchOnly,
+        boolean forcedEmpty) {
 
-    /** Whether the assignments differ in {@code inSync} at most. */
+    /** Whether the assignments differ in {@code inSync} and {@code forcedEmpty} at most. */
     public boolean sameCopy(ShardAssignment other) {
         return allocationId.equals(other.allocationId)
                 && primaryTerm == other.primaryTerm
@@ -50,7 +52,10 @@ public record ShardAssignment(
      * of an earlier copy. The term protects the files of a later copy from an old cluster state.
      */
     public boolean discards(ShardRecord found, boolean createEmpty, ShardUpload recorded) {
-        return searchOnly || (createEmpty && !recorded.getManifest().isEmpty() && found.getPrimaryTerm() < primaryTerm);
+        return searchOnly
+                || (createEmpty
+                        && (forcedEmpty || !recorded.getManifest().isEmpty())
+                        && found.getPrimaryTerm() < primaryTerm);
     }
 
     /**

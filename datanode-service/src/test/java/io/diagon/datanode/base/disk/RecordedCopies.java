@@ -131,7 +131,7 @@ final class RecordedCopies implements AutoCloseable {
         boolean primary = copy.equals(PRIMARY);
         Path data = disk.root().resolve(copy);
         DurableFiles.createDirectories(data);
-        ShardAssignment assignment = new ShardAssignment(copy, 1, "cluster", primary, false, false);
+        ShardAssignment assignment = new ShardAssignment(copy, 1, "cluster", primary, false, false, false);
         return open(new ShardStore(data, disk), assignment, primary, engines, (failed, cause) -> {});
     }
 
@@ -162,7 +162,7 @@ final class RecordedCopies implements AutoCloseable {
     static IndexShard promote(RecordedDisk disk, String copy, EngineProvider engines) {
         return open(
                 new ShardStore(disk.root().resolve(copy), disk),
-                new ShardAssignment(copy, 2, "cluster", true, true, false),
+                new ShardAssignment(copy, 2, "cluster", true, true, false, false),
                 false,
                 engines,
                 (failed, cause) -> {

@@ -38,7 +38,7 @@ public final class OpenShards {
                 id,
                 store,
                 index,
-                new ShardAssignment("allocation", 1, "cluster", primary, false, false),
+                new ShardAssignment("allocation", 1, "cluster", primary, false, false, false),
                 new RecoveryProgress(id, "allocation", primary),
                 (failed, cause) -> {});
         ShardSource source = (_, _, _, _) -> {

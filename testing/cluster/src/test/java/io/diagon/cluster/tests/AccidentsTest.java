@@ -365,6 +365,27 @@ class AccidentsTest {
         assertThat(count("books")).isEqualTo(5098);
     }
 
+    @Test
+    void lostDocumentsAreCopiedBackIntoAnEmptyPrimary() {
+        create("orders", 0);
+        write("orders", 0, 100);
+        rest.put("/_snapshot/backup", "{\"type\": \"fs\", \"settings\": {\"location\": \"backup\"}}");
+        rest.put("/_snapshot/backup/first?wait_for_completion=true", "");
+        upload();
+        rest.post("/_cluster/reroute", """
+                {"commands": [{"cancel": {"index": "orders", "shard": 0, "node": "%1$s", "allow_primary": true}},
+                  {"allocate_empty_primary": {"index": "orders", "shard": 0, "node": "%1$s", "accept_data_loss": true}}]}""".formatted(NODE));
+        rest.get("/_cluster/health/orders?wait_for_status=green");
+        assertThat(count("orders")).isEqualTo(hasBucket ? 100 : 0);
+        rest.put("/orders/_doc/0", "{\"a\": \"newer\"}");
+
+        cluster.runDrill(new Drill("snapshots.md", "Restore one index").script()
+                + new Drill("snapshots.md", "Copy lost documents back").script());
+
+        assertThat(count("orders")).isEqualTo(100);
+        assertThat(rest.text("GET", "/orders/_source/0", "")).contains("newer");
+    }
+
     private static void flip(Path file, int at) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[at] ^= 1;
