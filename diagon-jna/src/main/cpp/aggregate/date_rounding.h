@@ -74,7 +74,8 @@ class DateRounding {
       f(key);
       int64_t step = spec_.has_fixed_millis() ? spec_.fixed_millis() : kDayMillis;
       int64_t time = spec_.has_fixed_millis() ? key + step : next_start(key), next = round(time).from;
-      while (next <= key) next = round(time += step).from;  // the clocks were set back
+      while (next <= key) next = round(time += step).from;             // the clocks were set back
+      while (round(next - 1).from > key) next = round(next - 1).from;  // a change has made a short bucket
       key = next;
     }
   }
@@ -152,8 +153,7 @@ class DateRounding {
     int64_t shifted = millis - spec_.offset_millis();
     Span span;
     if (spec_.has_fixed_millis()) {
-      int64_t step = spec_.fixed_millis();
-      span.from = zone_.to_utc(floor_div(zone_.to_local(shifted), step) * step);
+      span.from = zone_.floor(shifted, spec_.fixed_millis(), ZoneRules::SkippedStart::kStartsAtChange);
       span.to = shifted + 1;
     } else {
       span.from = round_down(shifted, spec_.calendar_unit(), zone_);

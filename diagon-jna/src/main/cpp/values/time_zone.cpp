@@ -65,6 +65,19 @@ int64_t ZoneRules::to_utc(int64_t local) const noexcept {
   return before;  // in a gap, the offset before the transition gives the time after it
 }
 
+int64_t ZoneRules::floor(int64_t utc, int64_t step, SkippedStart skipped) const noexcept {
+  if (is_utc()) return floor_div(utc, step) * step;
+  const auto& at = zone_.transition_millis();
+  // Goes back through the periods between changes, until one has a start.
+  for (auto period = static_cast<int>(std::upper_bound(at.begin(), at.end(), utc) - at.begin());; --period) {
+    const int64_t offset = zone_.offset_seconds(period) * int64_t{1000};
+    const int64_t local = floor_div(utc + offset, step) * step;
+    if (period == 0 || local - offset >= at[period - 1]) return local - offset;
+    utc = at[period - 1] - 1;
+    if (skipped == SkippedStart::kStartsAtChange && local > to_local(utc)) return utc + 1;
+  }
+}
+
 int64_t floor_local(int64_t local, v1::CalendarUnit unit) noexcept {
   switch (unit) {
     case v1::SECOND: return floor_div(local, 1000) * 1000;
@@ -101,14 +114,9 @@ int64_t add_units(int64_t local, v1::CalendarUnit unit, int64_t count) noexcept 
 
 int64_t round_down(int64_t utc, v1::CalendarUnit unit, const ZoneRules& zone) noexcept {
   if (zone.is_utc()) return floor_local(utc, unit);
-  int64_t offset = zone.offset_millis(utc);
-  int64_t local = floor_local(utc + offset, unit);
-  // In an overlap, the same local hour occurs twice. Each occurrence keeps its own offset.
-  if (unit == v1::SECOND || unit == v1::MINUTE || unit == v1::HOUR) {
-    int64_t candidate = local - offset;
-    if (candidate <= utc && zone.to_local(candidate) == local) return candidate;
-  }
-  return zone.to_utc(local);
+  if (unit == v1::SECOND || unit == v1::MINUTE || unit == v1::HOUR)
+    return zone.floor(utc, add_units(0, unit, 1), ZoneRules::SkippedStart::kJoinsPrevious);
+  return zone.to_utc(floor_local(zone.to_local(utc), unit));
 }
 
 }  // namespace diagon

@@ -39,6 +39,13 @@ class ZoneRules {
   // A local time in a gap moves forward, and one in an overlap is the earlier of the two, as in java.time.
   int64_t to_utc(int64_t local) const noexcept;
 
+  // Decides about an interval whose local start the clocks skip. OpenSearch uses the first for fixed intervals, and the
+  // second for calendar units.
+  enum class SkippedStart { kStartsAtChange, kJoinsPrevious };
+  // The last UTC time, up to this one, whose local time is a multiple of `step` milliseconds. A local time that occurs
+  // twice starts two intervals.
+  int64_t floor(int64_t utc, int64_t step, SkippedStart skipped) const noexcept;
+
  private:
   v1::TimeZone zone_;
 };
