@@ -31,12 +31,13 @@ Background::Background(const v1::Significance& spec, const ValuesSource& source,
     if (reader.live_docs() != nullptr) {
       for (size_t w = 0; w < documents.word_count(); ++w) documents.words()[w] &= reader.live_docs()->words()[w];
     }
-    size_ += documents.count();
+    if (column == nullptr) size_ += documents.count();
     for (uint32_t from = 0; column != nullptr && from < reader.max_doc(); from += kBatch) {
       if (context.deadline->expired()) return;
       std::array<uint32_t, kBatch> docs;
       uint32_t words = std::min(kBatch, reader.max_doc() - from + 63) / 64;
       uint32_t count = list_bits(documents.words() + from / 64, words, from, docs.data());
+      size_ += count;  // after a timeout, the size and the counts describe the same documents
       each_value(
           column, {docs.data(), count},
           [&](size_t, int64_t value) { ++counts_.counts[counts_.find_or_add(0, keys.key_of(value))]; }, [](size_t) {});

@@ -2,6 +2,8 @@
 
 #include <bit>
 #include <charconv>
+#include <cmath>
+#include <cstdlib>
 
 #include "base/depth_guard.h"
 #include "values/number.h"
@@ -56,9 +58,8 @@ void append_paired(std::string_view string, std::string& out) {
 void append_in_range(std::string_view number, std::string& out) {
   double real;
   const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), real);
-  const bool is_tiny = number.find("e-") != std::string_view::npos || number.find("E-") != std::string_view::npos;
   if (error == std::errc::result_out_of_range && end == number.data() + number.size()) {
-    out += is_tiny ? "0.0" : "1e308";
+    out += std::abs(std::strtod(std::string(number).c_str(), nullptr)) < 1 ? "0.0" : "1e308";
     return;
   }
   out += number;

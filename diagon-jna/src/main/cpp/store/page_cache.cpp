@@ -239,12 +239,14 @@ void PageCache::move_locked(Chunks::iterator chunk, State to, bool to_front) {
 }
 
 void PageCache::remove_locked(Chunks::iterator chunk) {
+  bool is_remapped = false;
   change_file(chunk->file->path, 0, [&](int descriptor) {
     const uint64_t offset = chunk->number * options_.chunk_bytes;
-    if (chunk->memory_offset) map_locked(*chunk, descriptor, offset);
+    if (chunk->memory_offset) is_remapped = map_locked(*chunk, descriptor, offset);
     return punch_hole(descriptor, offset, options_.chunk_bytes);
   });
-  if (chunk->memory_offset) {
+  // A reader that still maps the memory would find zeros after the next load. So the memory stays, and keeps counting.
+  if (chunk->memory_offset && (is_remapped || chunk->file->readers.empty())) {
     punch_hole(memory_file_, *chunk->memory_offset, options_.chunk_bytes);
     memory_bytes_ -= bytes_of(*chunk->file, chunk->number);
   }

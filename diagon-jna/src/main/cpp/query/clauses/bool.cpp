@@ -31,7 +31,8 @@ int integer(std::string_view text) {
 int one(std::string_view text, int count) {
   if (!text.empty() && text.back() == '%') {
     int percent = integer(text.substr(0, text.size() - 1));
-    int part = static_cast<int>(static_cast<float>(count * percent) * (1 / 100.0f));
+    auto product = static_cast<int32_t>(int64_t{count} * percent);  // wraps, as in OpenSearch
+    int part = static_cast<int>(static_cast<float>(product) * (1 / 100.0f));
     return percent < 0 ? count + part : part;
   }
   int value = integer(text);

@@ -55,11 +55,11 @@ abstract class ReplicatedShardFixture {
 
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final String run = UUID.randomUUID().toString();
+    private final String masterAddress = "127.0.0.1:" + Integer.toUnsignedString(run.hashCode());
     private int nodes;
     EngineProvider engines = new NativeEngines();
     FakeMaster master = new FakeMaster(1, Map.of());
-    private Server masterServer =
-            InProcessServerBuilder.forName("master-" + run).build();
+    private Server masterServer = InProcessServerBuilder.forName(masterAddress).build();
 
     record Copy(DataNode node, ManagedChannel channel, String id) {}
 
@@ -72,7 +72,7 @@ abstract class ReplicatedShardFixture {
 
     void startMaster(Map<String, String> settings) throws IOException {
         master = new FakeMaster(1, settings);
-        masterServer = InProcessServerBuilder.forName("master-" + run)
+        masterServer = InProcessServerBuilder.forName(masterAddress)
                 .addService(master)
                 .build()
                 .start();
@@ -127,7 +127,7 @@ abstract class ReplicatedShardFixture {
                 port,
                 0,
                 Map.of(),
-                List.of("master-" + run),
+                List.of(masterAddress),
                 grace,
                 timeout,
                 new DataNodeSettings.SnapshotStorage(List.of(), List.of(), 0, false),

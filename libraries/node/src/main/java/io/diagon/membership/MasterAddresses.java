@@ -57,6 +57,9 @@ public final class MasterAddresses {
         if (configured.isEmpty()) {
             throw new IllegalArgumentException("no master is configured");
         }
+        if (!configured.stream().allMatch(entry -> entry.matches(".+:\\d+"))) {
+            throw new IllegalArgumentException("each master needs the form host:port " + configured);
+        }
         this.configured = List.copyOf(configured);
         this.resolver = resolver;
         this.lookups = lookups;

@@ -35,6 +35,11 @@ class MasterAddressesTest {
     }
 
     @Test
+    void refusesAMasterWithoutAPort() {
+        assertThatThrownBy(() -> addresses("masters")).hasMessageContaining("host:port");
+    }
+
+    @Test
     void resolvesANameToAllItsMasters() {
         assertThat(addresses("masters:9301").current()).containsExactly("10.0.0.1:9301", "10.0.0.2:9301");
     }

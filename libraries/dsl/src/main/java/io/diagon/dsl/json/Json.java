@@ -215,7 +215,11 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
     private long asLong(String range) {
         try {
             if (kind == Kind.DECIMAL) {
-                return (long) Double.parseDouble(text);
+                double number = Double.parseDouble(text);
+                if (Math.abs(number) > 0x1p63) {
+                    throw outOfRange(range);
+                }
+                return (long) number;
             }
             if (isString() && text.matches("-?\\d{1,18}\\.\\d*")) {
                 return Long.parseLong(text, 0, text.indexOf('.'), 10);
