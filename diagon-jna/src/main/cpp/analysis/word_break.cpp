@@ -36,7 +36,6 @@ uint32_t current_classes(UChar32 c) noexcept {
   }
   if (u_getIntPropertyValue(c, UCHAR_LINE_BREAK) == U_LB_COMPLEX_CONTEXT) classes |= kComplex;
   if (u_hasBinaryProperty(c, UCHAR_EMOJI_MODIFIER)) classes |= kEmojiModifier;
-  if (u_hasBinaryProperty(c, UCHAR_EMOJI_MODIFIER_BASE)) classes |= kEmojiModifierBase;
   if (c == 0xFE0F) classes |= kEmojiPresentation;
   if (c == '#' || c == '*' || (c >= '0' && c <= '9')) classes |= kKeycapBase;
   if (c == 0x20E3) classes |= kKeycap;

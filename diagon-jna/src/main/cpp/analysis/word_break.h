@@ -25,7 +25,6 @@ enum : uint32_t {
   kComplex = 1 << 14,  // Thai, Lao, Khmer and Myanmar, whose words need a dictionary
   kEmoji = 1 << 15,    // Extended_Pictographic
   kEmojiModifier = 1 << 16,
-  kEmojiModifierBase = 1 << 17,
   kEmojiExtend = 1 << 18,  // kExtend without the two presentation selectors
   kEmojiPresentation = 1 << 19,
   kKeycapBase = 1 << 20,

@@ -42,6 +42,8 @@ class QueryVisitor {
 using WeightPtr = std::unique_ptr<Weight>;
 
 inline constexpr uint32_t kMaxClauses = 1024;
+// Throws kTooManyClauses above kMaxClauses.
+void check_clause_count(size_t count);
 inline constexpr int kMaxDepth = 100;
 
 // Compiles one query tree into weights. Each query type has a compile_ function in clauses/.

@@ -23,18 +23,21 @@ std::vector<std::unique_ptr<FieldComparator>> comparators_of(const v1::InnerHits
   return comparators;
 }
 
-// Sorted hits are not rescored.
+bool is_rescored(const v1::InnerHits& hits, const v1::ShardSearchRequest* search) {
+  return search != nullptr && hits.sort().empty();
+}
+
 std::vector<Rescorer> rescorers_of(const v1::InnerHits& hits, const v1::ShardSearchRequest* search,
                                    const QueryContext& context) {
   std::vector<Rescorer> rescorers;
-  if (search == nullptr || !hits.sort().empty()) return rescorers;
+  if (!is_rescored(hits, search)) return rescorers;
   for (const auto& rescore : search->rescores()) rescorers.emplace_back(context, rescore);
   return rescorers;
 }
 
 uint32_t collected_hits(const v1::InnerHits& hits, const v1::ShardSearchRequest* search) {
   uint32_t size = std::max(hits.from() + hits.size(), 1u);
-  if (search == nullptr || !hits.sort().empty()) return size;
+  if (!is_rescored(hits, search)) return size;
   for (const auto& rescore : search->rescores()) size = std::max(size, rescore.window_size());
   return size;
 }

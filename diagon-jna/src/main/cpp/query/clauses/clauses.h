@@ -216,7 +216,6 @@ struct TermMatcher {
 
 // Lower case, one code point at a time.
 std::string fold_case(std::string_view text);
-bool starts_with(std::string_view text, std::string_view prefix) noexcept;
 
 TermMatcher prefix_matcher(std::string prefix, bool case_insensitive);
 // "*" matches any sequence, "?" any one character, "\" escapes.

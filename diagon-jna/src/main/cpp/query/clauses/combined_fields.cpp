@@ -127,8 +127,7 @@ std::vector<WeightedField> find_fields(const Compiler& compiler, const v1::Combi
       fields.push_back({field, weight});
     }
   }
-  if (fields.size() > kMaxClauses)
-    throw Error(ErrorCode::kTooManyClauses, "maxClauseCount is set to " + std::to_string(kMaxClauses));
+  check_clause_count(fields.size());
   return fields;
 }
 
@@ -148,8 +147,7 @@ WeightPtr compile_combined_fields(Compiler& compiler, const v1::CombinedFieldsQu
       std::make_shared<const Bm25>(sum.doc_count, sum.token_count, compiler.context().schema().similarity());
   AnalyzedText text = analyze_query(compiler, *fields[0].field, "", query.query());
   if (text.terms.empty()) return no_tokens_weight();
-  if (text.terms.size() > kMaxClauses)
-    throw Error(ErrorCode::kTooManyClauses, "maxClauseCount is set to " + std::to_string(kMaxClauses));
+  check_clause_count(text.terms.size());
   std::vector<WeightPtr> positions;
   for (const auto& terms : text.terms) {
     std::vector<WeightPtr> alternatives;

@@ -163,8 +163,8 @@ class RuleCompiler {
     return expansion(rule, field, pattern, max_expansions,
                      [matcher = std::move(matcher)](const InvertedField& inverted, const PositionTerms::Found& found) {
                        auto terms = inverted.terms();
-                       for (bool at = terms->seek_ceil(matcher.prefix);
-                            at && starts_with(terms->term(), matcher.prefix); at = terms->next()) {
+                       for (bool at = terms->seek_ceil(matcher.prefix); at && terms->term().starts_with(matcher.prefix);
+                            at = terms->next()) {
                          if (matcher.accept(terms->term())) found(terms->term(), terms->postings());
                        }
                      });

@@ -80,13 +80,9 @@ class LiteralFilter {
 
 std::string fold_case(std::string_view text) { return map_code_points(text, u_tolower); }
 
-bool starts_with(std::string_view text, std::string_view prefix) noexcept {
-  return text.substr(0, prefix.size()) == prefix;
-}
-
 TermMatcher prefix_matcher(std::string prefix, bool case_insensitive) {
   if (case_insensitive) {
-    return {"", [wanted = fold_case(prefix)](std::string_view term) { return starts_with(fold_case(term), wanted); }};
+    return {"", [wanted = fold_case(prefix)](std::string_view term) { return fold_case(term).starts_with(wanted); }};
   }
   return {std::move(prefix), [](std::string_view) { return true; }};
 }
@@ -220,7 +216,7 @@ std::vector<std::string> expand_terms(const Compiler& compiler, const FieldDef& 
     const InvertedField* inverted = compiler.snapshot().segment(i).inverted(field.name);
     if (inverted == nullptr) continue;
     auto terms = inverted->terms();
-    for (bool at = terms->seek_ceil(prefix); at && starts_with(terms->term(), prefix); at = terms->next()) {
+    for (bool at = terms->seek_ceil(prefix); at && terms->term().starts_with(prefix); at = terms->next()) {
       // The smallest terms of the shard are kept, so the result does not depend on the order of the segments.
       if (found.size() >= limit && terms->term() > *found.rbegin()) break;
       if (!accept(terms->term())) continue;
@@ -243,7 +239,7 @@ WeightPtr column_terms_weight(Compiler& compiler, const FieldDef& field, const s
     auto ordinals = std::make_shared<BitSet>(column->terms.size());
     bool any = false;
     TermIterator terms(column->terms);
-    for (bool at = terms.seek_ceil(prefix); at && starts_with(terms.term(), prefix); at = terms.next()) {
+    for (bool at = terms.seek_ceil(prefix); at && terms.term().starts_with(prefix); at = terms.next()) {
       if (!accept(terms.term())) continue;
       ordinals->set(terms.ordinal());
       any = true;
@@ -269,8 +265,8 @@ WeightPtr rewritten_weight(Compiler& compiler, const FieldDef& field, std::vecto
   if (rewrite.method() != v1::Rewrite::SCORING_BOOLEAN) {
     std::stable_sort(terms.begin(), terms.end(), [](const auto& a, const auto& b) { return a.second > b.second; });
     terms.resize(std::min<size_t>({terms.size(), rewrite.size(), kMaxClauses}));
-  } else if (terms.size() > kMaxClauses) {
-    throw Error(ErrorCode::kTooManyClauses, "maxClauseCount is set to " + std::to_string(kMaxClauses));
+  } else {
+    check_clause_count(terms.size());
   }
   // With its own document frequency, a rare misspelling would score above the common term. So blended terms all use the
   // highest one.
@@ -306,7 +302,7 @@ WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, std::stri
   if (QueryVisitor* visitor = compiler.visitor())
     visitor->visit_expansion(field,
                              expand_terms(compiler, visitor->expanded_field(field), prefix, accept, kMaxClauses + 1));
-  auto more = [prefix](std::string_view term) { return starts_with(term, prefix); };
+  auto more = [prefix](std::string_view term) { return term.starts_with(prefix); };
   return term_scan_weight(compiler, field, std::move(prefix), more, std::move(accept), boost);
 }
 

@@ -58,7 +58,7 @@ class QueryStringCompiler {
         has_plain_first |= is_plain_first;
         kept.emplace_back(occur, std::move(compiled));
       }
-      if (kept.size() > kMaxClauses) fail_too_many_clauses();
+      check_clause_count(kept.size());
     }
     if (kept.size() == 1 && has_plain_first) return std::move(kept[0].second);
     TextClauses all;
@@ -97,7 +97,7 @@ class QueryStringCompiler {
         all.add(occur_of(between), std::move(before));
       }
       all.add(occur_of(between), std::move(next).join(compiler_));
-      if (all.clauses.size() > kMaxClauses) fail_too_many_clauses();
+      check_clause_count(all.clauses.size());
     }
     return all;
   }

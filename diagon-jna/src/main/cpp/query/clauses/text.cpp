@@ -97,7 +97,7 @@ TextClauses::TextClauses(std::vector<WeightPtr> weights, v1::Operator between) :
 WeightPtr TextClauses::join(Compiler& compiler, const std::string& minimum_should_match) && {
   if (clauses.empty()) return no_tokens_weight();
   if (!is_bool) return std::move(clauses[0].second);
-  if (clauses.size() > kMaxClauses) fail_too_many_clauses();
+  check_clause_count(clauses.size());
   BoolClauses all;
   for (auto& [occur, weight] : clauses)
     (occur == Occur::kMust     ? all.must

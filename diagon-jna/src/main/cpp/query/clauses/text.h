@@ -103,8 +103,4 @@ auto leniently(bool lenient, F&& make) -> decltype(make()) {
   }
 }
 
-[[noreturn]] inline void fail_too_many_clauses() {
-  throw Error(ErrorCode::kTooManyClauses, "maxClauseCount is set to " + std::to_string(kMaxClauses));
-}
-
 }  // namespace diagon

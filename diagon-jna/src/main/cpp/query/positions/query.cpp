@@ -10,8 +10,7 @@ namespace diagon {
 PositionClause PositionsQuery::add(PositionOperator op, PositionTerms terms) {
   auto [at, added] = numbers_.try_emplace({terms.field, terms.key}, terms_.size());
   if (added) terms_.push_back(std::move(terms));
-  if (terms_.size() > kMaxClauses)
-    throw Error(ErrorCode::kTooManyClauses, "maxClauseCount is set to " + std::to_string(kMaxClauses));
+  check_clause_count(terms_.size());
   auto number = static_cast<int32_t>(at->second);
   return {sources_.add(op, {}, number), documents_.add(PositionOperator::kTerms, {}, number)};
 }
