@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scalar function with its signature and an example. The example is its line in the reference, and its test.
+ * A function with its signature and an example. The example is its line in the reference, and its test.
  *
  * <p>A signature looks like {@code locate, position(part, text, start?)}. Plans use the first name. A question mark
  * makes a parameter optional, and {@code ...} allows any number of further arguments. Only the planner calls a
@@ -61,9 +61,17 @@ public final class FunctionDeclaration {
     /** Ends the declaration. */
     void body(Scalar.Body body) {
         assert example != null || !names.getFirst().matches("\\w+") : "no example of " + names;
-        int required =
-                (int) parameters.stream().filter(name -> name.matches("\\w+")).count();
-        scalar = new Scalar(names.getFirst(), required, maxArguments, result, takesNulls, body);
+        scalar = new Scalar(names.getFirst(), minArguments(), maxArguments, result, takesNulls, body);
+    }
+
+    /** The number of parameters that are not optional. */
+    public int minArguments() {
+        return (int) parameters.stream().filter(name -> name.matches("\\w+")).count();
+    }
+
+    /** The type of a call with arguments of these types. */
+    public Type result(List<Type> arguments) {
+        return result.apply(arguments);
     }
 
     Scalar scalar() {

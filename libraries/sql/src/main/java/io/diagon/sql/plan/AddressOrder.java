@@ -11,6 +11,8 @@ import org.apache.calcite.rex.RexNode;
  * addresses.
  */
 public record AddressOrder(ExpressionPlanner planner) {
+    private static final String KEY = "key of ip";
+
     /** @param value the plan of the expression */
     public boolean isAddress(Expr expression, RexNode value) {
         return expression instanceof Expr.Call call
@@ -22,7 +24,12 @@ public record AddressOrder(ExpressionPlanner planner) {
     }
 
     static RexNode key(RexNode address) {
-        return Expressions.call("key of ip", address);
+        return Expressions.call(KEY, address);
+    }
+
+    /** The expression by which the address sorts. */
+    public static Expr key(Expr address) {
+        return new Expr.Call(KEY, List.of(address), address.offset());
     }
 
     /** Returns the keys of the operands of a comparison; empty if none is an address. */
@@ -46,7 +53,7 @@ public record AddressOrder(ExpressionPlanner planner) {
     }
 
     RexNode extreme(Expr.Call call) {
-        List<Expr> keys = List.of(new Expr.Call("key of ip", call.arguments(), call.offset()));
+        List<Expr> keys = List.of(key(call.arguments().getFirst()));
         return Expressions.call(
                 "ip of key",
                 planner.plan(new Expr.Call(

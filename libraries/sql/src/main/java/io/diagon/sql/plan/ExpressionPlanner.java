@@ -4,9 +4,10 @@ import com.google.common.collect.ImmutableList;
 import io.diagon.error.SearchException;
 import io.diagon.sql.function.Aggregate;
 import io.diagon.sql.function.ArrayFunctions;
+import io.diagon.sql.function.FunctionDeclaration;
 import io.diagon.sql.function.Functions;
 import io.diagon.sql.function.Scalar;
-import io.diagon.sql.run.Window;
+import io.diagon.sql.function.WindowFunction;
 import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.syntax.Select;
 import io.diagon.sql.value.RelTypes;
@@ -136,10 +137,13 @@ public record ExpressionPlanner(
     }
 
     /** The arguments of an aggregate. {@code COUNT} of a constant has none. */
+    List<RexNode> arguments(FunctionDeclaration function, Expr.Call call) {
+        checkArguments(call, function.minArguments(), function.parameters().size());
+        return plan(call.arguments());
+    }
+
     List<RexNode> aggregateArguments(Aggregate function, Expr.Call call) {
-        int count = function.arguments();
-        checkArguments(call, function == Aggregate.COUNT ? 0 : count, count);
-        List<RexNode> arguments = plan(call.arguments());
+        List<RexNode> arguments = arguments(function.declaration(), call);
         boolean countsRows = function == Aggregate.COUNT
                 && !call.isDistinct()
                 && arguments.stream().allMatch(each -> each instanceof RexLiteral literal && !literal.isNull());
@@ -253,15 +257,14 @@ public record ExpressionPlanner(
     }
 
     SearchException unknownFunction(Expr.Call call) {
-        if (Window.RANKS.contains(call.name()) || Window.NEIGHBOURS.contains(call.name())) {
+        if (WindowFunction.find(call.name()).isPresent()) {
             return invalid(call, "[" + call.name() + "] needs OVER");
         }
         List<String> names = Stream.of(
                         Functions.names(),
                         planning.dialect().names(),
                         CLOCKS.keySet(),
-                        Window.RANKS,
-                        Window.NEIGHBOURS,
+                        List.of(WindowFunction.values()),
                         List.of(Aggregate.values()))
                 .flatMap(Collection::stream)
                 .map(each -> each.toString().toLowerCase(Locale.ROOT))

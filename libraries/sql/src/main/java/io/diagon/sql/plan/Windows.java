@@ -2,7 +2,7 @@ package io.diagon.sql.plan;
 
 import com.google.common.collect.ImmutableList;
 import io.diagon.sql.function.Aggregate;
-import io.diagon.sql.run.Window;
+import io.diagon.sql.function.WindowFunction;
 import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
@@ -31,19 +31,19 @@ record Windows(ExpressionPlanner outer) {
         String name = call.name();
         List<RexNode> arguments;
         Type type;
-        if (Window.RANKS.contains(name)) {
-            inner.checkArguments(call, name.equals("ntile") ? 1 : 0, name.equals("ntile") ? 1 : 0);
-            arguments = inner.plan(call.arguments());
-            type = Type.INTEGER;
-        } else if (Window.NEIGHBOURS.contains(name)) {
-            inner.checkArguments(call, 1, name.endsWith("_value") ? 1 : 3);
-            List<RexNode> given = inner.plan(call.arguments());
-            RexNode otherwise = given.size() > 2 ? given.get(2) : Expressions.literal(null);
-            type = RelTypes.typeOf(given.getFirst()).widest(RelTypes.typeOf(otherwise));
-            arguments = List.of(
-                    Expressions.convert(given.getFirst(), type),
-                    given.size() > 1 ? Expressions.convert(given.get(1), Type.LONG) : Expressions.literal(1L),
-                    Expressions.convert(otherwise, type));
+        WindowFunction own = WindowFunction.find(name).orElse(null);
+        if (own != null) {
+            arguments = inner.arguments(own.declaration(), call);
+            type = own.declaration()
+                    .result(arguments.stream().map(RelTypes::typeOf).toList());
+            if (own == WindowFunction.LAG || own == WindowFunction.LEAD) {
+                arguments = List.of(
+                        Expressions.convert(arguments.getFirst(), type),
+                        arguments.size() > 1
+                                ? Expressions.convert(arguments.get(1), Type.LONG)
+                                : Expressions.literal(1L),
+                        Expressions.convert(arguments.size() > 2 ? arguments.get(2) : Expressions.literal(null), type));
+            }
         } else {
             Aggregate function = Aggregate.find(name)
                     .orElseThrow(() -> outer.invalid(call, "[" + call.name() + "] is no window function"));

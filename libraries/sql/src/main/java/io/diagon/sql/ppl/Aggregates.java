@@ -65,8 +65,8 @@ final class Aggregates {
         String function = isDistinct || name.equals("c")
                 ? "count"
                 : percentile.matches() || name.equals("median") ? "percentile" : name.replace("list", "take");
-        boolean hasSecond =
-                function.equals(name) && Aggregate.find(name).orElseThrow().arguments() == 2;
+        boolean hasSecond = function.equals(name)
+                && Aggregate.find(name).orElseThrow().declaration().minArguments() == 2;
         pipe.planner()
                 .checkArguments(
                         new Expr.Call(name, arguments, offset),

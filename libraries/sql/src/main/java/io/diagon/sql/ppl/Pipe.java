@@ -1,5 +1,6 @@
 package io.diagon.sql.ppl;
 
+import io.diagon.sql.plan.AddressOrder;
 import io.diagon.sql.plan.ExpressionPlanner;
 import io.diagon.sql.plan.Grouping;
 import io.diagon.sql.plan.Relation;
@@ -245,7 +246,7 @@ record Pipe(
             int position = !isAddress && key instanceof RexInputRef column ? column.getIndex() : pipe.columns.size();
             pipe = position < columns.size()
                     ? pipe
-                    : pipe.append(isAddress ? call("key of ip", each.key()) : each.key());
+                    : pipe.append(isAddress ? AddressOrder.key(each.key()) : each.key());
             keys.putIfAbsent(position, collation(position, each.isDescending()));
         }
         return with(Relation.sort(pipe.node, List.copyOf(keys.values()), 0, -1), pipe.columns);

@@ -2,16 +2,15 @@ package io.diagon.sql.run;
 
 import io.diagon.sql.function.Accumulator;
 import io.diagon.sql.function.Aggregate;
+import io.diagon.sql.function.WindowFunction;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.calcite.rel.RelFieldCollation;
@@ -28,10 +27,6 @@ import org.jspecify.annotations.Nullable;
  * window if it has one.
  */
 public record Window(Operator input, RexOver call) implements Operator {
-    /** The functions that are no aggregates. */
-    public static final Set<String> RANKS = Set.of("row_number", "rank", "dense_rank", "ntile");
-
-    public static final Set<String> NEIGHBOURS = Set.of("lag", "lead", "first_value", "last_value");
 
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
@@ -75,7 +70,8 @@ public record Window(Operator input, RexOver call) implements Operator {
     /** @param argument the position of the first argument in an entry */
     private void fill(List<Object[]> partition, int argument, Comparator<Object[]> order, Execution execution) {
         RexWindow window = call.getWindow();
-        String name = call.getOperator().getName().toLowerCase(Locale.ROOT);
+        WindowFunction function =
+                WindowFunction.find(call.getOperator().getName()).orElse(null);
         Frames frames = new Frames(partition, argument, execution);
         long denseRank = 0;
         int firstPeer = 0;
@@ -92,21 +88,22 @@ public record Window(Operator input, RexOver call) implements Operator {
                     : endOfPeers;
             Object[] entry = partition.get(i);
             Object[] row = (Object[]) entry[entry.length - 1];
-            row[row.length - 1] = switch (name) {
-                case "row_number" -> i + 1L;
-                case "rank" -> firstPeer + 1L;
-                case "dense_rank" -> denseRank;
-                case "ntile" -> tile(i, partition.size(), entry[argument]);
-                case "first_value" -> from < to ? partition.get(from)[argument] : null;
-                case "last_value" -> from < to ? partition.get(to - 1)[argument] : null;
-                case "lag", "lead" -> {
-                    long other =
-                            i + (name.equals("lag") ? -1 : 1) * (entry[argument + 1] instanceof Long rows ? rows : 0);
+            row[row.length - 1] = switch (function) {
+                case ROW_NUMBER -> i + 1L;
+                case RANK -> firstPeer + 1L;
+                case DENSE_RANK -> denseRank;
+                case NTILE -> tile(i, partition.size(), entry[argument]);
+                case FIRST_VALUE -> from < to ? partition.get(from)[argument] : null;
+                case LAST_VALUE -> from < to ? partition.get(to - 1)[argument] : null;
+                case LAG, LEAD -> {
+                    long other = i
+                            + (function == WindowFunction.LAG ? -1 : 1)
+                                    * (entry[argument + 1] instanceof Long rows ? rows : 0);
                     yield other >= 0 && other < partition.size()
                             ? partition.get((int) other)[argument]
                             : entry[argument + 2];
                 }
-                default -> frames.aggregate(from, to);
+                case null -> frames.aggregate(from, to);
             };
         }
     }
