@@ -13,7 +13,7 @@ class PrometheusController {
     private final Exposition exposition;
 
     PrometheusController(DataNode node, @Value("${diagon.cluster.name:diagon}") String cluster) {
-        this.exposition = new Exposition(() -> node.api().openSearchMetrics(cluster), System::nanoTime);
+        this.exposition = new Exposition(() -> node.api().openSearchMetrics(cluster));
     }
 
     @GetMapping("/_prometheus/metrics")

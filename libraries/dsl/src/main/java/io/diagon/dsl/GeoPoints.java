@@ -10,36 +10,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.opensearch.common.unit.DistanceUnit;
+import org.opensearch.geometry.Rectangle;
+import org.opensearch.geometry.utils.Geohash;
 
 /** Parses geographic points and distances. */
 public final class GeoPoints {
-    private static final String GEOHASH_DIGITS = "0123456789bcdefghjkmnpqrstuvwxyz";
-    private static final int MAX_GEOHASH_LENGTH = 12;
     private static final double EQUATOR_METERS = 2 * Math.PI * 6_378_137.0;
     private static final double POLAR_METERS = Math.PI * 6_356_752.314245;
     private static final Pattern WKT = Pattern.compile("\\s*POINT\\s*\\((.*)\\)\\s*", Pattern.CASE_INSENSITIVE);
     private static final Pattern DISTANCE = Pattern.compile("\\s*(\\S*?[\\d.])\\s*([a-zA-Z]*)\\s*");
-    /** The length of each unit in meters, by all of its names. */
-    private static final Map<String, Double> UNITS = Map.ofEntries(
-            Map.entry("m", 1.0),
-            Map.entry("meters", 1.0),
-            Map.entry("km", 1000.0),
-            Map.entry("kilometers", 1000.0),
-            Map.entry("cm", 0.01),
-            Map.entry("centimeters", 0.01),
-            Map.entry("mm", 0.001),
-            Map.entry("millimeters", 0.001),
-            Map.entry("mi", 1609.344),
-            Map.entry("miles", 1609.344),
-            Map.entry("yd", 0.9144),
-            Map.entry("yards", 0.9144),
-            Map.entry("ft", 0.3048),
-            Map.entry("feet", 0.3048),
-            Map.entry("in", 0.0254),
-            Map.entry("inch", 0.0254),
-            Map.entry("nm", 1852.0),
-            Map.entry("nmi", 1852.0),
-            Map.entry("nauticalmiles", 1852.0));
 
     private GeoPoints() {}
 
@@ -133,28 +114,13 @@ public final class GeoPoints {
         return isGeohash ? parseGeohash(value, value.text(), isNorth, isEast) : parse(value);
     }
 
-    /** Returns a corner of the cell. Each character halves its longitudes and latitudes in turn, five times in all. */
     private static GeoPoint parseGeohash(Json value, String text, boolean isNorth, boolean isEast) {
-        if (text.isEmpty()) {
-            throw value.error(ErrorCode.PARSING, "empty geohash");
+        try {
+            Rectangle cell = Geohash.toBoundingBox(text.substring(0, Math.min(text.length(), Geohash.PRECISION)));
+            return point(isNorth ? cell.getMaxY() : cell.getMinY(), isEast ? cell.getMaxX() : cell.getMinX());
+        } catch (IllegalArgumentException malformed) {
+            throw value.error(ErrorCode.PARSING, String.valueOf(malformed.getMessage()));
         }
-        double[] corner = {-180, -90};
-        double[] extent = {360, 180};
-        int turn = 0;
-        for (char character :
-                text.substring(0, Math.min(text.length(), MAX_GEOHASH_LENGTH)).toCharArray()) {
-            int digit = GEOHASH_DIGITS.indexOf(character);
-            if (digit < 0) {
-                throw value.error(
-                        ErrorCode.PARSING, "unsupported symbol [" + character + "] in geohash [" + text + "]");
-            }
-            for (int bit = 4; bit >= 0; bit--) {
-                extent[turn] /= 2;
-                corner[turn] += (digit >> bit & 1) * extent[turn];
-                turn = 1 - turn;
-            }
-        }
-        return point(corner[1] + (isNorth ? extent[1] : 0), corner[0] + (isEast ? extent[0] : 0));
     }
 
     /** Takes degrees, and does not validate their ranges; see {@link #check}. */
@@ -194,7 +160,7 @@ public final class GeoPoints {
     /** Returns the length of the geohashes whose cells are about as large as a distance, as OpenSearch computes it. */
     public static int geohashLength(double meters) {
         if (meters == 0) {
-            return MAX_GEOHASH_LENGTH;
+            return Geohash.PRECISION;
         }
         double width = meters / (1 + POLAR_METERS / EQUATOR_METERS);
         long cells = Math.round(Math.ceil(EQUATOR_METERS / width));
@@ -210,15 +176,33 @@ public final class GeoPoints {
                 EQUATOR_METERS / (1L << (longer * 3 + shorter * 2)), POLAR_METERS / (1L << (longer * 2 + shorter * 3)));
     }
 
-    /** Reads the length of a geohash: a number, or a distance such as {@code 5km}. */
+    /** Reads and checks the length of a geohash: a number, or a distance such as {@code 5km}. */
     public static int geohashLength(Json value) {
         String text = value.asText();
-        return text.matches("[+-]?\\d{1,9}") ? Integer.parseInt(text) : geohashLength(distance(value, 1));
+        boolean isNumber = text.matches("[+-]?\\d{1,9}");
+        int length = isNumber ? Integer.parseInt(text) : geohashLength(distance(value, 1));
+        if (length < 1 || length > Geohash.PRECISION) {
+            throw value.error(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    value.isString() && !isNumber
+                            ? "precision too high [" + text + "]"
+                            : "Invalid geohash aggregation precision of " + length + ". Must be between 1 and 12.");
+        }
+        return length;
+    }
+
+    /** @param unit in lower case. The library has only one name in upper case */
+    private static @Nullable Double metersOf(String unit) {
+        try {
+            return DistanceUnit.fromString(unit.equals("nm") ? "NM" : unit).toMeters(1);
+        } catch (IllegalArgumentException unknown) {
+            return null;
+        }
     }
 
     /** The length of a unit in meters. */
     public static double unit(Json value) {
-        Double meters = UNITS.get(value.asText().toLowerCase(Locale.ROOT));
+        Double meters = metersOf(value.asText().toLowerCase(Locale.ROOT));
         if (meters == null) {
             throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "No distance unit match [" + value.asText() + "]");
         }
@@ -234,7 +218,7 @@ public final class GeoPoints {
         Matcher distance = DISTANCE.matcher(value.asText());
         if (distance.matches()) {
             String name = distance.group(2).toLowerCase(Locale.ROOT);
-            Double unit = name.isEmpty() ? Double.valueOf(unitMeters) : UNITS.get(name);
+            Double unit = name.isEmpty() ? Double.valueOf(unitMeters) : metersOf(name);
             if (unit != null) {
                 try {
                     return Double.parseDouble(distance.group(1)) * unit;

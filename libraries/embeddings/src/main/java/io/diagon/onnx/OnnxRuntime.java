@@ -1,6 +1,8 @@
 package io.diagon.onnx;
 
 import ai.djl.huggingface.tokenizers.jni.LibUtils;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.diagon.embedding.EmbeddingModel;
 import io.diagon.embedding.ModelRuntime;
 import io.diagon.embedding.ModelRuntime.Pooling;
@@ -8,9 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /** Opens the model of this module, or one in a directory. */
 public final class OnnxRuntime implements ModelRuntime {
@@ -34,10 +34,7 @@ public final class OnnxRuntime implements ModelRuntime {
             LibUtils.checkStatus();
         } finally {
             thread.setContextClassLoader(outer);
-            try (Stream<Path> files = Files.walk(directory)) {
-                files.sorted(Comparator.reverseOrder())
-                        .forEach(file -> file.toFile().delete());
-            }
+            MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.diagon.metrics;
 
+import com.google.common.base.Suppliers;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -7,9 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes metrics in Prometheus' text format. Caches the text for one second. Thread-safe; concurrent callers wait for
@@ -18,28 +17,16 @@ import org.jspecify.annotations.Nullable;
 public final class Exposition {
     public static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
 
-    private static final long CACHE_NANOS = Duration.ofSeconds(1).toNanos();
-
     private final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
-    private final Supplier<MetricSnapshots> values;
-    private final LongSupplier nanoTime;
-    private byte @Nullable [] text;
-    private long writtenNanos;
+    private final Supplier<byte[]> text;
 
-    public Exposition(Supplier<MetricSnapshots> values, LongSupplier nanoTime) {
-        this.values = values;
-        this.nanoTime = nanoTime;
+    public Exposition(Supplier<MetricSnapshots> values) {
+        text = Suppliers.memoizeWithExpiration(() -> write(values.get()), Duration.ofSeconds(1));
     }
 
     /** Returns the cached UTF-8 bytes. The caller must not change the array. */
-    public synchronized byte[] text() {
-        byte[] current = text;
-        if (current == null || nanoTime.getAsLong() - writtenNanos > CACHE_NANOS) {
-            current = write(values.get());
-            text = current;
-            writtenNanos = nanoTime.getAsLong();
-        }
-        return current;
+    public byte[] text() {
+        return text.get();
     }
 
     private byte[] write(MetricSnapshots snapshots) {

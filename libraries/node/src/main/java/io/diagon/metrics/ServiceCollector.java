@@ -1,11 +1,11 @@
 package io.diagon.metrics;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
@@ -85,14 +85,9 @@ public final class ServiceCollector implements MultiCollector {
                 shared.put(canonical, value);
             }
         });
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            shared.forEach(
-                    (name, value) -> digest.update((name + '\0' + value + '\0').getBytes(StandardCharsets.UTF_8)));
-            return HexFormat.of().formatHex(digest.digest(), 0, HASH_BYTES);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        Hasher digest = Hashing.sha256().newHasher();
+        shared.forEach((name, value) -> digest.putString(name + '\0' + value + '\0', StandardCharsets.UTF_8));
+        return HexFormat.of().formatHex(digest.hash().asBytes(), 0, HASH_BYTES);
     }
 
     /** Names, addresses, directories, ports and disk space of a single node. */

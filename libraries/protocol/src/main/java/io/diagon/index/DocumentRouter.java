@@ -1,5 +1,6 @@
 package io.diagon.index;
 
+import com.google.common.hash.Hashing;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.settings.IndexSettings;
 import java.util.List;
@@ -77,24 +78,6 @@ public final class DocumentRouter {
 
     /** MurmurHash3_x86_32 with seed 0 of the UTF-16LE bytes. */
     public static int hash(String text) {
-        int hash = 0;
-        int length = text.length();
-        for (int i = 0; i + 1 < length; i += 2) {
-            hash ^= mix(text.charAt(i) | text.charAt(i + 1) << 16);
-            hash = Integer.rotateLeft(hash, 13) * 5 + 0xe6546b64;
-        }
-        if (length % 2 == 1) {
-            hash ^= mix(text.charAt(length - 1));
-        }
-        hash ^= 2 * length;
-        hash ^= hash >>> 16;
-        hash *= 0x85ebca6b;
-        hash ^= hash >>> 13;
-        hash *= 0xc2b2ae35;
-        return hash ^ hash >>> 16;
-    }
-
-    private static int mix(int block) {
-        return Integer.rotateLeft(block * 0xcc9e2d51, 15) * 0x1b873593;
+        return Hashing.murmur3_32_fixed().hashUnencodedChars(text).asInt();
     }
 }

@@ -1,18 +1,20 @@
 package io.diagon.migration.snapshot;
 
 import io.diagon.storage.BlobStore;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.LinkedHashMap;
+import org.apache.lucene.store.BufferedIndexInput;
 
 /**
  * Reads one file of a snapshot by ranges, and keeps the last few. A large file consists of the blobs {@code NAME.part0}
- * and so on. Not thread-safe.
+ * and so on. Its clones and slices share the chunks, so one thread uses all of them.
  */
-final class BlobChunks {
+final class BlobChunks extends BufferedIndexInput {
     /** A larger chunk needs fewer requests to a bucket, but wastes more on the small parts of a compound file. */
-    static final int CHUNK_BYTES = 2 << 20;
+    private static final int CHUNK_BYTES = 2 << 20;
 
     /** A reader goes through the stored fields, their index and the versions at the same time. */
     private static final int KEPT_CHUNKS = 4;
@@ -24,14 +26,39 @@ final class BlobChunks {
     private final LinkedHashMap<Long, byte[]> chunks = new LinkedHashMap<>();
 
     BlobChunks(BlobStore store, String blob, long length, long partBytes) {
+        super(blob);
         this.store = store;
         this.blob = blob;
         this.length = length;
         this.partBytes = partBytes;
     }
 
+    @Override
+    protected void readInternal(ByteBuffer into) throws IOException {
+        long end = getFilePointer() + into.remaining();
+        if (end > length) {
+            throw new EOFException("read past the end of " + this);
+        }
+        while (into.hasRemaining()) {
+            long next = end - into.remaining();
+            int offset = (int) (next % CHUNK_BYTES);
+            into.put(chunk(next - offset), offset, Math.min(into.remaining(), CHUNK_BYTES - offset));
+        }
+    }
+
+    @Override
+    protected void seekInternal(long position) {}
+
+    @Override
+    public long length() {
+        return length;
+    }
+
+    @Override
+    public void close() {}
+
     /** @param start a multiple of {@link #CHUNK_BYTES} */
-    byte[] chunk(long start) throws IOException {
+    private byte[] chunk(long start) throws IOException {
         byte[] chunk = chunks.get(start);
         if (chunk == null) {
             chunk = new byte[(int) Math.min(CHUNK_BYTES, length - start)];

@@ -60,12 +60,7 @@ final class BlobDirectory extends BaseDirectory {
             return new ByteBuffersIndexInput(new ByteBuffersDataInput(List.of(bytes)), name);
         }
         long length = fileLength(name);
-        return new BlobInput(
-                name,
-                new BlobChunks(
-                        store, path + blob, length, file.path("part_size").asLong(Long.MAX_VALUE)),
-                0,
-                length);
+        return new BlobChunks(store, path + blob, length, file.path("part_size").asLong(Long.MAX_VALUE));
     }
 
     @Override

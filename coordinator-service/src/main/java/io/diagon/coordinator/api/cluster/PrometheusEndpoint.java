@@ -22,7 +22,7 @@ final class PrometheusEndpoint implements RestEndpoint {
     private final Exposition exposition;
 
     PrometheusEndpoint(ClusterMetrics metrics) {
-        this.exposition = new Exposition(metrics::collect, System::nanoTime);
+        this.exposition = new Exposition(metrics::collect);
     }
 
     @Override

@@ -4,13 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.hash.Hashing;
 import io.diagon.coordinator.core.access.resources.ResourceRules;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.cluster.NodeCall;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -204,13 +203,9 @@ public final class Passwords implements AutoCloseable {
 
     /** In Base64 for URLs. */
     public static String sha256(String text) {
-        try {
-            return Base64.getUrlEncoder()
-                    .withoutPadding()
-                    .encodeToString(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
-        } catch (NoSuchAlgorithmException unavailable) {
-            throw new IllegalStateException(unavailable);
-        }
+        return Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString(Hashing.sha256().hashString(text, UTF_8).asBytes());
     }
 
     @Override

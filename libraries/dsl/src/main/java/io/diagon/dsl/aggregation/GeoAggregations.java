@@ -16,7 +16,6 @@ import io.diagon.protocol.query.GeoQuery;
 /** The aggregations with a bucket for each cell of a grid. */
 final class GeoAggregations {
     private static final int DEFAULT_SIZE = 10_000;
-    private static final int MAX_GEOHASH_LENGTH = 12;
     private static final int MAX_ZOOM = 29;
 
     private static final Members<GeoGrid.Builder> BOUNDS = new Members<GeoGrid.Builder>()
@@ -35,7 +34,7 @@ final class GeoAggregations {
             "geohash_grid",
             BOUNDS.optional(
                     "precision",
-                    MemberType.of("length or distance", GeoAggregations::geohashLength, "2", "'500km'"),
+                    MemberType.of("length or distance", GeoPoints::geohashLength, "2", "'500km'"),
                     GeoGrid.Builder::setPrecision),
             GeoGrid.newBuilder().setPrecision(5).build());
 
@@ -87,19 +86,5 @@ final class GeoAggregations {
                     "Invalid geotile_grid precision of " + zoom + ". Must be between 0 and " + MAX_ZOOM + ".");
         }
         return zoom;
-    }
-
-    private static int geohashLength(Json value) {
-        int length = GeoPoints.geohashLength(value);
-        if (length < 1 || length > MAX_GEOHASH_LENGTH) {
-            boolean isDistance = value.isString() && !value.asText().matches("[+-]?\\d+");
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    isDistance
-                            ? "precision too high [" + value.asText() + "]"
-                            : "Invalid geohash aggregation precision of " + length + ". Must be between 1 and "
-                                    + MAX_GEOHASH_LENGTH + ".");
-        }
-        return length;
     }
 }

@@ -1,5 +1,6 @@
 package io.diagon.dsl.format;
 
+import com.google.common.net.InetAddresses;
 import io.diagon.date.DateFormat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -114,7 +115,7 @@ public final class ValueFormatter {
         try {
             // The JDK converts IPv4-mapped IPv6 addresses to IPv4.
             InetAddress address = InetAddress.getByAddress(value);
-            return address.getHostAddress().contains(":") ? ipv6(value) : address.getHostAddress();
+            return InetAddresses.toAddrString(address);
         } catch (UnknownHostException invalid) {
             throw new SearchException(ErrorCode.INTERNAL, "address has a length of [" + value.length + "]", invalid);
         }
@@ -126,38 +127,5 @@ public final class ValueFormatter {
         } catch (IllegalArgumentException invalid) {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, String.valueOf(invalid.getMessage()), invalid);
         }
-    }
-
-    /** Formats an IPv6 address by RFC 5952: {@code ::} replaces the longest run of two or more zero groups. */
-    private static String ipv6(byte[] address) {
-        int[] groups = new int[8];
-        for (int i = 0; i < 8; i++) {
-            groups[i] = (address[2 * i] & 0xff) << 8 | (address[2 * i + 1] & 0xff);
-        }
-        int best = -1;
-        int bestLength = 1;
-        for (int i = 0; i < 8; i++) {
-            int j = i;
-            while (j < 8 && groups[j] == 0) {
-                j++;
-            }
-            if (j - i > bestLength) {
-                best = i;
-                bestLength = j - i;
-            }
-        }
-        StringBuilder text = new StringBuilder();
-        for (int i = 0; i < 8; i++) {
-            if (i == best) {
-                text.append("::");
-                i += bestLength - 1;
-                continue;
-            }
-            if (!text.isEmpty() && text.charAt(text.length() - 1) != ':') {
-                text.append(':');
-            }
-            text.append(Integer.toHexString(groups[i]));
-        }
-        return text.toString();
     }
 }

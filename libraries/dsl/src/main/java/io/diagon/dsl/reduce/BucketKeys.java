@@ -12,10 +12,10 @@ import io.diagon.protocol.common.TimeZone;
 import io.diagon.protocol.common.ValueFormat;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import org.opensearch.geometry.utils.Geohash;
 
 /** Formats the keys of the buckets of one aggregation. Not thread-safe. */
 public final class BucketKeys {
-    private static final String GEOHASH_DIGITS = "0123456789bcdefghjkmnpqrstuvwxyz";
     /** The bits of x and of y in the key of a tile. */
     private static final int TILE_BITS = 29;
 
@@ -140,12 +140,6 @@ public final class BucketKeys {
             long mask = (1L << TILE_BITS) - 1;
             return grid.getPrecision() + "/" + (key >>> TILE_BITS & mask) + "/" + (key & mask);
         }
-        char[] geohash = new char[grid.getPrecision()];
-        long bits = key >>> 4;
-        for (int i = geohash.length - 1; i >= 0; i--) {
-            geohash[i] = GEOHASH_DIGITS.charAt((int) (bits & 31));
-            bits >>>= 5;
-        }
-        return new String(geohash);
+        return Geohash.stringEncode(key & ~15L | grid.getPrecision()); // the last four bits are the length
     }
 }

@@ -111,8 +111,9 @@ final class CompletionOptions {
                     filter.setBoost(boost);
                 }
                 case "prefix" -> filter.setPrefix(option.asBoolean());
-                case "precision" -> filter.setPrecision(geohashLength(option));
-                case "neighbours" -> option.asList().forEach(each -> filter.addNeighbours(geohashLength(each)));
+                case "precision" -> filter.setPrecision(GeoPoints.geohashLength(option));
+                case "neighbours" ->
+                    option.asList().forEach(each -> filter.addNeighbours(GeoPoints.geohashLength(each)));
                 default -> throw unknown("context", key, option);
             }
         });
@@ -125,16 +126,6 @@ final class CompletionOptions {
             throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "category must not be null");
         }
         return filter;
-    }
-
-    private static int geohashLength(Json value) {
-        int length = GeoPoints.geohashLength(value);
-        if (length < 1 || length > 12) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Invalid geohash aggregation precision of " + length + ". Must be between 1 and 12.");
-        }
-        return length;
     }
 
     private static int nonNegative(Json value, String name) {

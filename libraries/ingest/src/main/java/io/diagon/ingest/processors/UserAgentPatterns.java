@@ -1,5 +1,7 @@
 package io.diagon.ingest.processors;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.io.IOException;
@@ -8,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ import tools.jackson.dataformat.yaml.YAMLFactory;
  */
 final class UserAgentPatterns {
     private static final String RESOURCE = "/ua_parser/regexes.yaml";
-    /** Recognising an agent takes about a thousand regular expressions, so the most recent ones are remembered. */
+    /** Recognising an agent takes about a thousand regular expressions, so the most frequent ones are remembered. */
     private static final int MAX_CACHED = 1000;
 
     private static final int MAX_CACHED_LENGTH = 1024;
@@ -86,14 +87,10 @@ final class UserAgentPatterns {
     private final List<Rule> browsers = new ArrayList<>();
     private final List<Rule> systems = new ArrayList<>();
     private final List<Rule> devices = new ArrayList<>();
-    private final Map<String, UserAgent> cache = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, UserAgent> eldest) {
-            return size() > MAX_CACHED;
-        }
-    });
+    private final Cache<String, UserAgent> cache = Caffeine.newBuilder()
+            .maximumSize(MAX_CACHED)
+            .executor(Runnable::run)
+            .build();
 
     private UserAgentPatterns(InputStream in) {
         try (in;
@@ -141,7 +138,7 @@ final class UserAgentPatterns {
     }
 
     UserAgent find(String agent) {
-        UserAgent known = cache.get(agent);
+        UserAgent known = cache.getIfPresent(agent);
         if (known != null) {
             return known;
         }

@@ -5,7 +5,9 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.MovingAverageModel;
 import io.diagon.protocol.aggregation.MovingAverageModel.Name;
 import java.util.Arrays;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import org.opensearch.search.aggregations.pipeline.MovingFunctions;
 
 /** Applies the model of {@code moving_avg} to windows of a series. */
 final class MovingAverages {
@@ -86,65 +88,24 @@ final class MovingAverages {
     }
 
     private static double[] forecast(MovingAverageModel model, double[] window, int count) {
-        double[] results = new double[count];
-
-        switch (model.getName()) {
-            case HOLT -> holt(model, window, results);
-            case HOLT_WINTERS -> holtWinters(model, window, results);
-            case LINEAR_WEIGHTED_AVG -> Arrays.fill(results, linearAverage(window));
-            case EWMA -> Arrays.fill(results, exponentialAverage(window, model.getAlpha()));
-            default -> Arrays.fill(results, average(window));
-        }
-        return results;
-    }
-
-    private static double average(double[] window) {
-        double sum = 0;
-        for (double value : window) {
-            sum += value;
-        }
-        return sum / window.length;
-    }
-
-    /** The i-th value has the weight i. The sum of the weights is one too high, as in OpenSearch. */
-    private static double linearAverage(double[] window) {
-        double sum = 0;
-        long weights = 1;
-        for (int i = 0; i < window.length; i++) {
-            sum += window[i] * (i + 1);
-            weights += i + 1;
-        }
-        return window.length == 0 ? Double.NaN : sum / weights;
-    }
-
-    private static double exponentialAverage(double[] window, double alpha) {
-        double average = window.length == 0 ? Double.NaN : window[0];
-        for (int i = 1; i < window.length; i++) {
-            average = window[i] * alpha + average * (1 - alpha);
-        }
-        return average;
-    }
-
-    /** Double exponential smoothing: of the level and of the trend. */
-    private static void holt(MovingAverageModel model, double[] window, double[] results) {
-        double level = window.length == 0 ? Double.NaN : window[0];
-        double trend = 0;
-        for (int i = 1; i < window.length; i++) {
-            double last = level;
-            level = model.getAlpha() * window[i] + (1 - model.getAlpha()) * (last + trend);
-            trend = model.getBeta() * (level - last) + (1 - model.getBeta()) * trend;
-        }
-        for (int i = 0; i < results.length; i++) {
-            results[i] = level + i * trend;
-        }
-    }
-
-    /** Triple exponential smoothing: of the level, the trend and the seasons. */
-    private static void holtWinters(MovingAverageModel model, double[] window, double[] results) {
         if (window.length == 0) {
-            Arrays.fill(results, Double.NaN);
-            return;
+            return repeated(Double.NaN, count);
         }
+        return switch (model.getName()) {
+            case HOLT -> MovingFunctions.holtForecast(window, model.getAlpha(), model.getBeta(), count);
+            case HOLT_WINTERS -> holtWinters(model, window, count);
+            case LINEAR_WEIGHTED_AVG -> repeated(MovingFunctions.linearWeightedAvg(window), count);
+            case EWMA -> repeated(MovingFunctions.ewma(window, model.getAlpha()), count);
+            default -> repeated(MovingFunctions.unweightedAvg(window), count);
+        };
+    }
+
+    private static double[] repeated(double value, int count) {
+        return DoubleStream.generate(() -> value).limit(count).toArray();
+    }
+
+    /** The check of the library overflows with a long period. */
+    private static double[] holtWinters(MovingAverageModel model, double[] window, int count) {
         int period = model.getPeriod();
         if (window.length < 2L * period) {
             throw new SearchException(
@@ -152,29 +113,14 @@ final class MovingAverages {
                     "Holt-Winters aggregation requires at least (2 * period == 2 * " + period + " == " + 2L * period
                             + ") data-points to model.  Only [" + window.length + "] were provided.");
         }
-        boolean multiplicative = model.getMultiplicative();
-        double[] values =
-                Arrays.stream(window).map(value -> value + model.getPadding()).toArray();
-        double level = average(Arrays.copyOf(values, period));
-        double trend = 0;
-        double[] seasons = new double[values.length];
-        for (int i = 0; i < period && level != 0; i++) {
-            seasons[i] = values[i] / level;
-        }
-        for (int i = period; i < values.length; i++) {
-            double last = level;
-            double lastTrend = trend;
-            double season = seasons[i - period];
-            double unseasonal = multiplicative ? values[i] / season : values[i] - season;
-            level = model.getAlpha() * unseasonal + (1 - model.getAlpha()) * (last + lastTrend);
-            trend = model.getBeta() * (level - last) + (1 - model.getBeta()) * lastTrend;
-            double seasonal = multiplicative ? values[i] / (last + lastTrend) : values[i] - (last - lastTrend);
-            seasons[i] = model.getGamma() * seasonal + (1 - model.getGamma()) * season;
-        }
-        for (int i = 0; i < results.length; i++) {
-            double season = seasons[values.length - period + i % period];
-            double base = level + (i + 1) * trend;
-            results[i] = multiplicative ? base * season : base + season;
-        }
+        return MovingFunctions.holtWintersForecast(
+                window,
+                model.getAlpha(),
+                model.getBeta(),
+                model.getGamma(),
+                period,
+                model.getPadding(),
+                model.getMultiplicative(),
+                count);
     }
 }
