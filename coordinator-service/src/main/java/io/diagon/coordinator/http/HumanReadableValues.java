@@ -1,8 +1,8 @@
 package io.diagon.coordinator.http;
 
 import com.google.protobuf.ByteString;
-import io.diagon.dsl.format.HumanReadable;
 import io.diagon.dsl.json.RawJson;
+import io.diagon.settings.HumanReadable;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.SerializableString;

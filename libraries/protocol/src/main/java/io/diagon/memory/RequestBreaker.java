@@ -2,7 +2,7 @@ package io.diagon.memory;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import java.util.Locale;
+import io.diagon.settings.HumanReadable;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
@@ -11,7 +11,6 @@ import java.util.function.LongSupplier;
  * exceed the limit, or the {@link FairShare} of its user. Thread-safe.
  */
 public final class RequestBreaker {
-    private static final String[] UNITS = {"b", "kb", "mb", "gb", "tb"};
 
     private final LongSupplier limit;
     private final FairShare share = new FairShare();
@@ -39,10 +38,11 @@ public final class RequestBreaker {
             long wanted = share.used() + bytes;
             throw new SearchException(
                     ErrorCode.CIRCUIT_BREAKING,
-                    "[request] Data too large, data for [" + label + "] would be [" + wanted + "/" + size(wanted)
+                    "[request] Data too large, data for [" + label + "] would be [" + wanted + "/"
+                            + HumanReadable.bytes(wanted)
                             + "], which is larger than "
                             + (wanted > most || user.isEmpty() ? "" : "one user's share of ") + "the limit of [" + most
-                            + "/" + size(most) + "]");
+                            + "/" + HumanReadable.bytes(most) + "]");
         }
     }
 
@@ -63,16 +63,5 @@ public final class RequestBreaker {
     /** The number of rejected reservations. */
     public long tripped() {
         return tripped.sum();
-    }
-
-    private static String size(long bytes) {
-        int unit = 0;
-        double value = bytes;
-        while (value >= 1024 && unit < UNITS.length - 1) {
-            value /= 1024;
-            unit++;
-        }
-        String text = String.format(Locale.ROOT, "%.1f", Math.floor(value * 10) / 10);
-        return (text.endsWith(".0") ? text.substring(0, text.length() - 2) : text) + UNITS[unit];
     }
 }

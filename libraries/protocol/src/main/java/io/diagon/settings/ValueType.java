@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Parses and validates the value of a setting in the same way as OpenSearch. */
@@ -37,16 +38,7 @@ public interface ValueType<T> {
     }
 
     static ValueType<Integer> integer(int min, int max) {
-        return (text, setting) -> {
-            int number;
-            try {
-                number = Integer.parseInt(text);
-            } catch (NumberFormatException malformed) {
-                throw malformed(text, setting, malformed);
-            }
-            requireBetween(number, Integer.toString(min), Integer.toString(max), text, setting);
-            return number;
-        };
+        return between(Integer::valueOf, min, max);
     }
 
     static ValueType<Long> whole(long min) {
@@ -70,29 +62,11 @@ public interface ValueType<T> {
     }
 
     static ValueType<Float> decimal(float min, float max) {
-        return (text, setting) -> {
-            float number;
-            try {
-                number = Float.parseFloat(text);
-            } catch (NumberFormatException malformed) {
-                throw malformed(text, setting, malformed);
-            }
-            requireBetween(number, Float.toString(min), Float.toString(max), text, setting);
-            return number;
-        };
+        return between(Float::valueOf, min, max);
     }
 
     static ValueType<Double> number(double min, double max) {
-        return (text, setting) -> {
-            double number;
-            try {
-                number = Double.parseDouble(text);
-            } catch (NumberFormatException malformed) {
-                throw malformed(text, setting, malformed);
-            }
-            requireBetween(number, Double.toString(min), Double.toString(max), text, setting);
-            return number;
-        };
+        return between(Double::valueOf, min, max);
     }
 
     static ValueType<Duration> duration(String min) {
@@ -134,13 +108,23 @@ public interface ValueType<T> {
         };
     }
 
-    private static void requireBetween(double number, String min, String max, String text, String setting) {
-        if (!(number >= Double.parseDouble(min) && number <= Double.parseDouble(max))) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Failed to parse value [" + text + "] for setting [" + setting + "] must be "
-                            + (number > Double.parseDouble(max) ? "<= " + max : ">= " + min));
-        }
+    private static <N extends Number> ValueType<N> between(Function<String, N> parser, N min, N max) {
+        return (text, setting) -> {
+            N number;
+            try {
+                number = parser.apply(text);
+            } catch (NumberFormatException malformed) {
+                throw malformed(text, setting, malformed);
+            }
+            double value = number.doubleValue();
+            if (!(value >= min.doubleValue() && value <= max.doubleValue())) {
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "Failed to parse value [" + text + "] for setting [" + setting + "] must be "
+                                + (value > max.doubleValue() ? "<= " + max : ">= " + min));
+            }
+            return number;
+        };
     }
 
     private static void requireAtLeast(boolean isEnough, String text, String setting, String min) {

@@ -5,6 +5,7 @@ import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.IndexNames;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -127,7 +128,7 @@ public final class AliasChanges {
 
     /** @param indices the names of all indices */
     private static void check(Set<String> indices, String alias, String index) {
-        IndexCreation.checkAliasName(alias);
+        IndexNames.checkAlias(alias);
         if (indices.contains(alias) || alias.equals(index)) {
             throw nameInUse(alias);
         }

@@ -9,6 +9,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldDeclaration;
 import io.diagon.index.FieldDeclarations;
+import io.diagon.index.IndexNames;
 import io.diagon.index.IndexSortSettings;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.CreateIndexCommand;
@@ -28,9 +29,7 @@ import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,8 +38,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides the creation and deletion of indices. */
 public final class IndexCreation {
-    private static final String FORBIDDEN_CHARACTERS = "\\/*?\"<>| ,";
-    private static final int MAX_NAME_BYTES = 255;
 
     private IndexCreation() {}
 
@@ -82,7 +79,7 @@ public final class IndexCreation {
 
     /** Fails if the name is invalid, or if an index, a data stream or an alias has it. */
     public static void checkFreeName(ClusterState state, String name) {
-        checkName(name);
+        IndexNames.check(name);
         IndexMetadata existing = state.indices().get(name);
         if (existing != null) {
             throw new SearchException(
@@ -93,7 +90,7 @@ public final class IndexCreation {
             throw new SearchException(ErrorCode.RESOURCE_ALREADY_EXISTS, "data_stream [" + name + "] already exists");
         }
         if (!state.members(name).isEmpty()) {
-            rejectName(name, "already exists as alias");
+            throw IndexNames.invalid(name, "already exists as alias");
         }
     }
 
@@ -246,46 +243,6 @@ public final class IndexCreation {
                     "Cannot " + verb + " indices that are being snapshotted: " + names
                             + ". Try again after snapshot finishes or cancel the currently running snapshot.");
         }
-    }
-
-    private static void checkName(String name) {
-        if (!name.toLowerCase(Locale.ROOT).equals(name)) {
-            rejectName(name, "must be lowercase");
-        }
-        checkAliasName(name);
-    }
-
-    /** An alias follows the rules of index names, but may have upper-case letters. */
-    static void checkAliasName(String name) {
-        if (name.isEmpty()) {
-            rejectName(name, "must not be empty");
-        }
-        for (int i = 0; i < FORBIDDEN_CHARACTERS.length(); i++) {
-            if (name.indexOf(FORBIDDEN_CHARACTERS.charAt(i)) >= 0) {
-                rejectName(name, "must not contain the following characters [ , \", *, \\, <, |, ,, >, /, ?]");
-            }
-        }
-        if (name.indexOf('#') >= 0) {
-            rejectName(name, "must not contain '#'");
-        }
-        if (name.indexOf(':') >= 0) {
-            rejectName(name, "must not contain ':'");
-        }
-        char first = name.charAt(0);
-        if (first == '_' || first == '-' || first == '+') {
-            rejectName(name, "must not start with '_', '-', or '+'");
-        }
-        int length = name.getBytes(StandardCharsets.UTF_8).length;
-        if (length > MAX_NAME_BYTES) {
-            rejectName(name, "index name is too long, (" + length + " > " + MAX_NAME_BYTES + ")");
-        }
-        if (name.equals(".") || name.equals("..")) {
-            rejectName(name, "must not be '.' or '..'");
-        }
-    }
-
-    private static void rejectName(String name, String reason) {
-        throw new SearchException(ErrorCode.INVALID_INDEX_NAME, "Invalid index name [" + name + "], " + reason);
     }
 
     /** Sort fields must be mapped when the index is created, and must have sortable doc values. */

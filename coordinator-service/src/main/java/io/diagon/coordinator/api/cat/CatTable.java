@@ -1,9 +1,9 @@
 package io.diagon.coordinator.api.cat;
 
-import io.diagon.dsl.format.HumanReadable;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.settings.HumanReadable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

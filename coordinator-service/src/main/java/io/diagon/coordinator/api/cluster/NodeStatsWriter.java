@@ -2,12 +2,12 @@ package io.diagon.coordinator.api.cluster;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.admin.ThreadPoolStats;
-import io.diagon.dsl.format.HumanReadable;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeStats;
 import io.diagon.protocol.shard.UncleanShutdown;
+import io.diagon.settings.HumanReadable;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

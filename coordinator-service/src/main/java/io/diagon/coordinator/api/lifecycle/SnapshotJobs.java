@@ -1,12 +1,12 @@
 package io.diagon.coordinator.api.lifecycle;
 
-import io.diagon.dsl.format.HumanReadable;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.PolicyRun;
 import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.settings.HumanReadable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

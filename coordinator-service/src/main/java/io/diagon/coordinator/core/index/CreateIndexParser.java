@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.index;
 
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
+import io.diagon.index.IndexNames;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexHistory;

@@ -4,6 +4,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.mapping.MappingParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.IndexNames;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.settings.IndexSettings;
 

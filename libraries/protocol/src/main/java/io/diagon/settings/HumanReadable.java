@@ -1,4 +1,4 @@
-package io.diagon.dsl.format;
+package io.diagon.settings;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;

@@ -1,4 +1,4 @@
-package io.diagon.dsl.format;
+package io.diagon.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.diagon.coordinator.core.index;
+package io.diagon.index;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -51,7 +51,8 @@ public final class IndexNames {
         }
     }
 
-    private static SearchException invalid(String name, String why) {
+    /** An INVALID_INDEX_NAME error. */
+    public static SearchException invalid(String name, String why) {
         return new SearchException(ErrorCode.INVALID_INDEX_NAME, "Invalid index name [" + name + "], " + why);
     }
 }
