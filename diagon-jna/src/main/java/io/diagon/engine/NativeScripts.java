@@ -92,8 +92,7 @@ public final class NativeScripts {
         int handle = (int) call.get(HANDLE);
         if (call.get(OPERATION) == OPEN) {
             if (call.get(SCRIPT_LENGTH) > MAX_SCRIPT_BYTES) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
+                throw SearchException.invalid(
                         "a script with its parameters has more than [" + MAX_SCRIPT_BYTES + "] bytes");
             }
             handle = host.open(ScriptField.parseFrom(

@@ -62,8 +62,7 @@ record BodyDecoder(String encoding, ContentFormat format) {
                 .get(HttpHeaderNames.CONTENT_ENCODING, IDENTITY)
                 .toLowerCase(Locale.ROOT);
         if (!encoding.equals(IDENTITY) && !encoding.equals("gzip") && !encoding.equals("deflate")) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "content encoding is not supported [" + encoding + "]");
+            throw SearchException.invalid("content encoding is not supported [" + encoding + "]");
         }
         String type = request.headers().get(HttpHeaderNames.CONTENT_TYPE);
         if (type == null) {

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.http;
 
-import io.diagon.error.ErrorCode;
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import io.netty.channel.ChannelDuplexHandler;
@@ -181,7 +182,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         incoming = started;
         try {
             if (request.decoderResult().isFailure()) {
-                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "the request line is not valid");
+                throw invalid("the request line is not valid");
             }
             started.body().checkLength(HttpUtil.getContentLength(request, -1L));
             if (HttpUtil.is100ContinueExpected(request)) {
@@ -202,7 +203,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         if (current != null && !isProcessing && !isClosing) {
             try {
                 if (part.decoderResult().isFailure()) {
-                    throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "the request body is not valid");
+                    throw invalid("the request body is not valid");
                 }
                 if (current.login().refusal() == null) {
                     headBytes().clear(); // of the chunked encoding

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.http;
 
-import io.diagon.error.ErrorCode;
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.SearchException;
 import io.diagon.settings.TimeValues;
 import java.time.Duration;
@@ -48,10 +49,7 @@ public final class Parameter<T> implements ParameterSet {
         return typed(name, "boolean", text -> switch (text) {
             case "", "true" -> true;
             case "false" -> false;
-            default ->
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Failed to parse value [" + text + "] as only [true] or [false] are allowed.");
+            default -> throw invalid("Failed to parse value [" + text + "] as only [true] or [false] are allowed.");
         });
     }
 
@@ -70,9 +68,7 @@ public final class Parameter<T> implements ParameterSet {
             try {
                 return parser.apply(text);
             } catch (NumberFormatException malformed) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Failed to parse int parameter [" + name + "] with value [" + text + "]");
+                throw invalid("Failed to parse int parameter [" + name + "] with value [" + text + "]");
             }
         });
     }

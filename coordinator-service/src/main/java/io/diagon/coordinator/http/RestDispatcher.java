@@ -398,8 +398,7 @@ final class RestDispatcher {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException malformed) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "malformed escape in the URI [" + text + "]", malformed);
+            throw SearchException.invalid("malformed escape in the URI [" + text + "]", malformed);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.http;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.http.BodyDecoder.NotAcceptableException;
 import io.diagon.dsl.json.RawJson;
@@ -53,12 +55,8 @@ public final class RestErrors {
                     json.writeStringProperty("error", "the request body did not arrive in time");
                     json.writeNumberProperty("status", 408);
                 });
-            case ZipException malformed ->
-                RestResponse.error(
-                        new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "request body is not gzip", malformed));
-            case StackOverflowError deep ->
-                RestResponse.error(
-                        new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "request is nested too deeply", deep));
+            case ZipException malformed -> RestResponse.error(invalid("request body is not gzip", malformed));
+            case StackOverflowError deep -> RestResponse.error(invalid("request is nested too deeply", deep));
             default -> {
                 LOG.error("request failed unexpectedly", failure);
                 yield RestResponse.error(

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.http;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 
 public enum RestMethod {
@@ -18,7 +17,7 @@ public enum RestMethod {
         try {
             return valueOf(name);
         } catch (IllegalArgumentException unknown) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown HTTP method [" + name + "]", unknown);
+            throw SearchException.invalid("unknown HTTP method [" + name + "]", unknown);
         }
     }
 }

@@ -90,8 +90,7 @@ public record RestRequest(
     public Json json() {
         Json parsed = anyJson();
         if (!parsed.isObject()) {
-            throw parsed.error(
-                    ErrorCode.PARSING,
+            throw parsed.malformed(
                     "Expected [START_OBJECT] but found [" + parsed.kind().token() + "]");
         }
         return parsed;

@@ -1,7 +1,6 @@
 package io.diagon.coordinator.http;
 
 import io.diagon.dsl.json.ClosestName;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.Collection;
 import java.util.List;
@@ -30,6 +29,6 @@ public final class UnrecognizedNames {
                             reason.append(" -> did you mean [").append(meant).append("]?"));
             separator = ", ";
         }
-        throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason.toString());
+        throw SearchException.invalid(reason.toString());
     }
 }

@@ -1,5 +1,7 @@
 package io.diagon.engine.memory;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.date.DateFormat;
 import io.diagon.engine.memory.DocumentList.Snapshot;
 import io.diagon.engine.memory.MemorySchema.Field;
@@ -58,13 +60,11 @@ final class Aggregations {
 
     static void requireDocValues(Field field) {
         if (field.isText()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Text fields are not optimised for operations that require per-document field data like"
-                            + " aggregations and sorting, so these operations are disabled by default. Please use a"
-                            + " keyword field instead. Alternatively, set fielddata=true on [" + field.name()
-                            + "] in order to load field data by uninverting the inverted index. Note that this can use"
-                            + " significant memory.");
+            throw invalid("Text fields are not optimised for operations that require per-document field data like"
+                    + " aggregations and sorting, so these operations are disabled by default. Please use a"
+                    + " keyword field instead. Alternatively, set fielddata=true on [" + field.name()
+                    + "] in order to load field data by uninverting the inverted index. Note that this can use"
+                    + " significant memory.");
         }
     }
 
@@ -119,10 +119,8 @@ final class Aggregations {
         Source numbers = source(source, out);
         Field field = numbers.field;
         if (field != null && field.hasByteValues()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Field [" + field.name() + "] of type [" + field.typeName()
-                            + "] is not supported for an aggregation over numbers");
+            throw invalid("Field [" + field.name() + "] of type [" + field.typeName()
+                    + "] is not supported for an aggregation over numbers");
         }
         return numbers;
     }

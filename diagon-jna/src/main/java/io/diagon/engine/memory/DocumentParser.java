@@ -1,5 +1,7 @@
 package io.diagon.engine.memory;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.diagon.engine.memory.MemoryDocument.Content;
 import io.diagon.engine.memory.MemorySchema.Field;
@@ -282,16 +284,13 @@ final class DocumentParser {
             count += added instanceof FieldMapping field ? 1 + field.getFieldsCount() : 1;
             int limit = batch.getMaxFields() == 0 ? 1000 : batch.getMaxFields();
             if (!accepted && schema.size() + count > limit) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT, "Limit of total fields [" + limit + "] has been exceeded");
+                throw invalid("Limit of total fields [" + limit + "] has been exceeded");
             }
             return added;
         }
 
         private static SearchException conflict(String path) {
-            return new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "can't merge a non object mapping [" + path + "] with an object mapping");
+            return invalid("can't merge a non object mapping [" + path + "] with an object mapping");
         }
 
         private FieldMapping infer(Object value) {

@@ -1,5 +1,7 @@
 package io.diagon.engine.memory;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.engine.memory.MemorySchema.Field;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -55,10 +57,7 @@ final class FieldValues {
         return switch (text) {
             case "true" -> 1;
             case "false", "" -> 0;
-            default ->
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Can't parse boolean value [" + text + "], expected [true] or [false]");
+            default -> throw invalid("Can't parse boolean value [" + text + "], expected [true] or [false]");
         };
     }
 
@@ -106,7 +105,7 @@ final class FieldValues {
     /** Returns 16 bytes; IPv4 is mapped into IPv6. */
     static BytesRef ip(String text) {
         if (!text.matches("[0-9a-fA-F:.]+")) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "'" + text + "' is not an IP string literal.");
+            throw invalid("'" + text + "' is not an IP string literal.");
         }
         try {
             byte[] bytes = InetAddress.getByName(text).getAddress();
@@ -118,7 +117,7 @@ final class FieldValues {
             System.arraycopy(bytes, 0, mapped, 12, 4);
             return new BytesRef(mapped);
         } catch (UnknownHostException e) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "'" + text + "' is not an IP string literal.", e);
+            throw invalid("'" + text + "' is not an IP string literal.", e);
         }
     }
 
@@ -130,7 +129,7 @@ final class FieldValues {
         String length = cidr.substring(slash + 1);
         int bits = length.matches("[0-9]{1,3}") ? Integer.parseInt(length) : Integer.MAX_VALUE;
         if (bits > (ipv4 ? 32 : 128)) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "'" + cidr + "' is not an IP string literal.");
+            throw invalid("'" + cidr + "' is not an IP string literal.");
         }
         int rest = (ipv4 ? 32 : 128) - bits;
         BigInteger prefix = new BigInteger(1, address.bytes).shiftRight(rest);
@@ -147,6 +146,6 @@ final class FieldValues {
         if (value instanceof Number number) {
             return number.doubleValue();
         }
-        throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "a number is needed, but the field has strings");
+        throw invalid("a number is needed, but the field has strings");
     }
 }

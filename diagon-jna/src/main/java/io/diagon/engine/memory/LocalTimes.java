@@ -1,6 +1,5 @@
 package io.diagon.engine.memory;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.CalendarUnit;
 import java.time.DayOfWeek;
@@ -25,7 +24,7 @@ final class LocalTimes {
             case MONTH -> day.withDayOfMonth(1);
             case QUARTER -> day.withDayOfMonth(1).withMonth((day.getMonthValue() - 1) / 3 * 3 + 1);
             case YEAR -> day.withDayOfYear(1);
-            default -> throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "date_histogram needs an interval");
+            default -> throw SearchException.invalid("date_histogram needs an interval");
         };
     }
 

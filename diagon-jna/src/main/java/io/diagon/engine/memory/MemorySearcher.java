@@ -145,7 +145,7 @@ record MemorySearcher(Snapshot snapshot) implements EngineSearcher {
         try {
             return parser.parseFrom(bytes);
         } catch (InvalidProtocolBufferException e) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "request is malformed, or nested too deeply", e);
+            throw SearchException.invalid("request is malformed, or nested too deeply", e);
         }
     }
 }

@@ -2,7 +2,6 @@ package io.diagon.engine.memory;
 
 import com.google.protobuf.ByteString;
 import io.diagon.engine.memory.Aggregations.Source;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
@@ -115,6 +114,6 @@ record TermsAggregator(Aggregations aggregations, Aggregation aggregation, Sourc
                 };
             }
         }
-        throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "buckets cannot be ordered by [" + path + "]");
+        throw SearchException.invalid("buckets cannot be ordered by [" + path + "]");
     }
 }

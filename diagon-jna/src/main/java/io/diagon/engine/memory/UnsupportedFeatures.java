@@ -3,7 +3,6 @@ package io.diagon.engine.memory;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.List;
 import java.util.Locale;
@@ -182,8 +181,6 @@ final class UnsupportedFeatures {
     }
 
     static SearchException failure(String feature) {
-        return new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT,
-                "[" + feature + "] is not supported by data nodes with diagon.engine=memory");
+        return SearchException.invalid("[" + feature + "] is not supported by data nodes with diagon.engine=memory");
     }
 }

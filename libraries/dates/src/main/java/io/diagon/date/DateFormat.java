@@ -1,5 +1,7 @@
 package io.diagon.date;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.DateTimeException;
@@ -89,7 +91,7 @@ public final class DateFormat {
         try {
             return LocaleUtils.parse(name);
         } catch (RuntimeException invalid) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, String.valueOf(invalid.getMessage()));
+            throw invalid(String.valueOf(invalid.getMessage()));
         }
     }
 
@@ -99,17 +101,16 @@ public final class DateFormat {
             return known;
         }
         if (patterns.length() > MAX_LENGTH) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "a date format has more than [" + MAX_LENGTH + "] characters");
+            throw invalid("a date format has more than [" + MAX_LENGTH + "] characters");
         }
         try {
             known = DateFormatter.forPattern(patterns).withLocale(locale);
             formatter = known;
             return known;
         } catch (IllegalArgumentException invalid) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, String.valueOf(invalid.getMessage()));
+            throw invalid(String.valueOf(invalid.getMessage()));
         } catch (RuntimeException invalid) { // the JDK has other exceptions for some padded patterns
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Invalid format: [" + patterns + "]", invalid);
+            throw invalid("Invalid format: [" + patterns + "]", invalid);
         }
     }
 

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.diagon.date.DateFormat;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldDeclarations;
 import io.diagon.index.FieldTypes;
@@ -162,10 +161,8 @@ public final class FieldCatalog {
     public void checkFormat(String field, Json format, UnmappedType unmapped) {
         String pattern = format.asText();
         if (pattern.length() > MAX_FORMAT_LENGTH) {
-            throw format.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "format is longer than [" + MAX_FORMAT_LENGTH + "] characters [" + pattern.substring(0, 20)
-                            + "...]");
+            throw format.invalid("format is longer than [" + MAX_FORMAT_LENGTH + "] characters ["
+                    + pattern.substring(0, 20) + "...]");
         }
         for (String name : expand(field)) {
             try {
@@ -188,10 +185,8 @@ public final class FieldCatalog {
                 ValueFormatter.checkPattern(pattern, false);
             case OBJECT, NESTED, ALIAS -> {}
             default ->
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Field [" + field + "] of type [" + type.name().toLowerCase(Locale.ROOT)
-                                + "] does not support custom formats");
+                throw SearchException.invalid("Field [" + field + "] of type ["
+                        + type.name().toLowerCase(Locale.ROOT) + "] does not support custom formats");
         }
     }
 }

@@ -33,7 +33,7 @@ public final class GeoPoints {
             case STRING -> parseText(value);
             case ARRAY -> position(value, value.elements());
             case OBJECT -> parseObject(value);
-            case INTEGER, DECIMAL, BOOLEAN, NULL -> throw value.error(ErrorCode.PARSING, "geo_point expected");
+            case INTEGER, DECIMAL, BOOLEAN, NULL -> throw value.malformed("geo_point expected");
         };
     }
 
@@ -47,7 +47,7 @@ public final class GeoPoints {
 
     private static GeoPoint position(Json at, List<Json> coordinates) {
         if (coordinates.size() < 2 || coordinates.size() > 3) {
-            throw at.error(ErrorCode.PARSING, "geo_point expected");
+            throw at.malformed("geo_point expected");
         }
         return point(coordinates.get(1).asDouble(), coordinates.get(0).asDouble());
     }
@@ -67,8 +67,7 @@ public final class GeoPoints {
         if (coordinates != null && members.containsKey("type") && members.size() == 2) {
             return position(coordinates, coordinates.elements());
         }
-        throw value.error(
-                ErrorCode.PARSING,
+        throw value.malformed(
                 latitude != null && members.size() == 1
                         ? "field [lon] missing"
                         : longitude != null && members.size() == 1
@@ -91,8 +90,7 @@ public final class GeoPoints {
         }
         String[] parts = text.split(",", -1);
         if (parts.length > 3) {
-            throw value.error(
-                    ErrorCode.PARSING,
+            throw value.malformed(
                     "failed to parse [" + text + "], expected 2 or 3 coordinates but found: [" + parts.length + "]");
         }
         return point(coordinate(value, parts[0], "latitude"), coordinate(value, parts[1], "longitude"));
@@ -102,7 +100,7 @@ public final class GeoPoints {
         try {
             return Double.parseDouble(text.trim());
         } catch (NumberFormatException malformed) {
-            throw value.error(ErrorCode.PARSING, name + " must be a number");
+            throw value.malformed(name + " must be a number");
         }
     }
 
@@ -119,7 +117,7 @@ public final class GeoPoints {
             Rectangle cell = Geohash.toBoundingBox(text.substring(0, Math.min(text.length(), Geohash.PRECISION)));
             return point(isNorth ? cell.getMaxY() : cell.getMinY(), isEast ? cell.getMaxX() : cell.getMinX());
         } catch (IllegalArgumentException malformed) {
-            throw value.error(ErrorCode.PARSING, String.valueOf(malformed.getMessage()));
+            throw value.malformed(String.valueOf(malformed.getMessage()));
         }
     }
 
@@ -182,8 +180,7 @@ public final class GeoPoints {
         boolean isNumber = text.matches("[+-]?\\d{1,9}");
         int length = isNumber ? Integer.parseInt(text) : geohashLength(distance(value, 1));
         if (length < 1 || length > Geohash.PRECISION) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw value.invalid(
                     value.isString() && !isNumber
                             ? "precision too high [" + text + "]"
                             : "Invalid geohash aggregation precision of " + length + ". Must be between 1 and 12.");
@@ -204,7 +201,7 @@ public final class GeoPoints {
     public static double unit(Json value) {
         Double meters = metersOf(value.asText().toLowerCase(Locale.ROOT));
         if (meters == null) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "No distance unit match [" + value.asText() + "]");
+            throw value.invalid("No distance unit match [" + value.asText() + "]");
         }
         return meters;
     }

@@ -2,7 +2,6 @@ package io.diagon.dsl;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +50,7 @@ public interface IndexedDocuments {
 
     /** Returns the {@code _source} of all documents that match. Fails if they are too many. Blocks. */
     default List<ByteString> search(String indices, Json query) {
-        throw new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT, "the query can not search for documents here [" + indices + "]");
+        throw SearchException.invalid("the query can not search for documents here [" + indices + "]");
     }
 
     /**

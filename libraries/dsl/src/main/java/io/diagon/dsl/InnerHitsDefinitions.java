@@ -1,7 +1,6 @@
 package io.diagon.dsl;
 
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.InnerHits;
 import java.util.ArrayList;
@@ -34,7 +33,7 @@ public final class InnerHitsDefinitions {
     /** Parses the options of a {@code top_hits} aggregation. Its hits have the inner hits of the search. */
     public InnerHits.Builder parseTopHits(Json options) {
         if (parser == null) {
-            throw options.error(ErrorCode.ILLEGAL_ARGUMENT, "this request does not support [top_hits]");
+            throw options.invalid("this request does not support [top_hits]");
         }
         InnerHits.Builder hits = parser.parse(options);
         hits.getFetchBuilder().addAllInnerHits(ofSearch);
@@ -78,9 +77,7 @@ public final class InnerHitsDefinitions {
             hits.setName(defaultName(hits.getQuery()));
         }
         if (others.stream().anyMatch(other -> other.getName().equals(hits.getName()))) {
-            throw options.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[inner_hits] already contains an entry for key [" + hits.getName() + "]");
+            throw options.invalid("[inner_hits] already contains an entry for key [" + hits.getName() + "]");
         }
         hits.getFetchBuilder().addAllInnerHits(inner);
         return hits.build();

@@ -1,6 +1,5 @@
 package io.diagon.dsl;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.MatchAllQuery;
@@ -39,7 +38,7 @@ public final class Queries {
     /** One of {@code max} disjoint parts of the documents. */
     public static Query slice(int id, int max, String field) {
         if (max < 2 || id >= max) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "max must be greater than " + (max < 2 ? "1" : "id"));
+            throw SearchException.invalid("max must be greater than " + (max < 2 ? "1" : "id"));
         }
         return Query.newBuilder()
                 .setSlice(SliceQuery.newBuilder().setId(id).setMax(max).setField(field))

@@ -2,7 +2,6 @@ package io.diagon.dsl;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.script.Script;
@@ -42,10 +41,8 @@ public final class QueryContext {
                 ClusterState.UNKNOWN,
                 VectorContext.NONE,
                 document -> {
-                    throw new SearchException(
-                            ErrorCode.ILLEGAL_ARGUMENT,
-                            "the query can not refer to a document here [" + document.index() + "/" + document.id()
-                                    + "]");
+                    throw SearchException.invalid("the query can not refer to a document here [" + document.index()
+                            + "/" + document.id() + "]");
                 },
                 memory);
     }
@@ -128,10 +125,8 @@ public final class QueryContext {
     /** Called before a nested query is parsed. Throws if queries are nested too deeply. */
     public void enterQuery(Json query) {
         if (++depth > MAX_DEPTH) {
-            throw query.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "The nested depth of the query exceeds the maximum nested depth for queries of [" + MAX_DEPTH
-                            + "]");
+            throw query.invalid("The nested depth of the query exceeds the maximum nested depth for queries of ["
+                    + MAX_DEPTH + "]");
         }
     }
 

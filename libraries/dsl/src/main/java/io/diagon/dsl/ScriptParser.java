@@ -28,8 +28,7 @@ public final class ScriptParser {
         json.members().forEach((key, value) -> {
             if (script.getCodeCase() != Script.CodeCase.CODE_NOT_SET
                     && Set.of("source", "inline", "id").contains(key)) {
-                throw value.error(
-                        ErrorCode.ILLEGAL_ARGUMENT, "must only use one of [source, id] when specifying a script");
+                throw value.invalid("must only use one of [source, id] when specifying a script");
             }
             switch (key) {
                 case "source", "inline" ->
@@ -39,8 +38,7 @@ public final class ScriptParser {
                 case "params" -> script.setParams(params(key, value));
                 case "options" -> {
                     if (!Set.of("content_type").containsAll(value.members().keySet())) {
-                        throw value.error(
-                                ErrorCode.ILLEGAL_ARGUMENT,
+                        throw value.invalid(
                                 "illegal compiler options " + value.members().keySet() + " specified");
                     }
                 }
@@ -48,9 +46,7 @@ public final class ScriptParser {
             }
         });
         if (script.getCodeCase() == Script.CodeCase.CODE_NOT_SET) {
-            throw json.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "must specify either [source] for an inline script or [id] for a stored script");
+            throw json.invalid("must specify either [source] for an inline script or [id] for a stored script");
         }
         return script;
     }

@@ -3,7 +3,6 @@ package io.diagon.dsl;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.DocumentJson;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.SourceFilter;
 import org.jspecify.annotations.Nullable;
@@ -31,14 +30,12 @@ public final class SourceFilters {
                         case "includes", "include" -> filter.addAllIncludes(patterns.asTexts());
                         case "excludes", "exclude" -> filter.addAllExcludes(patterns.asTexts());
                         default ->
-                            throw patterns.error(
-                                    ErrorCode.PARSING,
+                            throw patterns.malformed(
                                     "Unknown key for a " + patterns.kind().token() + " in [" + key + "].");
                     }
                 });
             case INTEGER, DECIMAL, NULL ->
-                throw value.error(
-                        ErrorCode.PARSING,
+                throw value.malformed(
                         "Expected one of [VALUE_BOOLEAN, VALUE_STRING, START_ARRAY, START_OBJECT] but found ["
                                 + value.kind().token() + "]");
         }

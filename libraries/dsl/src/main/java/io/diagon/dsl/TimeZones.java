@@ -1,7 +1,6 @@
 package io.diagon.dsl;
 
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.TimeZone;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -25,7 +24,7 @@ public final class TimeZones {
             }
             return table(ZoneId.of(value.asText()));
         } catch (DateTimeException unknown) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "unknown time zone [" + value.asText() + "]");
+            throw value.invalid("unknown time zone [" + value.asText() + "]");
         }
     }
 

@@ -1,13 +1,12 @@
 package io.diagon.dsl;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 
 /** What the queries on vectors need besides their JSON. */
 public interface VectorContext {
     /** For queries that are stored or only checked. */
     VectorContext NONE = (model, _) -> {
-        throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "the query can not use a model here [" + model + "]");
+        throw SearchException.invalid("the query can not use a model here [" + model + "]");
     };
 
     /** Returns the embedding of a query text, which the caller must not change. May block. */

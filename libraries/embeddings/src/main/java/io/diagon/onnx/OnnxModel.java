@@ -9,7 +9,6 @@ import ai.onnxruntime.OrtException;
 import ai.onnxruntime.OrtSession;
 import io.diagon.embedding.EmbeddingModel;
 import io.diagon.embedding.ModelRuntime.Pooling;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,7 +69,7 @@ final class OnnxModel implements EmbeddingModel {
                 return pool(output.getFloatBuffer(), Math.toIntExact(shape[shape.length - 1]));
             }
         } catch (OrtException failed) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "the model failed: " + failed.getMessage(), failed);
+            throw SearchException.invalid("the model failed: " + failed.getMessage(), failed);
         } finally {
             OnnxValue.close(inputs);
         }

@@ -1,7 +1,8 @@
 package io.diagon.ingest;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterState;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.pipeline.OperationStats;
@@ -125,7 +126,7 @@ public final class IngestPipelines implements AutoCloseable {
     public Pipeline get(String id) {
         Pipeline pipeline = find(id);
         if (pipeline == null) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "pipeline with id [" + id + "] does not exist");
+            throw invalid("pipeline with id [" + id + "] does not exist");
         }
         return pipeline;
     }
@@ -157,8 +158,7 @@ public final class IngestPipelines implements AutoCloseable {
                 .size();
         int most = ClusterSettings.MAX_INGEST_PROCESSORS.in(state.get().settings());
         if (processors > most) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw invalid(
                     "Cannot use more than the maximum processors allowed. Number of processors being configured is ["
                             + processors + "] which exceeds the maximum allowed configuration of [" + most
                             + "] processors.");

@@ -1,6 +1,7 @@
 package io.diagon.ingest;
 
-import io.diagon.error.ErrorCode;
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.document.Metadata;
@@ -54,10 +55,6 @@ public record Simulation(Pipeline pipeline, List<IngestDocument> documents) {
                             throw invalid("malformed [docs] section, should include an inner object");
                         })
                         .toList());
-    }
-
-    private static SearchException invalid(String reason) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
     }
 
     private static IngestDocument document(ProcessorOptions options) {

@@ -34,6 +34,16 @@ public final class SearchException extends RuntimeException {
         this.column = 0;
     }
 
+    /** An ILLEGAL_ARGUMENT error. */
+    public static SearchException invalid(String reason) {
+        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
+    }
+
+    /** The same with a cause. */
+    public static SearchException invalid(String reason, Throwable cause) {
+        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason, cause);
+    }
+
     /** An error whose cause is part of the response, also in a bulk item or from another node. */
     public static SearchException causedBy(SearchException cause, ErrorCode code, String reason) {
         return new SearchException(Failure.newBuilder()

@@ -1,6 +1,7 @@
 package io.diagon.index;
 
-import io.diagon.error.ErrorCode;
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.SearchException;
 import io.diagon.protocol.shard.IndexSortField;
 import io.diagon.settings.IndexSettings;
@@ -44,8 +45,7 @@ public final class IndexSortSettings {
     private static List<String> values(Map<String, String> settings, String name, List<String> fields) {
         List<String> values = values(settings, name);
         if (!values.isEmpty() && values.size() != fields.size()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, FIELD + ":" + fields + " " + name + ":" + values + ", size mismatch");
+            throw invalid(FIELD + ":" + fields + " " + name + ":" + values + ", size mismatch");
         }
         return values;
     }
@@ -64,8 +64,7 @@ public final class IndexSortSettings {
         }
         String value = values.get(i);
         if (!value.equals(first) && !value.equals(second)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw invalid(
                     "Illegal " + description + ":[" + value + "], must be one of [" + first + ", " + second + "]");
         }
         return value.equals(second);

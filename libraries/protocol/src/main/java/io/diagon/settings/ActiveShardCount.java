@@ -1,7 +1,6 @@
 package io.diagon.settings;
 
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
+import static io.diagon.error.SearchException.invalid;
 
 /**
  * Parses {@code wait_for_active_shards}: the number of copies that must be active before an operation, or {@code all}.
@@ -20,12 +19,10 @@ public final class ActiveShardCount {
         try {
             copies = Integer.parseInt(text);
         } catch (NumberFormatException malformed) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "cannot parse ActiveShardCount[" + text + "]", malformed);
+            throw invalid("cannot parse ActiveShardCount[" + text + "]", malformed);
         }
         if (copies < 0) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "shard count cannot be a negative value [" + text + "]");
+            throw invalid("shard count cannot be a negative value [" + text + "]");
         }
         return copies;
     }

@@ -1,6 +1,5 @@
 package io.diagon.settings;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,12 +25,10 @@ public record AutoCreateIndex(String text, boolean otherwise, List<Rule> rules) 
             boolean signed = rule.startsWith("+") || rule.startsWith("-");
             String pattern = signed ? rule.substring(1) : rule;
             if (pattern.isEmpty()) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Can't parse [" + text + "] for setting [" + setting + "] must "
-                                + (signed
-                                        ? "contain an index name after [" + rule + "]"
-                                        : "be either [true, false, or a comma separated list of index patterns]"));
+                throw SearchException.invalid("Can't parse [" + text + "] for setting [" + setting + "] must "
+                        + (signed
+                                ? "contain an index name after [" + rule + "]"
+                                : "be either [true, false, or a comma separated list of index patterns]"));
             }
             rules.add(new Rule(pattern, !rule.startsWith("-")));
         }

@@ -1,7 +1,7 @@
 package io.diagon.settings;
 
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
+import static io.diagon.error.SearchException.invalid;
+
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -98,14 +98,14 @@ public record BackpressureSettings(
     private static double positive(String text, String setting) {
         double value = ValueType.number(0, Double.MAX_VALUE).parse(text, setting);
         if (value == 0) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, setting + " must be > 0");
+            throw invalid(setting + " must be > 0");
         }
         return value;
     }
 
     private static double positiveShare(String text, String setting) {
         if (positive(text, setting) > 1) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, setting + " must be <= 1.0");
+            throw invalid(setting + " must be <= 1.0");
         }
         return positive(text, setting);
     }

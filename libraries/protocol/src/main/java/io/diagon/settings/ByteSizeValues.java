@@ -1,6 +1,7 @@
 package io.diagon.settings;
 
-import io.diagon.error.ErrorCode;
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.SearchException;
 import java.util.Locale;
 
@@ -39,8 +40,7 @@ public final class ByteSizeValues {
         try {
             size = Long.parseLong(number);
         } catch (NumberFormatException notWhole) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw invalid(
                     factor > 1 && TimeValues.isDecimal(number)
                             ? "Failed to parse bytes value [" + text
                                     + "]. Fractional bytes values are not supported, found for setting [" + setting
@@ -55,8 +55,7 @@ public final class ByteSizeValues {
     }
 
     private static SearchException rejected(String text, String setting, String reason) {
-        return new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT,
+        return invalid(
                 "failed to parse setting [" + setting + "] with value [" + text + "] as a size in bytes" + reason);
     }
 }

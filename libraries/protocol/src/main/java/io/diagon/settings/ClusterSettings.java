@@ -1,5 +1,7 @@
 package io.diagon.settings;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.Duration;
@@ -226,9 +228,7 @@ public final class ClusterSettings {
             "3.8.0",
             (text, setting) -> {
                 if (!text.matches("\\d{1,2}\\.\\d{1,2}\\.\\d{1,2}")) {
-                    throw new SearchException(
-                            ErrorCode.ILLEGAL_ARGUMENT,
-                            "[" + setting + "] must be a version such as 2.19.0, not [" + text + "]");
+                    throw invalid("[" + setting + "] must be a version such as 2.19.0, not [" + text + "]");
                 }
                 return text;
             },
@@ -277,8 +277,7 @@ public final class ClusterSettings {
                                 .distinct()
                                 .count()
                         < masters.size()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw invalid(
                     "[" + setting + "] must name each master once, as id@host:raftPort:grpcPort, not [" + text + "]");
         }
         return masters;
@@ -325,11 +324,9 @@ public final class ClusterSettings {
         Duration maxKeepAlive = MAX_KEEP_ALIVE.in(all);
         if ((changed.contains(DEFAULT_KEEP_ALIVE.name()) || changed.contains(MAX_KEEP_ALIVE.name()))
                 && defaultKeepAlive.compareTo(maxKeepAlive) > 0) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Default keep alive setting for request [" + DEFAULT_KEEP_ALIVE.name()
-                            + "] should be smaller than max keep alive [" + MAX_KEEP_ALIVE.name() + "], was ("
-                            + defaultKeepAlive.toMillis() + "ms > " + maxKeepAlive.toMillis() + "ms)");
+            throw invalid("Default keep alive setting for request [" + DEFAULT_KEEP_ALIVE.name()
+                    + "] should be smaller than max keep alive [" + MAX_KEEP_ALIVE.name() + "], was ("
+                    + defaultKeepAlive.toMillis() + "ms > " + maxKeepAlive.toMillis() + "ms)");
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.diagon.settings;
 
-import io.diagon.error.ErrorCode;
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.SearchException;
 
 /**
@@ -33,11 +34,9 @@ public record DiskWatermark(String text, boolean isPercentage, double percent, l
     /** @throws SearchException ILLEGAL_ARGUMENT if a disk could exceed a higher watermark before a lower one */
     static void requireAscending(DiskWatermark low, DiskWatermark high, DiskWatermark flood) {
         if (low.isPercentage != high.isPercentage || high.isPercentage != flood.isPercentage) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "unable to consistently parse [" + ClusterSettings.DISK_LOW.name() + "=" + low.text + "], ["
-                            + ClusterSettings.DISK_HIGH.name() + "=" + high.text + "], and ["
-                            + ClusterSettings.DISK_FLOOD.name() + "=" + flood.text + "] as percentage or bytes");
+            throw invalid("unable to consistently parse [" + ClusterSettings.DISK_LOW.name() + "=" + low.text + "], ["
+                    + ClusterSettings.DISK_HIGH.name() + "=" + high.text + "], and ["
+                    + ClusterSettings.DISK_FLOOD.name() + "=" + flood.text + "] as percentage or bytes");
         }
         require(low, high, "low disk watermark [%s] %s than high disk watermark [%s]");
         require(high, flood, "high disk watermark [%s] %s than flood stage disk watermark [%s]");
@@ -45,9 +44,7 @@ public record DiskWatermark(String text, boolean isPercentage, double percent, l
 
     private static void require(DiskWatermark earlier, DiskWatermark later, String message) {
         if (earlier.percent > later.percent || earlier.freeBytes < later.freeBytes) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    message.formatted(earlier.text, earlier.isPercentage ? "more" : "less", later.text));
+            throw invalid(message.formatted(earlier.text, earlier.isPercentage ? "more" : "less", later.text));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.diagon.settings;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,7 +50,7 @@ public final class HumanReadable {
                 return Long.toString(bytes >> (10 * i));
             }
         }
-        throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown unit of bytes [" + unit + "]");
+        throw SearchException.invalid("unknown unit of bytes [" + unit + "]");
     }
 
     /** Uses the largest unit that fits, up to days, and rounds down to one decimal. Zero is {@code 0s}. */

@@ -1,5 +1,6 @@
 package io.diagon.settings;
 
+import static io.diagon.error.SearchException.invalid;
 import static io.diagon.settings.IndexSettings.APPEND_ONLY;
 import static io.diagon.settings.IndexSettings.CODEC;
 import static io.diagon.settings.IndexSettings.MAX_SHARDS;
@@ -46,15 +47,12 @@ public final class IndexSettingRules {
         var _ = SimilaritySettings.parse(settings);
         int partitions = ROUTING_PARTITION_SIZE.in(settings);
         if (partitions > 1 && !mapping.getRoutingRequired() && mapping.getPropertiesCount() > 0) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "mapping type [_doc] must have routing required for partitioned index");
+            throw invalid("mapping type [_doc] must have routing required for partitioned index");
         }
         int routingShards = settings.containsKey(ROUTING_SHARDS.name()) ? ROUTING_SHARDS.in(settings) : MAX_SHARDS;
         if (partitions > 1 && partitions >= routingShards) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "routing partition size [" + partitions + "] should be less than the number of routing shards ["
-                            + routingShards + "]");
+            throw invalid("routing partition size [" + partitions
+                    + "] should be less than the number of routing shards [" + routingShards + "]");
         }
     }
 
@@ -85,8 +83,7 @@ public final class IndexSettingRules {
         int shards = SHARDS.in(settings);
         int slots = ROUTING_SHARDS.in(settings);
         if (settings.containsKey(ROUTING_SHARDS.name()) && slots % shards != 0) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw invalid(
                     slots < shards
                             ? ROUTING_SHARDS.name() + " [" + slots + "] must be >= " + SHARDS.name() + " [" + shards
                                     + "]"
@@ -99,10 +96,8 @@ public final class IndexSettingRules {
         int copies = REPLICAS.in(settings) + 1;
         int wanted = WAIT_FOR_ACTIVE_SHARDS.in(settings);
         if (wanted > copies) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "invalid " + WAIT_FOR_ACTIVE_SHARDS.name() + "[" + wanted
-                            + "]: cannot be greater than number of shard copies [" + copies + "]");
+            throw invalid("invalid " + WAIT_FOR_ACTIVE_SHARDS.name() + "[" + wanted
+                    + "]: cannot be greater than number of shard copies [" + copies + "]");
         }
     }
 
@@ -135,17 +130,14 @@ public final class IndexSettingRules {
                     ErrorCode.SETTINGS, "final " + index.getName() + " setting [" + name + "], not updateable");
         }
         if (name.startsWith("index.analysis.") || !(known(name).dynamic() || isClosed)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Can't update non dynamic settings [[" + name + "]] for open indices [[" + index.getName() + "/"
-                            + index.getUuid() + "]]");
+            throw invalid("Can't update non dynamic settings [[" + name + "]] for open indices [[" + index.getName()
+                    + "/" + index.getUuid() + "]]");
         }
     }
 
     private static Setting<?> known(String name) {
         if (PRIVATE.contains(name)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "private index setting [" + name + "] can not be set explicitly");
+            throw invalid("private index setting [" + name + "] can not be set explicitly");
         }
         return IndexSettings.catalogue()
                 .find(name)

@@ -1,6 +1,5 @@
 package io.diagon.settings;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,10 +64,8 @@ final class OtherSettings {
         T defaultValue = type.parse(defaultText, name);
         ValueType<T> onlyDefault = (text, setting) -> {
             if (!type.parse(text, setting).equals(defaultValue)) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        heading.substring(ONLY_DEFAULT.length()) + " The setting [" + name
-                                + "] only takes its default [" + defaultText + "], not [" + text + "]");
+                throw SearchException.invalid(heading.substring(ONLY_DEFAULT.length()) + " The setting [" + name
+                        + "] only takes its default [" + defaultText + "], not [" + text + "]");
             }
             return defaultValue;
         };

@@ -1,7 +1,7 @@
 package io.diagon.settings;
 
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
+import static io.diagon.error.SearchException.invalid;
+
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,18 +20,14 @@ public record ReplicaBounds(boolean enabled, int min, int max) {
         }
         Matcher bounds = BOUNDS.matcher(text);
         if (!bounds.matches()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "failed to parse [" + setting + "] from value: [" + text + "] at index " + text.indexOf('-'));
+            throw invalid("failed to parse [" + setting + "] from value: [" + text + "] at index " + text.indexOf('-'));
         }
         int min = Integer.parseInt(bounds.group(1));
         int max = bounds.group(2).equals("all")
                 ? IndexSettings.MAX_REPLICAS
                 : Math.min(IndexSettings.MAX_REPLICAS, Integer.parseInt(bounds.group(2)));
         if (min > max) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[" + setting + "] minReplicas must be =< maxReplicas but wasn't " + min + " > " + max);
+            throw invalid("[" + setting + "] minReplicas must be =< maxReplicas but wasn't " + min + " > " + max);
         }
         return new ReplicaBounds(true, min, max);
     }

@@ -1,6 +1,5 @@
 package io.diagon.settings;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -63,8 +62,7 @@ public final class SettingCatalogue {
 
     private static String address(String text, String setting) {
         if (!IP_FILTER.matcher(text).matches()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "invalid IP address [" + text + "] for [" + setting + "]");
+            throw SearchException.invalid("invalid IP address [" + text + "] for [" + setting + "]");
         }
         return text;
     }

@@ -1,6 +1,7 @@
 package io.diagon.settings;
 
-import io.diagon.error.ErrorCode;
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.Similarity;
 import io.diagon.protocol.mapping.Similarity.Model;
@@ -148,9 +149,5 @@ public final class SimilaritySettings {
             throw invalid("Unsupported " + parameter + " [" + value + "], expected one of " + List.of(allowed));
         }
         return value.toUpperCase(Locale.ROOT);
-    }
-
-    private static SearchException invalid(String reason) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
     }
 }

@@ -1,7 +1,7 @@
 package io.diagon.settings;
 
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
+import static io.diagon.error.SearchException.invalid;
+
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -48,10 +48,8 @@ public final class TimeValues {
         if (value.matches("0+")) {
             return Duration.ZERO;
         }
-        throw new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT,
-                "failed to parse setting [" + setting + "] with value [" + text
-                        + "] as a time value: unit is missing or unrecognized");
+        throw invalid("failed to parse setting [" + setting + "] with value [" + text
+                + "] as a time value: unit is missing or unrecognized");
     }
 
     /** The duration in milliseconds; -1, which means no limit, for {@code -1}. */
@@ -64,17 +62,14 @@ public final class TimeValues {
         try {
             parsed = Long.parseLong(number);
         } catch (NumberFormatException notWhole) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw invalid(
                     "failed to parse [" + text + "]"
                             + (isDecimal(number) ? ", fractional time values are not supported" : ""),
                     notWhole);
         }
         if (parsed < -1) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "failed to parse setting [" + setting + "] with value [" + text
-                            + "] as a time value: negative durations are not supported");
+            throw invalid("failed to parse setting [" + setting + "] with value [" + text
+                    + "] as a time value: negative durations are not supported");
         }
         return parsed;
     }

@@ -1,6 +1,5 @@
 package io.diagon.settings;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.Duration;
 import java.util.List;
@@ -34,8 +33,7 @@ public record TopQuerySettings(Setting<Boolean> enabled, Setting<Integer> size, 
         Duration window = ValueType.duration("1m").parse(text, setting);
         boolean isHours = window.equals(Duration.ofHours(window.toHours())) && window.toHours() <= 24;
         if (!isHours && Stream.of(1, 5, 10, 30).map(Duration::ofMinutes).noneMatch(window::equals)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw SearchException.invalid(
                     "[" + setting + "] must be 1m, 5m, 10m, 30m or whole hours up to 24h, not [" + text + "]");
         }
         return window;

@@ -1,6 +1,7 @@
 package io.diagon.settings;
 
-import io.diagon.error.ErrorCode;
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.SearchException;
 import java.time.Duration;
 import java.util.List;
@@ -26,10 +27,7 @@ public interface ValueType<T> {
         return (text, setting) -> switch (text) {
             case "true" -> true;
             case "false" -> false;
-            default ->
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Failed to parse value [" + text + "] as only [true] or [false] are allowed.");
+            default -> throw invalid("Failed to parse value [" + text + "] as only [true] or [false] are allowed.");
         };
     }
 
@@ -101,8 +99,7 @@ public interface ValueType<T> {
         return (text, setting) -> {
             String choice = text.toLowerCase(Locale.ROOT);
             if (!allowed.contains(choice)) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT, String.format(Locale.ROOT, message, text, setting));
+                throw invalid(String.format(Locale.ROOT, message, text, setting));
             }
             return choice;
         };
@@ -118,10 +115,8 @@ public interface ValueType<T> {
             }
             double value = number.doubleValue();
             if (!(value >= min.doubleValue() && value <= max.doubleValue())) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Failed to parse value [" + text + "] for setting [" + setting + "] must be "
-                                + (value > max.doubleValue() ? "<= " + max : ">= " + min));
+                throw invalid("Failed to parse value [" + text + "] for setting [" + setting + "] must be "
+                        + (value > max.doubleValue() ? "<= " + max : ">= " + min));
             }
             return number;
         };
@@ -129,16 +124,12 @@ public interface ValueType<T> {
 
     private static void requireAtLeast(boolean isEnough, String text, String setting, String min) {
         if (!isEnough) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw invalid(
                     "failed to parse value [" + text + "] for setting [" + setting + "], must be >= [" + min + "]");
         }
     }
 
     private static SearchException malformed(String text, String setting, NumberFormatException cause) {
-        return new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT,
-                "Failed to parse value [" + text + "] for setting [" + setting + "]",
-                cause);
+        return invalid("Failed to parse value [" + text + "] for setting [" + setting + "]", cause);
     }
 }

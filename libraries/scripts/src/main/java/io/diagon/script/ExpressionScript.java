@@ -1,6 +1,5 @@
 package io.diagon.script;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.runtime.CompiledScript;
@@ -48,10 +47,8 @@ public final class ExpressionScript implements CompiledScript {
 
     ExpressionScript(Script.Context context, String source) {
         if (!CONTEXTS.contains(context)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "expression engine does not know how to handle script context ["
-                            + context.name().toLowerCase(Locale.ROOT) + "]");
+            throw SearchException.invalid("expression engine does not know how to handle script context ["
+                    + context.name().toLowerCase(Locale.ROOT) + "]");
         }
         this.context = context;
         try {

@@ -1,5 +1,7 @@
 package io.diagon.script;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.diagon.cluster.ClusterState;
@@ -106,17 +108,13 @@ public final class Scripts {
     private static CompiledScript compile(Source source) {
         Sandbox.checkDeadline();
         if (source.text.length() > MAX_SOURCE_LENGTH) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "exceeded max allowed inline script size in bytes [" + MAX_SOURCE_LENGTH + "] with size ["
-                            + source.text.length() + "]");
+            throw invalid("exceeded max allowed inline script size in bytes [" + MAX_SOURCE_LENGTH + "] with size ["
+                    + source.text.length() + "]");
         }
         return switch (source.lang) {
             case "painless" -> PainlessCompiler.compile(source.context, source.text);
             case "expression" -> new ExpressionScript(source.context, source.text);
-            default ->
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT, "script_lang not supported [" + source.lang + "]");
+            default -> throw invalid("script_lang not supported [" + source.lang + "]");
         };
     }
 

@@ -1,7 +1,6 @@
 package io.diagon.script;
 
 import com.google.protobuf.ByteString;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.runtime.JsonMaps;
@@ -46,7 +45,7 @@ public final class UpdateScript {
         ctx.put("_source", JsonMaps.readObject(source, Sandbox.account()));
         Map<String, @Nullable Object> changed = scripts.change(script, ctx);
         if (!(changed.remove("_source") instanceof Map<?, ?> fields)) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "[ctx._source] must be an object");
+            throw SearchException.invalid("[ctx._source] must be an object");
         }
         ByteString json = JsonMaps.write(fields, source.size());
         Sandbox.checkKept(addedBytes + json.size() - source.size());

@@ -1,8 +1,9 @@
 package io.diagon.sql;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.sql.syntax.Language;
@@ -48,7 +49,7 @@ public record Request(Language language, Json body, int fetchSize, String scroll
                     saved.required("returned").asLong(),
                     saved.required("now").asLong());
         } catch (IllegalArgumentException | SearchException malformed) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "the cursor is not valid", malformed);
+            throw invalid("the cursor is not valid", malformed);
         }
     }
 
@@ -63,13 +64,13 @@ public record Request(Language language, Json body, int fetchSize, String scroll
                 "queryId",
                 "highlight");
         if (language == Language.SQL && body.find("highlight").isPresent()) {
-            throw Values.invalid("only PPL has the member [highlight], and SQL has a function");
+            throw invalid("only PPL has the member [highlight], and SQL has a function");
         }
         body.required("query").asText();
         body.find("queryId").ifPresent(Json::asText);
         int fetchSize = body.find("fetch_size").map(Json::asInt).orElse(0);
         if (fetchSize < 0) {
-            throw Values.invalid("[fetch_size] must not be negative");
+            throw invalid("[fetch_size] must not be negative");
         }
         return new Request(language, body, fetchSize, scrollId, returned, nowMillis);
     }
@@ -116,9 +117,7 @@ public record Request(Language language, Json body, int fetchSize, String scroll
                         case "byte", "short", "integer", "long" -> Type.LONG;
                         case "float", "half_float", "scaled_float", "double" -> Type.DOUBLE;
                         case "string", "keyword", "text", "date", "time", "timestamp", "ip", "null" -> Type.KEYWORD;
-                        default ->
-                            throw parameter.error(
-                                    ErrorCode.ILLEGAL_ARGUMENT, "unknown type of a parameter [" + type + "]");
+                        default -> throw parameter.invalid("unknown type of a parameter [" + type + "]");
                     }));
         }
         return values;

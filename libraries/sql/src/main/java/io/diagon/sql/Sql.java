@@ -1,5 +1,7 @@
 package io.diagon.sql;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.SearchException;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.sql.plan.OperatorPlanner;
@@ -19,7 +21,6 @@ import io.diagon.sql.syntax.SqlParser;
 import io.diagon.sql.syntax.Statement;
 import io.diagon.sql.syntax.Tokens;
 import io.diagon.sql.value.Times;
-import io.diagon.sql.value.Values;
 import java.time.LocalDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ public record Sql(Request request, Cluster cluster) {
      */
     public Map<String, Object> explain() {
         if (!(parse() instanceof Statement.Query(Select select))) {
-            throw Values.invalid("only a SELECT has a plan");
+            throw invalid("only a SELECT has a plan");
         }
         Planning planning = planning();
         OperatorPlanner planner = new OperatorPlanner(Pushdown.explained(cluster));
@@ -66,7 +67,7 @@ public record Sql(Request request, Cluster cluster) {
         try {
             return work.get();
         } catch (StackOverflowError tooDeep) {
-            throw Values.invalid("the query or one of its patterns is too complex");
+            throw invalid("the query or one of its patterns is too complex");
         }
     }
 
@@ -129,7 +130,7 @@ public record Sql(Request request, Cluster cluster) {
                 ? new Execution.Paging(request.fetchSize(), request.scrollId())
                 : null;
         if (paging == null && !request.scrollId().isEmpty()) {
-            throw Values.invalid("the cursor has ended, because the mappings or the data need another plan");
+            throw invalid("the cursor has ended, because the mappings or the data need another plan");
         }
         Execution execution = new Execution(cluster, paging);
         List<Object[]> rows = new ArrayList<>();

@@ -2,7 +2,6 @@ package io.diagon.master.allocation;
 
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.AllocationDecision.Verdict;
@@ -40,7 +39,7 @@ final class AllocationExplanation {
                 .filter(other ->
                         request.getNodeId().isEmpty() || other.getNodeId().equals(request.getNodeId()))
                 .min(Comparator.comparing(ShardRouting::getState))
-                .orElseThrow(() -> new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "no such copy of the shard"));
+                .orElseThrow(() -> SearchException.invalid("no such copy of the shard"));
         AllocationExplanation explanation = new AllocationExplanation(round, index, copy);
         List<NodeDecision> nodes = explanation.nodeDecisions();
         ExplainAllocationResponse.Builder answer =

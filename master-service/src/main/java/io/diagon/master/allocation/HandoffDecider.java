@@ -1,5 +1,7 @@
 package io.diagon.master.allocation;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.error.ErrorCode;
@@ -41,8 +43,7 @@ public final class HandoffDecider {
                         && canTakeOver(primary, copy)
                         && ShardCopies.isInSync(index, copy))
                 .findFirst()
-                .orElseThrow(() -> new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
+                .orElseThrow(() -> invalid(
                         "the target of the handoff is not an in-sync copy [" + command.getTargetAllocationId() + "]"));
         IndexMetadata.Builder after = index.toBuilder()
                 .setPrimaryTerms(number, term + 1)
@@ -68,9 +69,7 @@ public final class HandoffDecider {
                 .map(node -> reports.disk(node).free())
                 .orElse(0L);
         if (free < command.getRequiredFreeBytes()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "the disk of the target is full [" + command.getTargetAllocationId() + "]");
+            throw invalid("the disk of the target is full [" + command.getTargetAllocationId() + "]");
         }
     }
 

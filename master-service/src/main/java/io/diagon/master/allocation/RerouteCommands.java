@@ -2,7 +2,6 @@ package io.diagon.master.allocation;
 
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.AllocationDecision.Verdict;
@@ -238,9 +237,7 @@ final class RerouteCommands {
     }
 
     private static SearchException rejected(Step step, String reason) {
-        return new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT,
-                "[" + name(step) + "] of shard [" + step.getShard().getIndexName() + "]["
-                        + step.getShard().getNumber() + "]: " + reason);
+        return SearchException.invalid("[" + name(step) + "] of shard ["
+                + step.getShard().getIndexName() + "][" + step.getShard().getNumber() + "]: " + reason);
     }
 }

@@ -137,8 +137,7 @@ public final class ShardEvents {
         if (!reportedByOwnNode && remaining.getAllocationIdsList().contains(command.getAllocationId())) {
             remaining = RoutingChanges.removeInSync(inSync, command.getAllocationId());
             if (remaining.getAllocationIdsList().contains(command.getAllocationId())) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
+                throw SearchException.invalid(
                         "the only in-sync copy cannot be removed [" + command.getAllocationId() + "]");
             }
         }

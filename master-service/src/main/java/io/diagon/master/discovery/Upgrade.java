@@ -1,8 +1,9 @@
 package io.diagon.master.discovery;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureLevels;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
 import io.diagon.master.state.RaftPeers;
@@ -63,9 +64,7 @@ public final class Upgrade {
             return Decision.NOTHING;
         }
         if (level < state.featureLevel()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "the feature level cannot be lowered from [" + state.featureLevel() + "] to [" + level + "]");
+            throw invalid("the feature level cannot be lowered from [" + state.featureLevel() + "] to [" + level + "]");
         }
         List<String> behind = nodes(state, masters).stream()
                 .filter(node -> node.getNewestFeatureLevel() < level)
@@ -73,9 +72,7 @@ public final class Upgrade {
                         + (node.getVersion().isEmpty() ? " does not answer" : " has version " + node.getVersion()))
                 .toList();
         if (!behind.isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "every node must run a version with the feature level [" + level + "] first: " + behind);
+            throw invalid("every node must run a version with the feature level [" + level + "] first: " + behind);
         }
         return raised(level);
     }

@@ -1,5 +1,7 @@
 package io.diagon.master.index;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.Snapshots;
@@ -47,12 +49,10 @@ public final class AliasChanges {
                 case ADD -> {
                     checkNoDataStream(state, action.getAlias());
                     if (index.hasBacking()) {
-                        throw new SearchException(
-                                ErrorCode.ILLEGAL_ARGUMENT,
-                                "The provided expressions [" + index.getName()
-                                        + "] match a backing index belonging to data stream ["
-                                        + index.getBacking().getDataStream()
-                                        + "]. Data streams and their backing indices don't support aliases.");
+                        throw invalid("The provided expressions [" + index.getName()
+                                + "] match a backing index belonging to data stream ["
+                                + index.getBacking().getDataStream()
+                                + "]. Data streams and their backing indices don't support aliases.");
                     }
                     check(names, action.getAlias(), index.getName());
                     changed.computeIfAbsent(index.getUuid(), _ -> index.toBuilder())
@@ -79,7 +79,7 @@ public final class AliasChanges {
                             .setIndexRemoved(index.getUuid())
                             .build());
                 }
-                case UNRECOGNIZED -> throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown alias action");
+                case UNRECOGNIZED -> throw invalid("unknown alias action");
             }
         }
         changed.forEach((uuid, builder) -> indices.put(uuid, builder.build()));
@@ -141,9 +141,7 @@ public final class AliasChanges {
                 .map(IndexMetadata::getName)
                 .toList();
         if (writers.size() > 1) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "alias [" + alias + "] has more than one write index [" + String.join(",", writers) + "]");
+            throw invalid("alias [" + alias + "] has more than one write index [" + String.join(",", writers) + "]");
         }
     }
 }

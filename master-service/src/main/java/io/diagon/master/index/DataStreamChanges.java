@@ -1,10 +1,10 @@
 package io.diagon.master.index;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.IndexTemplates;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -22,8 +22,7 @@ final class DataStreamChanges {
     /** Creates the next write index of a data stream from its template. The first one creates the data stream. */
     static Decision addIndex(ClusterState state, String name, String uuid, long nowMillis) {
         IndexTemplate template = DataStreams.template(state, name)
-                .orElseThrow(() -> new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT, "no matching index template found for data stream [" + name + "]"));
+                .orElseThrow(() -> invalid("no matching index template found for data stream [" + name + "]"));
         List<IndexMetadata> older = DataStreams.backingIndices(state, name);
         long generation = older.isEmpty() ? 1 : older.getLast().getBacking().getGeneration() + 1;
         String index = DataStreams.indexName(name, generation);
@@ -36,9 +35,7 @@ final class DataStreamChanges {
         IndexDefinition definition =
                 IndexTemplates.merge(List.of(defaults.build(), IndexTemplates.compose(state, template)));
         if (definition.getAliasesCount() > 0) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "template [" + template.getName() + "] has alias and data stream definitions");
+            throw invalid("template [" + template.getName() + "] has alias and data stream definitions");
         }
         IndexMetadata.Builder metadata = IndexCreation.metadata(index, definition, uuid, nowMillis);
         setBacking(metadata, name, generation, template.getTimestampField());
@@ -55,8 +52,7 @@ final class DataStreamChanges {
         if (name.equals(index.getName())
                 || index.getAliasesCount() > 0
                 || others.stream().anyMatch(other -> other.getBacking().getGeneration() == backing.getGeneration())) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw invalid(
                     "a backing index needs its own name and generation, and has no aliases [" + index.getName() + "]");
         }
         setBacking(index, name, backing.getGeneration(), index.getMapping().getTimestampField());
@@ -64,15 +60,12 @@ final class DataStreamChanges {
 
     private static void setBacking(IndexMetadata.Builder index, String name, long generation, String timestampField) {
         if (name.startsWith(".ds-")) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "data_stream [" + name + "] must not start with '.ds-'");
+            throw invalid("data_stream [" + name + "] must not start with '.ds-'");
         }
         FieldMapping timestamp = IndexCreation.findField(index.getMapping().getPropertiesList(), timestampField);
         if (timestamp == null
                 || (timestamp.getType() != FieldType.DATE && timestamp.getType() != FieldType.DATE_NANOS)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "the timestamp field must be of type [date] or [date_nanos] [" + timestampField + "]");
+            throw invalid("the timestamp field must be of type [date] or [date_nanos] [" + timestampField + "]");
         }
         index.getBackingBuilder().setDataStream(name).setGeneration(generation).setTimestampField(timestampField);
     }
@@ -93,10 +86,8 @@ final class DataStreamChanges {
 
     static void checkNotWriteIndex(ClusterState state, IndexMetadata index) {
         if (DataStreams.isWriteIndex(state, index)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "index [" + index.getName() + "] is the write index for data stream ["
-                            + index.getBacking().getDataStream() + "] and cannot be deleted or closed");
+            throw invalid("index [" + index.getName() + "] is the write index for data stream ["
+                    + index.getBacking().getDataStream() + "] and cannot be deleted or closed");
         }
     }
 
@@ -107,9 +98,7 @@ final class DataStreamChanges {
                         && DataStreams.template(after, name).isEmpty())
                 .toList();
         if (!orphans.isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "the change would leave data streams without a matching template " + orphans);
+            throw invalid("the change would leave data streams without a matching template " + orphans);
         }
     }
 }

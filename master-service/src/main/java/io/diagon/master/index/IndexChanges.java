@@ -1,10 +1,11 @@
 package io.diagon.master.index;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.ChangeIndexStateCommand;
@@ -95,10 +96,8 @@ public final class IndexChanges {
 
     private static IndexMetadata withAddedAnalysis(IndexMetadata index, AnalysisSettings added) {
         if (index.getState() == IndexMetadata.State.OPEN) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Can't update non dynamic settings [[index.analysis]] for open indices [[" + index.getName() + "/"
-                            + index.getUuid() + "]]");
+            throw invalid("Can't update non dynamic settings [[index.analysis]] for open indices [[" + index.getName()
+                    + "/" + index.getUuid() + "]]");
         }
         return withAnalysis(index, IndexTemplates.merge(index.getAnalysis(), added));
     }
@@ -123,9 +122,7 @@ public final class IndexChanges {
                 .setSettingsVersion(index.getSettingsVersion() + 1)
                 .build();
         if (changed.getNumberOfReplicas() > 0 && Snapshots.isRemote(index)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "an index of a remote snapshot has no replicas [" + index.getName() + "]");
+            throw invalid("an index of a remote snapshot has no replicas [" + index.getName() + "]");
         }
         UploadChanges.requireSameRepository(index, changed);
         UploadChanges.checkSettings(state, changed);

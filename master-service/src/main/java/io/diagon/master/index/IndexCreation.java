@@ -1,5 +1,7 @@
 package io.diagon.master.index;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterBlocks;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
@@ -56,11 +58,9 @@ public final class IndexCreation {
         }
         checkFreeName(state, name);
         if (forStreams.isPresent()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "cannot create index with name [" + name + "], because it matches with template ["
-                            + forStreams.get().getName()
-                            + "] that creates data streams only, use create data stream api instead");
+            throw invalid("cannot create index with name [" + name + "], because it matches with template ["
+                    + forStreams.get().getName()
+                    + "] that creates data streams only, use create data stream api instead");
         }
         IndexHistory history = command.getHistory();
         long creationMillis = history.getCreationMillis() == 0 ? nowMillis : history.getCreationMillis();
@@ -262,7 +262,7 @@ public final class IndexCreation {
     }
 
     private static SearchException invalidSort(String reason, IndexSortField sort) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason + ":[" + sort.getField() + "]");
+        return invalid(reason + ":[" + sort.getField() + "]");
     }
 
     static @Nullable FieldMapping findField(List<FieldMapping> fields, String path) {

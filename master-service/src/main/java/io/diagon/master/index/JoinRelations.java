@@ -55,9 +55,7 @@ final class JoinRelations {
                     .forEach(child -> conflicts.add("cannot create child [" + child + "] from an existing parent"));
         });
         if (!conflicts.isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Mapper for [" + path + "] conflicts with existing mapping:\n" + conflicts);
+            throw SearchException.invalid("Mapper for [" + path + "] conflicts with existing mapping:\n" + conflicts);
         }
     }
 

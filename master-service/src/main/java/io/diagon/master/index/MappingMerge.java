@@ -1,8 +1,9 @@
 package io.diagon.master.index;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -130,7 +131,7 @@ public final class MappingMerge {
             if (inferred) {
                 return known;
             }
-            throw conflict(
+            throw invalid(
                     isObject
                             ? "can't merge a non object mapping [" + path + "] with an object mapping"
                             : "can't merge an object mapping [" + path + "] with a non object mapping");
@@ -145,11 +146,11 @@ public final class MappingMerge {
         }
         if (isObject && known.getType() != update.getType()) {
             boolean wasNested = known.getType() == FieldType.NESTED;
-            throw conflict("cannot change object mapping from " + (wasNested ? "nested" : "non-nested") + " to "
+            throw invalid("cannot change object mapping from " + (wasNested ? "nested" : "non-nested") + " to "
                     + (wasNested ? "non-nested" : "nested"));
         }
         if (known.getType() != update.getType()) {
-            throw conflict("mapper [" + path + "] cannot be changed from type [" + name(known.getType()) + "] to type ["
+            throw invalid("mapper [" + path + "] cannot be changed from type [" + name(known.getType()) + "] to type ["
                     + name(update.getType()) + "]");
         }
         merged.clearFields().addAllFields(mergeFields(known.getFieldsList(), update.getFieldsList(), path + "."));
@@ -228,7 +229,7 @@ public final class MappingMerge {
     }
 
     private static SearchException cannotUpdate(String mapper, String parameter, Object from, Object to) {
-        return conflict("Mapper for [" + mapper + "] conflicts with existing mapper:\n\tCannot update parameter ["
+        return invalid("Mapper for [" + mapper + "] conflicts with existing mapper:\n\tCannot update parameter ["
                 + parameter + "] from [" + from + "] to [" + to + "]");
     }
 
@@ -239,9 +240,5 @@ public final class MappingMerge {
 
     private static String name(FieldType type) {
         return type.name().toLowerCase(Locale.ROOT);
-    }
-
-    private static SearchException conflict(String message) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, message);
     }
 }

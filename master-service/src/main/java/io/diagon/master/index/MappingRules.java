@@ -1,5 +1,7 @@
 package io.diagon.master.index;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
@@ -87,14 +89,14 @@ public final class MappingRules {
         rules.fields.forEach(rules::checkReferences);
         for (String name : mapping.getDerivedMap().keySet()) {
             if (rules.fields.containsKey(name) || METADATA.contains(name)) {
-                throw illegalArgument("mapper [" + name + "] cannot be both an indexed and a [derived] field");
+                throw invalid("mapper [" + name + "] cannot be both an indexed and a [derived] field");
             }
         }
         long nested = rules.fields.values().stream()
                 .filter(field -> field.getType() == FieldType.NESTED)
                 .count();
         if (nested > IndexSettings.NESTED_FIELDS_LIMIT.in(settings)) {
-            throw illegalArgument("Limit of nested fields [" + IndexSettings.NESTED_FIELDS_LIMIT.in(settings)
+            throw invalid("Limit of nested fields [" + IndexSettings.NESTED_FIELDS_LIMIT.in(settings)
                     + "] has been exceeded");
         }
         return rules;
@@ -108,8 +110,8 @@ public final class MappingRules {
             }
             add(path, field, isFlat);
             if (FieldTypes.isObject(field.getType()) && depth >= maxDepth) {
-                throw illegalArgument("Limit of mapping depth [" + maxDepth
-                        + "] has been exceeded due to object field [" + path + "]");
+                throw invalid("Limit of mapping depth [" + maxDepth + "] has been exceeded due to object field [" + path
+                        + "]");
             }
             addAll(field.getPropertiesList(), path + ".", depth + 1, field.getDisableObjects());
             for (FieldMapping multiField : field.getFieldsList()) {
@@ -126,13 +128,12 @@ public final class MappingRules {
             throw parsingError("Invalid field name [" + field.getName() + "]");
         }
         if (field.getName().length() > maxNameLength) {
-            throw illegalArgument("Field name [" + field.getName() + "] is longer than the limit of [" + maxNameLength
+            throw invalid("Field name [" + field.getName() + "] is longer than the limit of [" + maxNameLength
                     + "] characters");
         }
         nameCharacters += path.length();
         if (nameCharacters > MAX_NAME_CHARACTERS) {
-            throw illegalArgument(
-                    "Limit of total length of field names [" + MAX_NAME_CHARACTERS + "] has been exceeded");
+            throw invalid("Limit of total length of field names [" + MAX_NAME_CHARACTERS + "] has been exceeded");
         }
         put(path, field);
         if (field.getType() == FieldType.JOIN) {
@@ -141,7 +142,7 @@ public final class MappingRules {
             field.getRelationsList().forEach(relation -> put(path + '#' + relation.getParent(), field));
         }
         if (fields.size() > maxFields) {
-            throw illegalArgument("Limit of total fields [" + maxFields + "] has been exceeded");
+            throw invalid("Limit of total fields [" + maxFields + "] has been exceeded");
         }
     }
 
@@ -156,7 +157,7 @@ public final class MappingRules {
             checkAlias(path, field.getAliasPath());
         }
         if (field.getCopyToCount() > 0 && multiFields.contains(path)) {
-            throw illegalArgument("[copy_to] may not be used to copy from a multi-field: [" + path + "]");
+            throw invalid("[copy_to] may not be used to copy from a multi-field: [" + path + "]");
         }
         field.getCopyToList().forEach(this::checkCopyTo);
     }
@@ -202,16 +203,15 @@ public final class MappingRules {
     private void checkCopyTo(String target) {
         FieldMapping field = fields.get(target);
         if (field != null && field.hasSemantic()) {
-            throw illegalArgument(
-                    "Cannot copy to the semantic field [" + target + "], because only its own text is embedded");
+            throw invalid("Cannot copy to the semantic field [" + target + "], because only its own text is embedded");
         }
         if (field != null && FieldTypes.isObject(field.getType())) {
-            throw illegalArgument("Cannot copy to field [" + target + "] since it is mapped as an object");
+            throw invalid("Cannot copy to field [" + target + "] since it is mapped as an object");
         }
         for (int dot = target.indexOf('.'); dot >= 0; dot = target.indexOf('.', dot + 1)) {
             FieldMapping above = fields.get(target.substring(0, dot));
             if (above != null && !FieldTypes.isObject(above.getType())) {
-                throw illegalArgument("[copy_to] may not be used to copy to a multi-field: [" + target + "]");
+                throw invalid("[copy_to] may not be used to copy to a multi-field: [" + target + "]");
             }
         }
     }
@@ -222,9 +222,5 @@ public final class MappingRules {
 
     private static SearchException parsingError(String reason) {
         return new SearchException(ErrorCode.MAPPER_PARSING, "Failed to parse mapping [_doc]: " + reason);
-    }
-
-    private static SearchException illegalArgument(String reason) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
     }
 }

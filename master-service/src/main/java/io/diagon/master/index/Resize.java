@@ -1,5 +1,7 @@
 package io.diagon.master.index;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterBlocks;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
@@ -39,23 +41,19 @@ public final class Resize {
         }
         InPlaceSplit.checkNotRunning(source);
         if (DataStreams.isWriteIndex(state, source)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "cannot resize the write index [" + source.getName() + "] for data stream ["
-                            + source.getBacking().getDataStream() + "]");
+            throw invalid("cannot resize the write index [" + source.getName() + "] for data stream ["
+                    + source.getBacking().getDataStream() + "]");
         }
         if (!ClusterBlocks.forbidsWrites(source)) {
             throw illegalState("index " + source.getName()
                     + " must block write operations to resize index. use \"index.blocks.write=true\"");
         }
         if (IndexSettings.READ_ONLY_BLOCK.in(target.getSettingsMap())) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "target index [" + target.getName()
-                            + "] will be blocked by [index.blocks.read_only=true] which is copied from the "
-                            + "source index ["
-                            + source.getName()
-                            + "], this will disable metadata writes and cause the shards to be unassigned");
+            throw invalid("target index [" + target.getName()
+                    + "] will be blocked by [index.blocks.read_only=true] which is copied from the "
+                    + "source index ["
+                    + source.getName()
+                    + "], this will disable metadata writes and cause the shards to be unassigned");
         }
         for (int shard : target.getRecoverySource().getShardsList()) {
             if (ShardCopies.nodesWithAll(
@@ -78,14 +76,12 @@ public final class Resize {
                 ? IndexSettings.SHARDS.parse(shardsText)
                 : command.getType() == ResizeCommand.Type.SHRINK ? 1 : source.getNumberOfShards();
         if (routingText != null && (command.getType() != ResizeCommand.Type.SPLIT || source.getNumberOfShards() > 1)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "cannot provide index.number_of_routing_shards on resize");
+            throw invalid("cannot provide index.number_of_routing_shards on resize");
         }
         checkShards(command.getType(), source.getNumberOfShards(), shards);
         if (shards > source.getNumberOfShards()
                 && IndexSettings.ROUTING_PARTITION_SIZE.in(source.getSettingsMap()) > 1) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "an index with [index.routing_partition_size] can not be split");
+            throw invalid("an index with [index.routing_partition_size] can not be split");
         }
         // A source with one shard allows any number of routing shards.
         int routingShards = routingText != null
@@ -129,11 +125,9 @@ public final class Resize {
                     case CLONE, UNRECOGNIZED -> source == target ? "" : "the same as";
                 };
         if (!rule.isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "the number of source shards [" + source + "] must be "
-                            + (type == ResizeCommand.Type.CLONE ? "" : "different from and ") + rule
-                            + " the number of target shards [" + target + "]");
+            throw invalid("the number of source shards [" + source + "] must be "
+                    + (type == ResizeCommand.Type.CLONE ? "" : "different from and ") + rule
+                    + " the number of target shards [" + target + "]");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.diagon.master.index;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.MessageLite;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.StoredObject;
@@ -40,15 +42,11 @@ public final class StoredObjectChanges {
                             .sum()
                     - old.map(StoredObjectChanges::codeBytes).orElse(0);
             if (others + codeBytes(object) > MAX_BYTES_OF_ALL_CODE) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "pipelines, scripts and functions would have more than [" + MAX_BYTES_OF_ALL_CODE
-                                + "] bytes together");
+                throw invalid("pipelines, scripts and functions would have more than [" + MAX_BYTES_OF_ALL_CODE
+                        + "] bytes together");
             }
         } else if (object.definition().size() > MAX_BYTES) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "definition has more than [" + MAX_BYTES + "] bytes [" + object.name() + "]");
+            throw invalid("definition has more than [" + MAX_BYTES + "] bytes [" + object.name() + "]");
         }
         return Decision.of(object.putRecord(storedRevision(state, object) + 1, state.version() + 1));
     }

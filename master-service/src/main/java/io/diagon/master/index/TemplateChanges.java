@@ -25,9 +25,7 @@ public final class TemplateChanges {
         IndexTemplate template = command.getTemplate();
         IndexTemplate known = state.template(template.getKind(), template.getName());
         if (known != null && command.getCreate()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    text(template.getKind()) + " [" + template.getName() + "] already exists");
+            throw SearchException.invalid(text(template.getKind()) + " [" + template.getName() + "] already exists");
         }
         checkNames(template);
         if (template.getKind() == Kind.COMPOSABLE) {
@@ -103,15 +101,13 @@ public final class TemplateChanges {
             if (!other.getName().equals(template.getName())
                     && other.getPriority() == template.getPriority()
                     && IndexTemplates.overlap(other, template)) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "index template [" + template.getName() + "] has index patterns "
-                                + template.getIndexPatternsList() + " matching patterns from existing templates ["
-                                + other.getName() + "] with patterns (" + other.getName() + " => "
-                                + other.getIndexPatternsList() + ") that have the same priority ["
-                                + template.getPriority()
-                                + "], multiple index templates may not match during index creation, "
-                                + "please use a different priority");
+                throw SearchException.invalid("index template [" + template.getName() + "] has index patterns "
+                        + template.getIndexPatternsList() + " matching patterns from existing templates ["
+                        + other.getName() + "] with patterns (" + other.getName() + " => "
+                        + other.getIndexPatternsList() + ") that have the same priority ["
+                        + template.getPriority()
+                        + "], multiple index templates may not match during index creation, "
+                        + "please use a different priority");
             }
         }
     }
@@ -139,10 +135,8 @@ public final class TemplateChanges {
                 .map(IndexTemplate::getName)
                 .toList();
         if (!users.isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "component templates " + components
-                            + " cannot be removed as they are still in use by index templates " + users);
+            throw SearchException.invalid("component templates " + components
+                    + " cannot be removed as they are still in use by index templates " + users);
         }
     }
 }

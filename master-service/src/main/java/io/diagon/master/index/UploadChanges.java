@@ -1,10 +1,11 @@
 package io.diagon.master.index;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -130,9 +131,5 @@ public final class UploadChanges {
             throw invalid("[" + IndexSettings.REPOSITORY.name() + "] of index [" + before.getName()
                     + "] cannot change from [" + name + "]; restore a snapshot of the index with another value");
         }
-    }
-
-    private static SearchException invalid(String reason) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
     }
 }

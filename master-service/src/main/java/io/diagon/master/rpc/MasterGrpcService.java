@@ -303,8 +303,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             case DELETE_CODE -> state -> StoredObjectChanges.deleteCode(state, command.getDeleteCode());
             case RAISE_FEATURE_LEVEL -> upgrade.raise(command.getRaiseFeatureLevel());
             case AWAIT_PENDING_TASKS -> _ -> Decision.NOTHING;
-            case REROUTE, KIND_NOT_SET ->
-                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown cluster command");
+            case REROUTE, KIND_NOT_SET -> throw SearchException.invalid("unknown cluster command");
         };
     }
 

@@ -246,10 +246,8 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     @Override
     public void replicate(RecordBatch batch, Duration timeout) throws InterruptedException {
         if (batch.getSerializedSize() > MAX_ENTRY_BYTES) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "change of the cluster state is too large, bytes [" + batch.getSerializedSize() + "], limit ["
-                            + MAX_ENTRY_BYTES + "]");
+            throw SearchException.invalid("change of the cluster state is too large, bytes ["
+                    + batch.getSerializedSize() + "], limit [" + MAX_ENTRY_BYTES + "]");
         }
         RaftClientRequest request = request(
                 RaftClientRequest.writeRequestType(), Message.valueOf(ByteString.copyFrom(batch.toByteArray())));

@@ -24,9 +24,7 @@ public final class SecurityChanges {
             throw new SearchException(ErrorCode.VERSION_CONFLICT, "the security configuration has changed meanwhile");
         }
         if (apply(state, change).getSerializedSize() > MAX_BYTES) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "the security configuration would have more than [" + MAX_BYTES + "] bytes");
+            throw SearchException.invalid("the security configuration would have more than [" + MAX_BYTES + "] bytes");
         }
         return new Decision(
                 List.of(ClusterRecord.newBuilder().setSecurityChanged(change).build()));

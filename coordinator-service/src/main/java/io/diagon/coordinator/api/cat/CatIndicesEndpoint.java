@@ -19,7 +19,6 @@ import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.ShardStats;
@@ -89,7 +88,7 @@ final class CatIndicesEndpoint implements RestEndpoint {
         ClusterState state = request.view(watcher.current());
         String wanted = request.get(HEALTH, "").toLowerCase(Locale.ROOT);
         if (!Set.of("", "green", "yellow", "red").contains(wanted)) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown cluster health status [" + wanted + "]");
+            throw SearchException.invalid("unknown cluster health status [" + wanted + "]");
         }
         List<IndexMetadata> indices = resolve(state, request);
         Map<String, List<ShardStats>> shards = stats.ofIndices(state, indices).byIndex();

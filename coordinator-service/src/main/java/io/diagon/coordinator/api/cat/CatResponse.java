@@ -9,7 +9,6 @@ import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.TimeoutParameters;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.List;
 import java.util.Locale;
@@ -60,8 +59,7 @@ final class CatResponse {
         return switch (format) {
             case "text", "txt" -> RestResponse.text(text(shown, options));
             case "json", "yaml", "cbor", "smile" -> RestResponse.json(json -> json(shown, options, json));
-            default ->
-                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "format is not supported [" + format + "]");
+            default -> throw SearchException.invalid("format is not supported [" + format + "]");
         };
     }
 

@@ -127,8 +127,7 @@ final class AllocationExplainEndpoint implements RestEndpoint {
                     explainRequest.setNodeId(
                             RerouteParser.node(state, value.asText()).getId());
                 default ->
-                    throw value.error(
-                            ErrorCode.PARSING, "[cluster/allocation/explain] unknown field [" + member.getKey() + "]");
+                    throw value.malformed("[cluster/allocation/explain] unknown field [" + member.getKey() + "]");
             }
         }
         if (index.isEmpty() && shard < 0 && !primary) {
@@ -161,10 +160,8 @@ final class AllocationExplainEndpoint implements RestEndpoint {
                 }
             }
         }
-        throw new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT,
-                "unable to find any unassigned shards to explain "
-                        + "[ClusterAllocationExplainRequest[useAnyUnassignedShard=true]]");
+        throw SearchException.invalid("unable to find any unassigned shards to explain "
+                + "[ClusterAllocationExplainRequest[useAnyUnassignedShard=true]]");
     }
 
     private static void write(

@@ -96,8 +96,7 @@ final class ClusterSettingsEndpoint implements RestEndpoint {
                 case "persistent" ->
                     read(settings, command::putPersistent, command::addRemovedPersistent, persistent());
                 case "transient" -> read(settings, command::putTransient, command::addRemovedTransient, transients());
-                default ->
-                    throw settings.error(ErrorCode.PARSING, "[cluster_update_settings] unknown field [" + scope + "]");
+                default -> throw settings.malformed("[cluster_update_settings] unknown field [" + scope + "]");
             }
         });
         if (command.build().equals(UpdateClusterSettingsCommand.getDefaultInstance())

@@ -17,7 +17,6 @@ import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.coordinator.http.UnrecognizedNames;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.mapping.MappingWriter;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -100,8 +99,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
     private boolean awaitVersion(RestRequest request) {
         long version = request.get(WAIT_FOR_METADATA_VERSION, 0L);
         if (version < 1) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw SearchException.invalid(
                     "provided waitForMetadataVersion should be >= 1, but instead is [" + version + "]");
         }
         return watcher.await(state -> state.version() >= version, request.get(WAIT_FOR_TIMEOUT, Duration.ofMinutes(1)));

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.cluster;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ClusterHealth;
@@ -151,10 +153,8 @@ final class HealthEndpoint implements RestEndpoint {
 
     private static Predicate<ClusterState> condition(RestRequest request) {
         if (request.has(WAIT_FOR_RELOCATING_SHARDS)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "wait_for_relocating_shards has been removed, use wait_for_no_relocating_shards "
-                            + "[true/false] instead");
+            throw invalid("wait_for_relocating_shards has been removed, use wait_for_no_relocating_shards "
+                    + "[true/false] instead");
         }
         Predicate<ClusterState> condition = ClusterState::known;
         if (request.hasVariable("index")) {
@@ -206,8 +206,7 @@ final class HealthEndpoint implements RestEndpoint {
         try {
             return Status.valueOf(text.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException unknown) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "unknown cluster health status [" + text + "]", unknown);
+            throw invalid("unknown cluster health status [" + text + "]", unknown);
         }
     }
 
@@ -286,7 +285,7 @@ final class HealthEndpoint implements RestEndpoint {
         static NodeCount parse(String text) {
             Matcher matcher = SYNTAX.matcher(text.trim());
             if (!matcher.matches()) {
-                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "malformed number of nodes [" + text + "]");
+                throw invalid("malformed number of nodes [" + text + "]");
             }
             if (matcher.group(4) != null) {
                 return new NodeCount(matcher.group(3).toLowerCase(Locale.ROOT), Integer.parseInt(matcher.group(4)));
@@ -307,7 +306,7 @@ final class HealthEndpoint implements RestEndpoint {
 
     private static String priority(String name) {
         if (!name.matches("(?i)immediate|urgent|high|normal|low|languid")) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown priority [" + name + "]");
+            throw invalid("unknown priority [" + name + "]");
         }
         return name;
     }

@@ -15,7 +15,6 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.aggregation.AggregationParser;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.protocol.cluster.Node;
@@ -248,7 +247,7 @@ final class NodesInfoEndpoint implements RestEndpoint {
 
     private RestResponse hotThreads(RestRequest request) {
         if (!request.get(TYPE, "cpu").equals("cpu")) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "type not supported [" + request.get(TYPE, "") + "]");
+            throw SearchException.invalid("type not supported [" + request.get(TYPE, "") + "]");
         }
         HotThreadsRequest asked = HotThreadsRequest.newBuilder()
                 .setThreads(Math.max(0, request.get(THREADS, 3)))

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.cluster;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
 import io.diagon.dsl.json.Json;
@@ -27,8 +29,7 @@ final class RerouteParser {
                     member.getValue().asList().forEach(command -> steps.add(parseCommand(command, state)));
                 case "dry_run", "explain" -> member.getValue().asBoolean();
                 default ->
-                    throw member.getValue()
-                            .error(ErrorCode.PARSING, "[cluster_reroute] unknown field [" + member.getKey() + "]");
+                    throw member.getValue().malformed("[cluster_reroute] unknown field [" + member.getKey() + "]");
             }
         }
         return steps;
@@ -36,7 +37,7 @@ final class RerouteParser {
 
     private static Step parseCommand(Json command, ClusterState state) {
         if (!command.isObject() || command.members().size() != 1) {
-            throw command.error(ErrorCode.PARSING, "[reroute] expected an object with the name of one command");
+            throw command.malformed("[reroute] expected an object with the name of one command");
         }
         Map.Entry<String, Json> only = command.members().entrySet().iterator().next();
         Step.Type type =
@@ -46,9 +47,7 @@ final class RerouteParser {
                     case "allocate_replica" -> Step.Type.ALLOCATE_REPLICA;
                     case "allocate_stale_primary" -> Step.Type.ALLOCATE_STALE_PRIMARY;
                     case "allocate_empty_primary" -> Step.Type.ALLOCATE_EMPTY_PRIMARY;
-                    default ->
-                        throw only.getValue()
-                                .error(ErrorCode.PARSING, "unknown allocation command [" + only.getKey() + "]");
+                    default -> throw only.getValue().malformed("unknown allocation command [" + only.getKey() + "]");
                 };
         return step(only.getKey(), type, only.getValue(), state);
     }
@@ -74,7 +73,7 @@ final class RerouteParser {
             } else if (canLoseData(type) && parameter.equals("accept_data_loss")) {
                 step.setAcceptDataLoss(value.asBoolean());
             } else {
-                throw value.error(ErrorCode.PARSING, "[" + name + "] unknown field [" + parameter + "]");
+                throw value.malformed("[" + name + "] unknown field [" + parameter + "]");
             }
         }
         require(name, "index", !index.isEmpty());
@@ -88,10 +87,8 @@ final class RerouteParser {
                 "from_node",
                 type != Step.Type.MOVE || !step.getFromNodeId().isEmpty());
         if (canLoseData(type) && !step.getAcceptDataLoss()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[" + name + "] allocating a primary this way loses writes of shard [" + index + "][" + shard
-                            + "]; confirm it by [accept_data_loss: true]");
+            throw invalid("[" + name + "] allocating a primary this way loses writes of shard [" + index + "][" + shard
+                    + "]; confirm it by [accept_data_loss: true]");
         }
         return step.setShard(ShardKey.id(index(state, index), shard)).build();
     }
@@ -102,8 +99,7 @@ final class RerouteParser {
 
     private static void require(String command, String parameter, boolean present) {
         if (!present) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "[" + command + "] command missing the " + parameter + " parameter");
+            throw invalid("[" + command + "] command missing the " + parameter + " parameter");
         }
     }
 
@@ -130,7 +126,6 @@ final class RerouteParser {
                 .filter(node -> node.getRolesList().contains(NodeRole.DATA))
                 .filter(node -> node.getId().equals(name) || node.getName().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT, "failed to resolve [" + name + "], no matching nodes"));
+                .orElseThrow(() -> invalid("failed to resolve [" + name + "], no matching nodes"));
     }
 }

@@ -11,7 +11,6 @@ import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -67,8 +66,7 @@ final class VectorStatsEndpoint implements RestEndpoint {
         List<String> names = request.variableList("stats");
         for (String name : names) {
             if (!STATS.containsKey(name) && !name.equals(INDICES)) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
+                throw SearchException.invalid(
                         "request [" + request.path() + "] contains unrecognized stat: [" + name + "]");
             }
         }

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.document;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.core.write.WriteValidation;
@@ -72,8 +74,7 @@ public final class BulkParser {
             throw new SearchException(ErrorCode.PARSING, "request body is required");
         }
         if (body.byteAt(body.size() - 1) != NEWLINE) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "The bulk request must be terminated by a newline [\\n]");
+            throw invalid("The bulk request must be terminated by a newline [\\n]");
         }
         return new BulkParser(body, defaults, memory).items();
     }
@@ -109,9 +110,7 @@ public final class BulkParser {
 
     private ByteString source() {
         if (position >= body.size()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Malformed action/metadata line [" + line + "], the document after it is missing");
+            throw invalid("Malformed action/metadata line [" + line + "], the document after it is missing");
         }
         return nextLine();
     }
@@ -242,8 +241,7 @@ public final class BulkParser {
                 case "_index" -> index = text;
                 case "_id" -> {
                     if (text.isEmpty()) {
-                        rejection = new SearchException(
-                                ErrorCode.ILLEGAL_ARGUMENT, "if _id is specified it must not be empty");
+                        rejection = invalid("if _id is specified it must not be empty");
                     }
                     operation.setId(text);
                 }
@@ -258,9 +256,7 @@ public final class BulkParser {
                 case "require_alias" -> requireAlias = Boolean.parseBoolean(text);
                 case "pipeline" -> pipeline = text;
                 default ->
-                    throw new SearchException(
-                            ErrorCode.ILLEGAL_ARGUMENT,
-                            "Action/metadata line [" + line + "] contains an unknown parameter [" + name + "]");
+                    throw invalid("Action/metadata line [" + line + "] contains an unknown parameter [" + name + "]");
             }
         }
 
@@ -268,8 +264,7 @@ public final class BulkParser {
             if (operation.getType() == WriteOperation.Type.INDEX && text.equals("create")) {
                 operation.setType(WriteOperation.Type.CREATE);
             } else if (!operation.getType().name().toLowerCase(Locale.ROOT).equals(text)) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT, "opType must be 'create' or 'index', found: [" + text + "]");
+                throw invalid("opType must be 'create' or 'index', found: [" + text + "]");
             }
         }
 
@@ -277,10 +272,7 @@ public final class BulkParser {
             try {
                 return Long.parseLong(text);
             } catch (NumberFormatException malformed) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "failed to parse [" + name + "] with value [" + text + "]",
-                        malformed);
+                throw invalid("failed to parse [" + name + "] with value [" + text + "]", malformed);
             }
         }
 
@@ -296,8 +288,7 @@ public final class BulkParser {
         }
 
         private SearchException malformed(String what) {
-            return new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "Malformed action/metadata line [" + line + "], " + what);
+            return invalid("Malformed action/metadata line [" + line + "], " + what);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.document;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.write.BulkExecutor;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
@@ -56,16 +58,14 @@ final class DocumentEndpoint implements RestEndpoint {
         return switch (type) {
             case "index" -> write(request, document(request, WriteOperation.Type.INDEX));
             case "create" -> write(request, document(request, WriteOperation.Type.CREATE));
-            default ->
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT, "opType must be 'create' or 'index', found: [" + type + "]");
+            default -> throw invalid("opType must be 'create' or 'index', found: [" + type + "]");
         };
     }
 
     private RestResponse create(RestRequest request) {
         String type = request.get(OP_TYPE, "create");
         if (!type.equalsIgnoreCase("create")) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "opType must be 'create', found: [" + type + "]");
+            throw invalid("opType must be 'create', found: [" + type + "]");
         }
         return write(request, document(request, WriteOperation.Type.CREATE));
     }

@@ -15,7 +15,6 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.write.GetRequest;
@@ -128,8 +127,7 @@ final class MultiGetEndpoint implements RestEndpoint {
                                     source)));
                 default ->
                     throw member.getValue()
-                            .error(
-                                    ErrorCode.PARSING,
+                            .malformed(
                                     "unknown key [" + member.getKey() + "] for a multi get, expected [docs] or [ids]");
             }
         }
@@ -158,9 +156,7 @@ final class MultiGetEndpoint implements RestEndpoint {
                 case "version_type" -> document.setVersionType(WriteValidation.parseVersionType(value.asText()));
                 case "_source" -> source = SourceParameters.read(value);
                 case "stored_fields" -> source = SourceParameters.stored(value);
-                default ->
-                    throw value.error(
-                            ErrorCode.PARSING, "unknown key [" + member.getKey() + "] for a document of a multi get");
+                default -> throw value.malformed("unknown key [" + member.getKey() + "] for a document of a multi get");
             }
         }
         return new Item(

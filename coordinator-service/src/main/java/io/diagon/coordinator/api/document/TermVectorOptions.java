@@ -4,7 +4,6 @@ import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +61,7 @@ record TermVectorOptions(
             definition.members().forEach((name, value) -> {
                 int position = names.indexOf(name);
                 if (position < 0) {
-                    throw value.error(ErrorCode.PARSING, "unknown parameter [" + name + "] of [filter]");
+                    throw value.malformed("unknown parameter [" + name + "] of [filter]");
                 }
                 limits[position] = value.asInt();
             });
@@ -122,8 +121,7 @@ record TermVectorOptions(
                             "field_statistics",
                             "term_statistics",
                             "per_field_analyzer" -> filter;
-                    default ->
-                        throw value.error(ErrorCode.PARSING, "unknown parameter [" + name + "] for term vectors");
+                    default -> throw value.malformed("unknown parameter [" + name + "] for term vectors");
                 });
     }
 

@@ -12,7 +12,6 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
@@ -94,7 +93,7 @@ final class TermVectorsEndpoint implements RestEndpoint {
                                     shared)));
                 case "docs" -> value.asList().forEach(doc -> items.add(item(doc.members(), request, shared)));
                 case "parameters" -> {}
-                default -> throw value.error(ErrorCode.PARSING, "unknown parameter [" + name + "]");
+                default -> throw value.malformed("unknown parameter [" + name + "]");
             }
         });
         if (items.isEmpty()) {

@@ -6,7 +6,6 @@ import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.TimeoutParameters;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.write.VersionType;
@@ -50,8 +49,7 @@ final class WriteParameters {
             case "false" -> RefreshPolicy.NONE;
             case "", "true" -> RefreshPolicy.IMMEDIATE;
             case "wait_for" -> RefreshPolicy.WAIT_FOR;
-            default ->
-                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Unknown value for refresh: [" + value + "].");
+            default -> throw SearchException.invalid("Unknown value for refresh: [" + value + "].");
         };
     }
 

@@ -43,7 +43,7 @@ public final class AliasActions {
         AliasActions parser = new AliasActions(state, access);
         for (Map.Entry<String, Json> member : body.members().entrySet()) {
             if (!member.getKey().equals("actions")) {
-                throw member.getValue().error(ErrorCode.PARSING, "[aliases] unknown field [" + member.getKey() + "]");
+                throw member.getValue().malformed("[aliases] unknown field [" + member.getKey() + "]");
             }
             member.getValue().asList().forEach(parser::parseAction);
         }
@@ -74,8 +74,7 @@ public final class AliasActions {
 
     private void parseAction(Json namedAction) {
         if (namedAction.members().size() != 1) {
-            throw namedAction.error(
-                    ErrorCode.PARSING, "[alias_action] expects one of [add], [remove] or [remove_index]");
+            throw namedAction.malformed("[alias_action] expects one of [add], [remove] or [remove_index]");
         }
         Map.Entry<String, Json> entry =
                 namedAction.members().entrySet().iterator().next();
@@ -93,23 +92,22 @@ public final class AliasActions {
                 case "alias", "aliases" -> {
                     value.asList().forEach(alias -> aliases.add(alias.asText()));
                     if (aliases.isEmpty()) {
-                        throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[aliases] can't be empty");
+                        throw value.invalid("[aliases] can't be empty");
                     }
                 }
                 case "must_exist" -> mustExist = value.asBoolean();
                 default -> {
                     if (!AliasJson.readMember(metadata, member.getKey(), value)) {
-                        throw value.error(
-                                ErrorCode.PARSING, "[" + entry.getKey() + "] unknown field [" + member.getKey() + "]");
+                        throw value.malformed("[" + entry.getKey() + "] unknown field [" + member.getKey() + "]");
                     }
                 }
             }
         }
         if (expressions.isEmpty() || expressions.contains("")) {
-            throw namedAction.error(ErrorCode.ILLEGAL_ARGUMENT, "One of [index] or [indices] is required");
+            throw namedAction.invalid("One of [index] or [indices] is required");
         }
         if (aliases.isEmpty() && !entry.getKey().equals("remove_index")) {
-            throw namedAction.error(ErrorCode.ILLEGAL_ARGUMENT, "One of [alias] or [aliases] is required");
+            throw namedAction.invalid("One of [alias] or [aliases] is required");
         }
         String expression = String.join(",", expressions);
         switch (entry.getKey()) {
@@ -124,8 +122,7 @@ public final class AliasActions {
                             .setIndexUuid(index.getUuid())
                             .build());
                 });
-            default ->
-                throw namedAction.error(ErrorCode.PARSING, "[alias_action] unknown field [" + entry.getKey() + "]");
+            default -> throw namedAction.malformed("[alias_action] unknown field [" + entry.getKey() + "]");
         }
     }
 

@@ -14,7 +14,6 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.AnalysisSettings;
@@ -155,10 +154,7 @@ final class AnalyzeEndpoint implements RestEndpoint {
                         request.addCharFilters(filter.isObject() ? name : filter.asText());
                     }
                 }
-                default ->
-                    throw value.error(
-                            ErrorCode.ILLEGAL_ARGUMENT,
-                            "[analyze] unknown or unsupported field [" + member.getKey() + "]");
+                default -> throw value.invalid("[analyze] unknown or unsupported field [" + member.getKey() + "]");
             }
         }
         return request.setDefinitions(definitions).build();

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.index;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.Snapshots;
 import io.diagon.coordinator.core.access.Action;
@@ -110,16 +112,13 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
         String repository = request.get(REPOSITORY, "");
         IndexMetadata index = copies(request, repository).getFirst().index().getMetadata();
         if (index.getName().isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "no data node has the metadata of [" + index.getUuid() + "]");
+            throw invalid("no data node has the metadata of [" + index.getUuid() + "]");
         }
         if (!request.get(IGNORE_DISKS, false)
                 && !repository.isEmpty()
                 && findAll(request, "").containsKey(index.getUuid())) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "data nodes may have newer copies of [" + index.getName()
-                            + "]; import these without [repository], or give them up with [ignore_disks=true]");
+            throw invalid("data nodes may have newer copies of [" + index.getName()
+                    + "]; import these without [repository], or give them up with [ignore_disks=true]");
         }
         commands.execute(ClusterCommand.newBuilder().setImportIndex(index), TimeoutParameters.master(request));
         return accepted();
@@ -179,10 +178,10 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
         String uuid = request.variable("index_uuid");
         List<Copy> copies = findAll(request, repository).get(uuid);
         if (copies == null) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "No dangling index found for UUID [" + uuid + "]");
+            throw invalid("No dangling index found for UUID [" + uuid + "]");
         }
         if (!request.get(ACCEPT_DATA_LOSS, false)) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "accept_data_loss must be set to true");
+            throw invalid("accept_data_loss must be set to true");
         }
         return copies;
     }

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.index;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.coordinator.api.tasks.TaskRunner;
@@ -158,7 +160,7 @@ final class IndexEndpoint implements RestEndpoint {
         checkNamed(request);
         String block = request.variable("block");
         if (!List.of("read", "write", "read_only", "metadata").contains(block)) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "No block found with name " + block);
+            throw invalid("No block found with name " + block);
         }
         List<IndexMetadata> indices = IndexParameters.resolve(
                 request.view(commands.state()), request, IndexParameters.OPEN_OR_NAMED, Names.WITHOUT_DATA_STREAMS);
@@ -344,17 +346,14 @@ final class IndexEndpoint implements RestEndpoint {
         String names = request.variable("index");
         if (ClusterSettings.DESTRUCTIVE_REQUIRES_NAME.in(commands.state().settings())
                 && (names.contains("*") || request.variableList("index").contains("_all"))) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "Wildcard expressions or all indices are not allowed");
+            throw invalid("Wildcard expressions or all indices are not allowed");
         }
     }
 
     private RestResponse close(RestRequest request) {
         checkNamed(request);
         if (!ClusterSettings.CLOSE_ENABLED.in(commands.state().settings())) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "closing indices is disabled by [" + ClusterSettings.CLOSE_ENABLED.name() + "]");
+            throw invalid("closing indices is disabled by [" + ClusterSettings.CLOSE_ENABLED.name() + "]");
         }
         int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, 0);
         List<IndexMetadata> closed = changeState(request, IndexMetadata.State.CLOSED);

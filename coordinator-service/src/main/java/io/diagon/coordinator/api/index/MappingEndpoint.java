@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.index;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
@@ -102,7 +104,7 @@ final class MappingEndpoint implements RestEndpoint {
             throw new SearchException(ErrorCode.INDEX_NOT_FOUND, "no such index [" + request.variable("index") + "]");
         }
         if (request.json().members().keySet().equals(Set.of("_doc"))) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Types cannot be provided in put mapping requests");
+            throw invalid("Types cannot be provided in put mapping requests");
         }
         commands.putMapping(indices, MappingParser.parse(request.json()), TimeoutParameters.master(request));
         return RestResponse.acknowledged(broadcast.awaitMappings(commands.state(), indices));
@@ -119,10 +121,8 @@ final class MappingEndpoint implements RestEndpoint {
             }
             List<ResolvedIndex> matches = IndexResolver.resolve(state, name, options);
             if (matches.size() > 1) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "The index expression [" + name
-                                + "] and options provided did not point to a single write-index");
+                throw invalid("The index expression [" + name
+                        + "] and options provided did not point to a single write-index");
             }
             matches.forEach(match -> indices.add(match.index()));
         }

@@ -183,8 +183,7 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
                 : state.templates(Kind.COMPOSABLE).stream()
                         .filter(known -> known.getName().equals(name))
                         .findFirst()
-                        .orElseThrow(() -> new SearchException(
-                                ErrorCode.ILLEGAL_ARGUMENT,
+                        .orElseThrow(() -> SearchException.invalid(
                                 "unable to simulate template [" + name + "] that does not exist"));
         return RestResponse.object(json -> write(state, template, json));
     }

@@ -6,7 +6,6 @@ import io.diagon.coordinator.core.index.DefinitionParser;
 import io.diagon.coordinator.core.index.SettingsWriter;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.mapping.MappingWriter;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexTemplate;
@@ -32,7 +31,7 @@ public final class TemplateJson {
     /** Rejects unknown keys. Only a component template may have no index patterns. */
     public static IndexTemplate parse(Kind kind, String name, Json body) {
         if (!body.isObject()) {
-            throw body.error(ErrorCode.PARSING, "expected the definition of a template, an object");
+            throw body.malformed("expected the definition of a template, an object");
         }
         IndexTemplate.Builder template =
                 IndexTemplate.newBuilder().setKind(kind).setName(name);
@@ -43,7 +42,7 @@ public final class TemplateJson {
                             ? DefinitionParser.readMember(definition, member, value)
                             : member.equals("template") && readDefinition(definition, value));
             if (!isKnown) {
-                throw value.error(ErrorCode.PARSING, "unknown key [" + member + "] in the template [" + name + "]");
+                throw value.malformed("unknown key [" + member + "] in the template [" + name + "]");
             }
         });
         DefinitionParser.checkFilters(definition);
@@ -76,7 +75,7 @@ public final class TemplateJson {
         if (kind == Kind.LEGACY || body.members().containsKey("template")) {
             template.setDefinition(definition);
         } else if (kind == Kind.COMPONENT) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "Required [template]");
+            throw body.invalid("Required [template]");
         }
         return template.build();
     }
@@ -113,7 +112,7 @@ public final class TemplateJson {
     private static boolean readDefinition(IndexDefinition.Builder definition, Json value) {
         value.members().forEach((member, inner) -> {
             if (!DefinitionParser.readMember(definition, member, inner)) {
-                throw inner.error(ErrorCode.PARSING, "[template] unknown field [" + member + "]");
+                throw inner.malformed("[template] unknown field [" + member + "]");
             }
         });
         return true;

@@ -4,7 +4,6 @@ import io.diagon.coordinator.core.cluster.RequestCost;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.settings.TopQuerySettings;
@@ -78,10 +77,8 @@ public final class TopQueries implements Searches.Listener {
     Ranking<RecordedSearch> ranking(Metric metric) {
         Ranking<RecordedSearch> ranking = settings.enabled.get(metric);
         if (ranking == null) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "these top queries are turned off by ["
-                            + metric.settings.enabled().name() + "]");
+            throw SearchException.invalid("these top queries are turned off by ["
+                    + metric.settings.enabled().name() + "]");
         }
         return ranking;
     }

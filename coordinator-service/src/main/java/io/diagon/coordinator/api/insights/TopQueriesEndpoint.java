@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.insights;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
@@ -14,8 +16,6 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import java.time.DateTimeException;
@@ -65,10 +65,7 @@ final class TopQueriesEndpoint implements RestEndpoint {
         try {
             return Instant.ofEpochMilli(OffsetDateTime.parse(text).toInstant().toEpochMilli());
         } catch (DateTimeException | ArithmeticException malformed) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "a time must be like [2026-01-31T23:59:59.000Z], not [" + text + "]",
-                    malformed);
+            throw invalid("a time must be like [2026-01-31T23:59:59.000Z], not [" + text + "]", malformed);
         }
     }
 
@@ -78,7 +75,7 @@ final class TopQueriesEndpoint implements RestEndpoint {
         Instant from = request.get(FROM, Instant.EPOCH);
         Instant to = request.get(TO, Instant.EPOCH);
         if (request.has(FROM) != request.has(TO) || from.isAfter(to)) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "a range of time needs [from] and a later [to]");
+            throw invalid("a range of time needs [from] and a later [to]");
         }
         Ranking<RecordedSearch> ranking = queries.ranking(metric);
         var own = request.has(FROM)

@@ -255,7 +255,7 @@ final class IndexActions {
                                     filters.put("index.routing.allocation." + kind + "." + attribute, value.asText())));
         }
         if (filters.isEmpty()) {
-            throw options.error(ErrorCode.ILLEGAL_ARGUMENT, "At least one allocation parameter need to be specified.");
+            throw options.invalid("At least one allocation parameter need to be specified.");
         }
         if (options.flag("wait_for", false)) {
             throw options.error(ErrorCode.UNSUPPORTED_OPERATION, "[wait_for] is not supported");

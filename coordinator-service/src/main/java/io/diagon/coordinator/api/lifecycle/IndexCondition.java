@@ -2,7 +2,6 @@ package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.ShardStats;
 import io.diagon.settings.ByteSizeValues;
@@ -49,7 +48,7 @@ public record IndexCondition(Measure measure, long threshold, String text) {
                     case SIZE, PRIMARY_SHARD_SIZE -> ByteSizeValues.parse(value.asText(), name);
                 };
         if (threshold < 0) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + name + "] must not be negative");
+            throw value.invalid("[" + name + "] must not be negative");
         }
         return new IndexCondition(measure, threshold, "[" + name + ": " + value.asText() + "]");
     }

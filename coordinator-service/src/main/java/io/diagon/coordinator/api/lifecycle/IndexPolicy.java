@@ -130,9 +130,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
         parsed.states.forEach((name, state) -> {
             int deletion = state.actions.stream().map(Step::name).toList().indexOf("delete");
             if (deletion >= 0 && (deletion < state.actions.size() - 1 || !state.transitions.isEmpty())) {
-                throw policy.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "State=" + name + " must have no action or transition after a delete action");
+                throw policy.invalid("State=" + name + " must have no action or transition after a delete action");
             }
         });
         for (Json transition : policy.valuesAt("states.transitions")) {
@@ -141,8 +139,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
                     .filter(given -> given.members().isEmpty())
                     .isPresent();
             if (isEmpty || transition(transition).conditions.stream().anyMatch(IndexCondition::isZeroAmount)) {
-                throw transition.error(
-                        ErrorCode.ILLEGAL_ARGUMENT, "[conditions] needs one condition, and a count or size above 0");
+                throw transition.invalid("[conditions] needs one condition, and a count or size above 0");
             }
         }
         return parsed;
@@ -172,7 +169,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
                                     each(state, "actions", IndexPolicy::step),
                                     each(state, "transitions", IndexPolicy::transition)))
                     != null) {
-                throw state.error(ErrorCode.ILLEGAL_ARGUMENT, "Policy cannot have duplicate state names");
+                throw state.invalid("Policy cannot have duplicate state names");
             }
         }
         IndexPolicy parsed = new IndexPolicy(
@@ -213,7 +210,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
     public State state(String name) {
         State state = states.get(name);
         if (state == null) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Policy has no state [" + name + "]");
+            throw SearchException.invalid("Policy has no state [" + name + "]");
         }
         return state;
     }
@@ -229,8 +226,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
         Map<String, Json> actions =
                 step.with("timeout", null).with("retry", null).members();
         if (actions.size() != 1) {
-            throw step.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "an element of [actions] has exactly one action " + actions.keySet());
+            throw step.invalid("an element of [actions] has exactly one action " + actions.keySet());
         }
         String name = actions.keySet().iterator().next();
         Json retry = step.find("retry").orElse(Json.EMPTY_OBJECT);
@@ -252,7 +248,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
         transition.allowOnly("transition", "state_name", "conditions");
         Json conditions = transition.find("conditions").orElse(Json.EMPTY_OBJECT);
         if (conditions.members().size() > 1) {
-            throw conditions.error(ErrorCode.ILLEGAL_ARGUMENT, "Cannot provide more than one Transition condition");
+            throw conditions.invalid("Cannot provide more than one Transition condition");
         }
         return new Transition(
                 transition.required("state_name").asText(),

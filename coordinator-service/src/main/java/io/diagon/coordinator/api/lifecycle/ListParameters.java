@@ -3,7 +3,6 @@ package io.diagon.coordinator.api.lifecycle;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import java.util.Comparator;
@@ -38,9 +37,7 @@ final class ListParameters {
                 request.get(SORT_FIELD, "").replaceFirst("\\.keyword$", "").replaceFirst(".*\\.", "");
         Comparator<T> order = field.isEmpty() || field.equals("name") ? Comparator.comparing(name) : orders.get(field);
         if (order == null) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "can not sort by [" + field + "], only by " + new TreeSet<>(orders.keySet()));
+            throw SearchException.invalid("can not sort by [" + field + "], only by " + new TreeSet<>(orders.keySet()));
         }
         List<String> patterns =
                 List.of(request.get(QUERY, "").strip().toLowerCase(Locale.ROOT).split("\\s+", -1));

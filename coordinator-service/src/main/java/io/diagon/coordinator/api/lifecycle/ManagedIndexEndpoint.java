@@ -13,7 +13,6 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.ManagedIndex;
@@ -170,7 +169,7 @@ final class ManagedIndexEndpoint implements RestEndpoint {
 
     private static void require(boolean holds, String otherwise) {
         if (!holds) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, otherwise);
+            throw SearchException.invalid(otherwise);
         }
     }
 

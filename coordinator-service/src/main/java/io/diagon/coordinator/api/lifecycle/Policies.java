@@ -101,10 +101,8 @@ public final class Policies {
                                             .anyMatch(pattern -> theirs.included()
                                                     .anyMatch(their -> Wildcards.overlap(pattern, their)))));
             if (overlaps && !other.getName().equals(name)) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "New policy " + name + " has an ISM template that matches one of policy [" + other.getName()
-                                + "], please use a different priority");
+                throw SearchException.invalid("New policy " + name + " has an ISM template that matches one of policy ["
+                        + other.getName() + "], please use a different priority");
             }
         }
     }

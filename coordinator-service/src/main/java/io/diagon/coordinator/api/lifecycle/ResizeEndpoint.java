@@ -106,8 +106,7 @@ final class ResizeEndpoint implements RestEndpoint {
 
     private RestResponse resize(ResizeCommand.Type type, RestRequest request) {
         if (!request.get(COPY_SETTINGS, true)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "parameter [copy_settings] can not be explicitly set to [false]");
+            throw SearchException.invalid("parameter [copy_settings] can not be explicitly set to [false]");
         }
         IndexMetadata source = source(request);
         String name = DateMathNames.resolve(request.variable("target"), System.currentTimeMillis());

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.lifecycle;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.IndexTemplates;
@@ -127,9 +129,5 @@ public final class Rollovers {
         }
         return String.format(
                 Locale.ROOT, "%s%06d%s", numbered.group(1), Long.parseLong(numbered.group(2)) + 1, numbered.group(3));
-    }
-
-    private static SearchException invalid(String reason) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
     }
 }

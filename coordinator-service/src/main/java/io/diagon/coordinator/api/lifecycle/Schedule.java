@@ -5,7 +5,6 @@ import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +23,7 @@ public interface Schedule {
         try {
             return schedule.find("interval").map(Schedule::interval).orElseGet(() -> cron(schedule.required("cron")));
         } catch (IllegalArgumentException | DateTimeException | ArithmeticException invalid) {
-            throw schedule.error(ErrorCode.ILLEGAL_ARGUMENT, "invalid schedule: " + invalid.getMessage());
+            throw schedule.invalid("invalid schedule: " + invalid.getMessage());
         }
     }
 

@@ -168,9 +168,7 @@ public record SnapshotPolicy(
                 || retention.maxCount < retention.minCount
                 || (condition.find("max_count").isEmpty()
                         && condition.find("max_age").isEmpty())) {
-            throw condition.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[condition] needs [max_age] or [max_count], and 1 <= [min_count] <= [max_count]");
+            throw condition.invalid("[condition] needs [max_age] or [max_count], and 1 <= [min_count] <= [max_count]");
         }
         return retention;
     }
@@ -182,7 +180,7 @@ public record SnapshotPolicy(
                     .map(Json::asText)
                     .orElse("UTC"));
         } catch (DateTimeException invalid) {
-            throw config.error(ErrorCode.ILLEGAL_ARGUMENT, "invalid [timezone]: " + invalid.getMessage());
+            throw config.invalid("invalid [timezone]: " + invalid.getMessage());
         }
     }
 

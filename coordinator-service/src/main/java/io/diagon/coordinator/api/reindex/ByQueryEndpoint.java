@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.reindex;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.api.tasks.TaskRunner;
@@ -27,7 +29,6 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -229,7 +230,7 @@ final class ByQueryEndpoint implements RestEndpoint {
         body.forEach((name, value) -> {
             if (!Set.of("source", "dest", "conflicts", "max_docs", "size", "script")
                     .contains(name)) {
-                throw value.error(ErrorCode.PARSING, "[reindex] unknown or unsupported field [" + name + "]");
+                throw value.malformed("[reindex] unknown or unsupported field [" + name + "]");
             }
         });
         if (!body.containsKey("source") || !body.containsKey("dest")) {
@@ -326,10 +327,8 @@ final class ByQueryEndpoint implements RestEndpoint {
             return Math.clamp(source.shards(), 1, MAX_AUTOMATIC_SLICES);
         }
         if (slices < 1 || slices > MAX_SLICES) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "If slices is a number, it must be at least [1] and at most [" + MAX_SLICES + "], got [" + slices
-                            + "]");
+            throw invalid("If slices is a number, it must be at least [1] and at most [" + MAX_SLICES + "], got ["
+                    + slices + "]");
         }
         return (int) slices;
     }
@@ -347,9 +346,7 @@ final class ByQueryEndpoint implements RestEndpoint {
         } catch (NumberFormatException malformed) {
             // reported below
         }
-        throw new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT,
-                "[requests_per_second] must be a float greater than 0. Use -1 to disable throttling.");
+        throw invalid("[requests_per_second] must be a float greater than 0. Use -1 to disable throttling.");
     }
 
     private void refresh(Set<String> names) {

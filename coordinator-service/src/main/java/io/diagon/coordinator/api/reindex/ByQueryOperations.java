@@ -1,10 +1,10 @@
 package io.diagon.coordinator.api.reindex;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.coordinator.core.search.SourceFiltering;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.core.write.WriteValidation;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.search.FetchedDocument;
@@ -111,9 +111,5 @@ record ByQueryOperations(
             case Integer _, Long _ -> write.setVersion(((Number) version).longValue());
             default -> throw invalid("_version may only be set to an int or a long but was [" + version + "]");
         }
-    }
-
-    private static SearchException invalid(String reason) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
     }
 }

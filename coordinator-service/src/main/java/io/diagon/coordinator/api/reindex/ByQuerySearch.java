@@ -13,7 +13,6 @@ import io.diagon.dsl.Queries;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.SortField;
@@ -49,10 +48,10 @@ record ByQuerySearch(RestRequest request, Map<String, Json> members, boolean wit
     static void checkMembers(Map<String, Json> members) {
         members.forEach((name, value) -> {
             if (!MEMBERS.contains(name)) {
-                throw value.error(ErrorCode.PARSING, "[" + name + "] is not supported here");
+                throw value.malformed("[" + name + "] is not supported here");
             }
             if (name.equals("query") && value.isNull()) {
-                throw value.error(ErrorCode.PARSING, "Unknown key for a VALUE_NULL in [query].");
+                throw value.malformed("Unknown key for a VALUE_NULL in [query].");
             }
         });
     }
@@ -104,8 +103,7 @@ record ByQuerySearch(RestRequest request, Map<String, Json> members, boolean wit
 
     static int checkedPageSize(long size) {
         if (size < 0) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "[size] parameter cannot be negative, found [" + size + "]");
+            throw SearchException.invalid("[size] parameter cannot be negative, found [" + size + "]");
         }
         if (size == 0) {
             throw SearchException.validation(List.of("[size] cannot be [0] in a scroll context"));

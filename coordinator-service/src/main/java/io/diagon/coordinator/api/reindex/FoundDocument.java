@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.reindex;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.FetchedDocument;
@@ -11,8 +10,7 @@ record FoundDocument(String index, @Nullable ShardId shard, FetchedDocument docu
     /** Fails if the document has no source. */
     FetchedDocument withSource() {
         if (document.getSource().isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "[" + index + "][" + document.getId() + "] didn't store _source");
+            throw SearchException.invalid("[" + index + "][" + document.getId() + "] didn't store _source");
         }
         return document;
     }

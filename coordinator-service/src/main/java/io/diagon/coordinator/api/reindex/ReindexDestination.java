@@ -3,7 +3,6 @@ package io.diagon.coordinator.api.reindex;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.core.write.WriteValidation;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.write.VersionType;
@@ -41,16 +40,13 @@ record ReindexDestination(
                         case "create" -> WriteOperation.Type.CREATE;
                         default ->
                             throw member.getValue()
-                                    .error(
-                                            ErrorCode.ILLEGAL_ARGUMENT,
-                                            "opType must be 'create' or 'index', found: [" + value + "]");
+                                    .invalid("opType must be 'create' or 'index', found: [" + value + "]");
                     };
                 case "version_type" -> versionType = WriteValidation.parseVersionType(value);
                 case "routing" -> routing = value;
                 case "pipeline" -> pipeline = value;
                 default ->
-                    throw member.getValue()
-                            .error(ErrorCode.PARSING, "[dest] unknown or unsupported field [" + member.getKey() + "]");
+                    throw member.getValue().malformed("[dest] unknown or unsupported field [" + member.getKey() + "]");
             }
         }
         if (index.isEmpty()) {

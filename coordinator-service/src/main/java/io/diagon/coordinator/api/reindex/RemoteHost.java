@@ -2,7 +2,6 @@ package io.diagon.coordinator.api.reindex;
 
 import io.diagon.client.RemoteCluster;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.settings.TimeValues;
 import java.time.Duration;
@@ -39,8 +38,7 @@ final class RemoteHost {
         Json host = remote.required("host");
         Matcher parts = URL.matcher(host.asText());
         if (!parts.matches()) {
-            throw host.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "[host] must be of the form [scheme]://[host]:[port](/[pathPrefix])?");
+            throw host.invalid("[host] must be of the form [scheme]://[host]:[port](/[pathPrefix])?");
         }
         settings.checkAllowed(parts.group(1));
         url = host.asText().replaceFirst("/+$", "");
@@ -66,7 +64,7 @@ final class RemoteHost {
                 .map(text -> TimeValues.parse(text.asText(), name))
                 .orElse(TIMEOUT);
         if (!timeout.isPositive() || timeout.toDays() > 0) {
-            throw remote.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + name + "] must be above 0 and below one day");
+            throw remote.invalid("[" + name + "] must be above 0 and below one day");
         }
         return timeout;
     }

@@ -49,8 +49,7 @@ record RemoteSettings(List<String> allowlist, List<Path> authorities, boolean ve
 
     void checkAllowed(String hostAndPort) {
         if (allowlist.stream().noneMatch(pattern -> Wildcards.matches(pattern, hostAndPort.toLowerCase(Locale.ROOT)))) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "[" + hostAndPort + "] not allowlisted in reindex.remote.allowlist");
+            throw SearchException.invalid("[" + hostAndPort + "] not allowlisted in reindex.remote.allowlist");
         }
     }
 

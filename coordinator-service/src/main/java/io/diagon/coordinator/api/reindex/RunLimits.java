@@ -1,9 +1,10 @@
 package io.diagon.coordinator.api.reindex;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +33,7 @@ record RunLimits(long maxDocs, boolean ignoresConflicts) {
                 .distinct()
                 .toList();
         if (given.size() > 1) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[max_docs] set to two different values [" + given.get(0) + "] and [" + given.get(1) + "]");
+            throw invalid("[max_docs] set to two different values [" + given.get(0) + "] and [" + given.get(1) + "]");
         }
         long maxDocs = given.isEmpty() ? Long.MAX_VALUE : given.getFirst();
         if (maxDocs <= 0) {
@@ -49,10 +48,7 @@ record RunLimits(long maxDocs, boolean ignoresConflicts) {
         return switch (value) {
             case "abort" -> false;
             case "proceed" -> true;
-            default ->
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "conflicts may only be \"proceed\" or \"abort\" but was [" + value + "]");
+            default -> throw invalid("conflicts may only be \"proceed\" or \"abort\" but was [" + value + "]");
         };
     }
 }

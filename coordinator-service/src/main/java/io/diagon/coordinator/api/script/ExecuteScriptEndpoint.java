@@ -67,9 +67,7 @@ final class ExecuteScriptEndpoint implements RestEndpoint {
                                 ScriptParser.script(body.required("script"), Script.Context.PAINLESS_TEST), _ -> {})));
                     case "filter" -> onDocument(body, Script.Context.FILTER, request) != 0;
                     case "score" -> onDocument(body, Script.Context.SCORE, request);
-                    default ->
-                        throw body.error(
-                                ErrorCode.ILLEGAL_ARGUMENT, "unsupported script context name [" + context + "]");
+                    default -> throw body.invalid("unsupported script context name [" + context + "]");
                 };
         return RestResponse.object(json -> JsonMaps.write(result, json.writeName("result")));
     }
@@ -87,7 +85,7 @@ final class ExecuteScriptEndpoint implements RestEndpoint {
                         : (search, parsing) -> SearchBodyParser.parseQuery(matching, search, parsing),
                 SearchOptions.DEFAULT.withRouting(Set.of(RESULT)).withPipeline(PipelineChoice.NONE));
         if (parsed.targets().size() != 1) {
-            throw setup.error(ErrorCode.ILLEGAL_ARGUMENT, "[index] must name one index");
+            throw setup.invalid("[index] must name one index");
         }
         Aggregation sum = Aggregation.newBuilder()
                 .setSum(ValueSource.newBuilder().setField(RESULT))

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.script;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.coordinator.core.index.IndexCommands;
@@ -14,8 +16,6 @@ import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.template.Template;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.ExpressionScript;
@@ -98,20 +98,16 @@ final class ScriptEndpoint implements RestEndpoint, ResourceType.Owner {
     /** The variables of a script depend on its context, so it can only be compiled if the request names one. */
     private void check(Script script, String contextName) {
         if (script.getSource().isEmpty() || script.getSource().length() > Scripts.MAX_SOURCE_LENGTH) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "a stored script must have between [1] and [" + Scripts.MAX_SOURCE_LENGTH + "] characters");
+            throw invalid("a stored script must have between [1] and [" + Scripts.MAX_SOURCE_LENGTH + "] characters");
         }
         if (script.getLang().equals("mustache")) {
             var _ = Template.parse(script.getSource());
         } else if (!Set.of("painless", "expression").contains(script.getLang())) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "unable to put stored script with unsupported lang [" + script.getLang() + "]");
+            throw invalid("unable to put stored script with unsupported lang [" + script.getLang() + "]");
         } else if (!contextName.isEmpty()) {
             Script.Context context = CONTEXTS.get(contextName);
             if (context == null) {
-                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Unknown context [" + contextName + "]");
+                throw invalid("Unknown context [" + contextName + "]");
             }
             var _ = threads.call(scripts ->
                     scripts.compile(script.toBuilder().setContext(context).build()));

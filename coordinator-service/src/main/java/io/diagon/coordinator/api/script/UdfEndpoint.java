@@ -13,7 +13,6 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.memory.MemoryAccount;
@@ -105,7 +104,7 @@ final class UdfEndpoint implements RestEndpoint, ResourceType.Owner {
                 module = ByteString.copyFrom(
                         Base64.getDecoder().decode(body.required("wasm").asText()));
             } catch (IllegalArgumentException malformed) {
-                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "[wasm] is not Base64", malformed);
+                throw SearchException.invalid("[wasm] is not Base64", malformed);
             }
             definition.putAll(JsonMaps.readObject(body.with("wasm", null).toBytes(), MemoryAccount.ofDefinition()));
         }

@@ -19,7 +19,6 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldDeclaration;
 import io.diagon.index.FieldDeclarations;
@@ -118,9 +117,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
                                 .toList();
                     default ->
                         throw member.getValue()
-                                .error(
-                                        ErrorCode.PARSING,
-                                        "[field_caps_request] unknown field [" + member.getKey() + "]");
+                                .malformed("[field_caps_request] unknown field [" + member.getKey() + "]");
                 }
             }
         }

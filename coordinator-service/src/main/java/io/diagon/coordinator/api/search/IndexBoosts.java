@@ -4,7 +4,6 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,19 +15,17 @@ final class IndexBoosts {
     /** Returns the factors by the uuids of the indices. The first entry that names an index decides. */
     static Map<String, Float> parse(Json boosts, ClusterState state, IndexOptions options) {
         if (boosts.isScalar()) {
-            throw boosts.error(
-                    ErrorCode.PARSING, "Unknown key for a " + boosts.kind().token() + " in [indices_boost].");
+            throw boosts.malformed("Unknown key for a " + boosts.kind().token() + " in [indices_boost].");
         }
         Map<String, Float> factors = new LinkedHashMap<>();
         for (Json element : boosts.asList()) {
             if (boosts.isArray() && element.members().size() != 1) {
-                throw element.error(ErrorCode.PARSING, "Expected an object with one index in [indices_boost]");
+                throw element.malformed("Expected an object with one index in [indices_boost]");
             }
             element.members().forEach((name, value) -> {
                 float factor = value.asFloat();
                 if (!(factor >= 0) || Float.isInfinite(factor)) {
-                    throw new SearchException(
-                            ErrorCode.ILLEGAL_ARGUMENT, "boost must be a positive float, got " + factor);
+                    throw SearchException.invalid("boost must be a positive float, got " + factor);
                 }
                 IndexResolver.resolve(state, name, options)
                         .forEach(index -> factors.putIfAbsent(index.index().getUuid(), factor));

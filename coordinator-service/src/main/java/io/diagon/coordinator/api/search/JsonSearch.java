@@ -5,7 +5,6 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;
 import java.util.List;
@@ -23,7 +22,7 @@ record JsonSearch(@Nullable Json json, SearchParameters parameters) implements S
         if (json != null) {
             json.members().forEach((name, value) -> {
                 if (!name.equals("query")) {
-                    throw value.error(ErrorCode.PARSING, "request does not support [" + name + "]");
+                    throw value.malformed("request does not support [" + name + "]");
                 }
             });
         }

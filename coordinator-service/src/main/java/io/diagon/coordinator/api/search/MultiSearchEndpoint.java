@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.search;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.search.Searches;
@@ -88,12 +90,11 @@ class MultiSearchEndpoint implements RestEndpoint {
             throw new SearchException(ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: no requests added;");
         }
         if (lines.size() > MAX_SEARCHES) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "too many searches in one request [" + lines.size() + "]");
+            throw invalid("too many searches in one request [" + lines.size() + "]");
         }
         long concurrent = Math.min(request.get(MAX_CONCURRENT_SEARCHES, CONCURRENT_SEARCHES), CONCURRENT_SEARCHES);
         if (concurrent < 1) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "maxConcurrentSearchRequests must be positive");
+            throw invalid("maxConcurrentSearchRequests must be positive");
         }
         Task task = tasks.register(
                 "indices:data/read/msearch", () -> "requests[" + lines.size() + "]", request.memory(), null);

@@ -1,11 +1,11 @@
 package io.diagon.coordinator.api.search;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.coordinator.http.ParameterValues;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -31,8 +31,7 @@ final class MultiSearchParser {
     static List<Search> parse(
             byte[] lines, String indices, ParameterValues shared, boolean areTemplates, MemoryAccount memory) {
         if (lines.length > 0 && lines[lines.length - 1] != '\n') {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "The msearch request must be terminated by a newline [\\n]");
+            throw invalid("The msearch request must be terminated by a newline [\\n]");
         }
         List<Search> searches = new ArrayList<>();
         int position = 0;
@@ -45,7 +44,7 @@ final class MultiSearchParser {
                 if (new String(header, StandardCharsets.UTF_8).isBlank()) {
                     break;
                 }
-                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "msearch header without a body");
+                throw invalid("msearch header without a body");
             }
             int bodyEnd = end(lines, position);
             ByteString body = UnsafeByteOperations.unsafeWrap(lines, position, bodyEnd - position);
@@ -97,9 +96,7 @@ final class MultiSearchParser {
                                         },
                                         joined(value));
                             default ->
-                                throw value.error(
-                                        ErrorCode.ILLEGAL_ARGUMENT,
-                                        "key [" + key + "] is not supported in the metadata section");
+                                throw value.invalid("key [" + key + "] is not supported in the metadata section");
                         }
                     });
         }

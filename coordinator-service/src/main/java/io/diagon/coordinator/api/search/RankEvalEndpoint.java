@@ -14,7 +14,6 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import java.util.HashMap;
@@ -123,9 +122,7 @@ final class RankEvalEndpoint implements RestEndpoint {
             DocumentKey key = new DocumentKey(
                     rating.required("_index").asText(), rating.required("_id").asText());
             if (ratings.put(key, rating.required("rating").asInt()) != null) {
-                throw rating.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Found duplicate rated document key [" + key.index + "/" + key.id + "]");
+                throw rating.invalid("Found duplicate rated document key [" + key.index + "/" + key.id + "]");
             }
         }
         return ratings;
@@ -139,7 +136,7 @@ final class RankEvalEndpoint implements RestEndpoint {
         Json template = body.valuesAt("templates").stream()
                 .filter(each -> each.required("id").asText().equals(id.get()))
                 .findFirst()
-                .orElseThrow(() -> rated.error(ErrorCode.ILLEGAL_ARGUMENT, "no such template [" + id.get() + "]"))
+                .orElseThrow(() -> rated.invalid("no such template [" + id.get() + "]"))
                 .required("template");
         return templates.render(template.with("params", rated.required("params")), memory);
     }

@@ -1,7 +1,6 @@
 package io.diagon.coordinator.api.search;
 
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -24,7 +23,7 @@ record RankMetric(String name, Json options) {
 
     static RankMetric parse(Json metric) {
         if (metric.members().size() != 1) {
-            throw metric.error(ErrorCode.PARSING, "[_na] missing required metric");
+            throw metric.malformed("[_na] missing required metric");
         }
         String name = metric.members().keySet().iterator().next();
         Json options = metric.required(name);
@@ -36,12 +35,11 @@ record RankMetric(String name, Json options) {
                 options.allowOnly(name, "k", UNKNOWN, "maximum_relevance");
                 options.required("maximum_relevance").asInt();
             }
-            default -> throw options.error(ErrorCode.PARSING, "unknown metric [" + name + "]");
+            default -> throw options.malformed("unknown metric [" + name + "]");
         }
         RankMetric parsed = new RankMetric(name, options);
         if (parsed.hits() <= 0 || parsed.option(THRESHOLD, 1) < 0) {
-            throw options.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "[k] must be positive, and [" + THRESHOLD + "] not negative");
+            throw options.invalid("[k] must be positive, and [" + THRESHOLD + "] not negative");
         }
         return parsed;
     }

@@ -64,10 +64,8 @@ class ScrollEndpoint implements RestEndpoint {
                     case "scroll" -> keepAlive = member.getValue().asText();
                     default ->
                         throw member.getValue()
-                                .error(
-                                        ErrorCode.ILLEGAL_ARGUMENT,
-                                        "Unknown parameter [" + member.getKey()
-                                                + "] in request body or parameter is of the wrong type");
+                                .invalid("Unknown parameter [" + member.getKey()
+                                        + "] in request body or parameter is of the wrong type");
                 }
             }
         }
@@ -93,8 +91,7 @@ class ScrollEndpoint implements RestEndpoint {
             ids.clear(); // the body overrides the URL
             request.json().members().forEach((key, value) -> {
                 if (!key.equals("scroll_id")) {
-                    throw value.error(
-                            ErrorCode.ILLEGAL_ARGUMENT,
+                    throw value.invalid(
                             "Unknown parameter [" + key + "] in request body or parameter is of the wrong type");
                 }
                 ids.addAll(value.asTexts());

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.search;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.search.fanout.FanOutOptions;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
@@ -10,7 +12,6 @@ import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.ParameterValues;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;
 import java.time.Duration;
@@ -76,7 +77,7 @@ final class SearchParameters {
 
     private static int atLeast(int minimum, int value, String name) {
         if (value < minimum) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, name + " must be >= " + minimum);
+            throw invalid(name + " must be >= " + minimum);
         }
         return value;
     }
@@ -121,7 +122,7 @@ final class SearchParameters {
         return switch (type) {
             case "query_then_fetch" -> false;
             case "dfs_query_then_fetch" -> true;
-            default -> throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "No search type for [" + type + "]");
+            default -> throw invalid("No search type for [" + type + "]");
         };
     }
 
@@ -151,10 +152,8 @@ final class SearchParameters {
     void requireExactTotal(SearchBody body) {
         long limit = body.getShard().getTrackTotalHitsUpTo();
         if (totalAsInteger() && body.getReturnTotalHits() && limit >= 0) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[rest_total_hits_as_int] cannot be used if the tracking of total hits is not accurate, got "
-                            + limit);
+            throw invalid("[rest_total_hits_as_int] cannot be used if the tracking of total hits is not accurate, got "
+                    + limit);
         }
     }
 }

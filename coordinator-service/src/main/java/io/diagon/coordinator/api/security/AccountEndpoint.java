@@ -7,7 +7,6 @@ import io.diagon.coordinator.core.access.Identity;
 import io.diagon.coordinator.core.access.Tenants;
 import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
-import io.diagon.coordinator.core.access.resources.ResourceRules;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
@@ -111,6 +110,6 @@ final class AccountEndpoint implements RestEndpoint {
     }
 
     private static SearchException wrongPassword() {
-        return ResourceRules.invalid("Could not validate your current password.");
+        return SearchException.invalid("Could not validate your current password.");
     }
 }

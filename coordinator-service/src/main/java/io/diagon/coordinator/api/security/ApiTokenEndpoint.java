@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.security;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
@@ -49,7 +51,7 @@ final class ApiTokenEndpoint implements RestEndpoint {
     private RestResponse create(RestRequest request) {
         Definition wanted = ResourceKind.read(SecurityApi.body(request), Definition.class);
         if (wanted.durationSeconds < 0 || wanted.durationSeconds > MAX_LIFETIME.toSeconds()) {
-            throw ResourceRules.invalid("duration_seconds must be between 1 and [" + MAX_LIFETIME.toSeconds() + "]");
+            throw invalid("duration_seconds must be between 1 and [" + MAX_LIFETIME.toSeconds() + "]");
         }
         Duration lifetime = wanted.durationSeconds == 0 ? MAX_LIFETIME : Duration.ofSeconds(wanted.durationSeconds);
         long now = System.currentTimeMillis();
@@ -61,7 +63,7 @@ final class ApiTokenEndpoint implements RestEndpoint {
             ResourceRules.check(token.name(), token, known);
             if (known.all(ResourceKind.API_TOKENS).values().stream()
                     .anyMatch(other -> other.name().equals(token.name()) && !other.equals(token))) {
-                throw ResourceRules.invalid("a token with this name exists already [" + token.name() + "]");
+                throw invalid("a token with this name exists already [" + token.name() + "]");
             }
             return List.of(ResourceKind.API_TOKENS.change(id, token));
         });

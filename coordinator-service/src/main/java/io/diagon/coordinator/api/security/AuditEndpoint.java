@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.security;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.resources.Resource.AuditFilter;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
@@ -108,9 +110,7 @@ final class AuditEndpoint implements RestEndpoint {
             }
         }
         if (!config.isObject() || !List.of("enabled", "audit", "compliance").containsAll(config.propertyNames())) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "the configuration is an object with [enabled], [audit] and [compliance]");
+            throw invalid("the configuration is an object with [enabled], [audit] and [compliance]");
         }
         ObjectNode own = ResourceKind.JSON.valueToTree(AuditFilter.NONE);
         config.path("audit").forEachEntry(own::set);
@@ -118,7 +118,7 @@ final class AuditEndpoint implements RestEndpoint {
         AuditFilter filter =
                 ResourceKind.read(own.remove(READ_ONLY.path("audit").propertyNames()), AuditFilter.class);
         if (!CATEGORIES.containsAll(filter.disabledRestCategories())) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "[disabled_rest_categories] takes " + CATEGORIES);
+            throw invalid("[disabled_rest_categories] takes " + CATEGORIES);
         }
         return filter;
     }

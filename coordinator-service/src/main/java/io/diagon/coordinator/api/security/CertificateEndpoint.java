@@ -1,11 +1,11 @@
 package io.diagon.coordinator.api.security;
 
 import io.diagon.coordinator.core.access.Action;
-import io.diagon.coordinator.core.access.resources.ResourceRules;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.error.SearchException;
 import io.diagon.tls.Certificates;
 import io.diagon.tls.NetworkSettings;
 import java.io.IOException;
@@ -65,7 +65,7 @@ final class CertificateEndpoint implements RestEndpoint {
             certificates.reload();
             return SecurityApi.status(200, "updated " + use + " certs");
         } catch (IOException | GeneralSecurityException invalid) {
-            throw ResourceRules.invalid("the earlier certificates stay in use: " + invalid);
+            throw SearchException.invalid("the earlier certificates stay in use: " + invalid);
         }
     }
 }

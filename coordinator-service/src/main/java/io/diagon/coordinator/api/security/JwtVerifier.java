@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.security;
 
+import static io.diagon.error.SearchException.invalid;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.nimbusds.jose.JOSEException;
@@ -21,7 +22,6 @@ import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.diagon.coordinator.core.access.resources.AuthenticationConfig;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
-import io.diagon.coordinator.core.access.resources.ResourceRules;
 import io.diagon.error.SearchException;
 import java.io.IOException;
 import java.net.MalformedURLException;
@@ -82,7 +82,7 @@ public final class JwtVerifier {
                         .filter(source -> !source.isEmpty())
                         .count()
                 != 1) {
-            throw ResourceRules.invalid("an authenticator needs one of [signing_key, jwks_uri, openid_connect_url]");
+            throw invalid("an authenticator needs one of [signing_key, jwks_uri, openid_connect_url]");
         }
         if (issuer.signingKey().isEmpty()) {
             var _ = url(issuer.jwksUri() + issuer.openidConnectUrl());
@@ -198,7 +198,7 @@ public final class JwtVerifier {
         } catch (URISyntaxException | MalformedURLException | IllegalArgumentException malformed) {
             // reported below
         }
-        throw ResourceRules.invalid("keys must come from an https URL [" + text + "]");
+        throw invalid("keys must come from an https URL [" + text + "]");
     }
 
     /** A public key must never serve as an HMAC secret, so the type of the key decides on the algorithm. */
@@ -217,7 +217,7 @@ public final class JwtVerifier {
         try {
             bytes = Base64.getDecoder().decode(text.replaceAll("-----(BEGIN|END) PUBLIC KEY-----|\\s", ""));
         } catch (IllegalArgumentException malformed) {
-            throw ResourceRules.invalid("signing_key is neither Base64 nor a public key in PEM");
+            throw invalid("signing_key is neither Base64 nor a public key in PEM");
         }
         for (String algorithm : List.of("RSA", "EC")) {
             try {
@@ -229,8 +229,8 @@ public final class JwtVerifier {
         if (bytes.length < MIN_SECRET_BYTES
                 || text.contains("-----")
                 || new String(bytes, UTF_8).contains("-----BEGIN")) {
-            throw ResourceRules.invalid("signing_key must be an RSA or EC public key, or a secret of at least "
-                    + MIN_SECRET_BYTES + " bytes");
+            throw invalid("signing_key must be an RSA or EC public key, or a secret of at least " + MIN_SECRET_BYTES
+                    + " bytes");
         }
         return new SecretKeySpec(bytes, "HMAC");
     }

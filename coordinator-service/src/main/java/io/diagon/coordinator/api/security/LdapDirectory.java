@@ -16,7 +16,7 @@ import com.unboundid.ldap.sdk.SingleServerSet;
 import com.unboundid.ldap.sdk.StartTLSPostConnectProcessor;
 import com.unboundid.util.ssl.HostNameSSLSocketVerifier;
 import io.diagon.coordinator.core.access.resources.LdapSettings;
-import io.diagon.coordinator.core.access.resources.ResourceRules;
+import io.diagon.error.SearchException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -58,7 +58,7 @@ final class LdapDirectory {
             }
             this.servers = servers();
         } catch (LDAPException | GeneralSecurityException | IOException | IllegalArgumentException invalid) {
-            throw ResourceRules.invalid("an ldap backend is invalid: " + invalid.getMessage());
+            throw SearchException.invalid("an ldap backend is invalid: " + invalid.getMessage());
         }
     }
 

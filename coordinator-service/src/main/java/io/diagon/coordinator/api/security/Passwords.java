@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.common.hash.Hashing;
-import io.diagon.coordinator.core.access.resources.ResourceRules;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.cluster.NodeCall;
 import io.diagon.error.ErrorCode;
@@ -91,7 +90,7 @@ public final class Passwords implements AutoCloseable {
     public static void checkLength(String password) {
         int bytes = password.getBytes(UTF_8).length;
         if (bytes < MIN_BYTES || bytes > MAX_BYTES) {
-            throw ResourceRules.invalid("a password has " + MIN_BYTES + " to " + MAX_BYTES + " bytes");
+            throw SearchException.invalid("a password has " + MIN_BYTES + " to " + MAX_BYTES + " bytes");
         }
     }
 

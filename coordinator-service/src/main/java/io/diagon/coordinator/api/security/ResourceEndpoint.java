@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.security;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.resources.AuthenticationConfig;
 import io.diagon.coordinator.core.access.resources.Resource;
@@ -112,7 +114,7 @@ final class ResourceEndpoint implements RestEndpoint {
                 || !patch.valueStream()
                         .allMatch(step -> List.of("add", "replace", "remove")
                                 .contains(step.path("op").asString("")))) {
-            throw ResourceRules.invalid("a patch is an array of the operations [add, replace, remove]");
+            throw invalid("a patch is an array of the operations [add, replace, remove]");
         }
         try (var steps = PATCHES.createReader(new StringReader(patch.toString()));
                 var document = PATCHES.createReader(new StringReader(target.toString()))) {
@@ -120,7 +122,7 @@ final class ResourceEndpoint implements RestEndpoint {
                     .apply(document.readObject())
                     .toString());
         } catch (RuntimeException inapplicable) { // its message would repeat the document
-            throw ResourceRules.invalid("the patch does not fit the resource");
+            throw invalid("the patch does not fit the resource");
         }
     }
 
@@ -152,7 +154,7 @@ final class ResourceEndpoint implements RestEndpoint {
         }
         if (!(definition.deepCopy() instanceof ObjectNode json)
                 || FLAGS.stream().anyMatch(flag -> json.path(flag).asBoolean(false))) {
-            throw ResourceRules.invalid("the definition must be a JSON object that is none of " + FLAGS);
+            throw invalid("the definition must be a JSON object that is none of " + FLAGS);
         }
         json.remove(FLAGS);
         if (kind.equals(ResourceKind.USERS)) {

@@ -2,7 +2,6 @@ package io.diagon.coordinator.api.security;
 
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
-import io.diagon.coordinator.core.access.resources.ResourceRules;
 import io.diagon.coordinator.http.RestHandler;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -43,7 +42,7 @@ final class SecurityApi {
         try {
             return ResourceKind.JSON.readTree(request.anyJson().toBytes().toByteArray());
         } catch (JacksonException tooLarge) {
-            throw ResourceRules.invalid("request body is not valid JSON");
+            throw SearchException.invalid("request body is not valid JSON");
         }
     }
 

@@ -113,8 +113,7 @@ final class NamedResources {
 
     static SecurityStore require(@Nullable SecurityStore security) {
         if (security == null) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "security is not enabled, so there are no users and roles");
+            throw SearchException.invalid("security is not enabled, so there are no users and roles");
         }
         return security;
     }

@@ -285,8 +285,7 @@ public final class Restores {
                     .matcher(LimitedText.of(name))
                     .replaceAll(replacement);
         } catch (IllegalArgumentException | IndexOutOfBoundsException | SearchException | StackOverflowError invalid) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw SearchException.invalid(
                     "invalid [" + prefix + "pattern] or its replacement: " + invalid.getMessage());
         }
     }

@@ -64,8 +64,7 @@ public final class SnapshotCommands {
             if (!Snapshots.isRemote(resolved.index())) {
                 snapshot.addIndicesBuilder().setName(index);
             } else if (named.contains(index)) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT, "a remote snapshot is in a snapshot already [" + index + "]");
+                throw SearchException.invalid("a remote snapshot is in a snapshot already [" + index + "]");
             }
         }
         if (options.includeSecurity()) {

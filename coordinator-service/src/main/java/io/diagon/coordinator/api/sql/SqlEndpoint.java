@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.sql;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
@@ -71,10 +73,10 @@ final class SqlEndpoint implements RestEndpoint {
             boolean isText = format.equals("csv") || format.equals("raw");
             if (!FORMATS.contains(format)
                     && !List.of("json", "yaml", "cbor", "smile").contains(format)) {
-                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "[format] must be one of " + FORMATS);
+                throw invalid("[format] must be one of " + FORMATS);
             }
             if (isText && sql.request().fetchSize() > 0) {
-                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "only the format [jdbc] has cursors");
+                throw invalid("only the format [jdbc] has cursors");
             }
             if (sql.request().asksForPlan()) {
                 return explain(sql);

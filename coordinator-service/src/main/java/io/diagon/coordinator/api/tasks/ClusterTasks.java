@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.tasks;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.admin.StatsCollector;
@@ -14,8 +16,6 @@ import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.Node;
@@ -188,7 +188,7 @@ public final class ClusterTasks {
         Node node = nodeOf(id);
         if (running != null
                 && !Objects.requireNonNull(running.members().get("cancellable")).asBoolean()) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "task [" + id + "] doesn't support this operation");
+            throw invalid("task [" + id + "] doesn't support this operation");
         }
         if (running != null && node != null) {
             peers.ask(node, "POST", "/_tasks/" + id + "/_cancel");
@@ -200,7 +200,7 @@ public final class ClusterTasks {
     private @Nullable Node nodeOf(String taskId) {
         int colon = taskId.lastIndexOf(':');
         if (colon < 0) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "malformed task id " + taskId);
+            throw invalid("malformed task id " + taskId);
         }
         String id = taskId.substring(0, colon);
         return id.equals(tasks.node()) ? null : watcher.current().node(id);

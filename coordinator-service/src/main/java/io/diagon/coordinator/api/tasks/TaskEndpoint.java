@@ -123,9 +123,7 @@ final class TaskEndpoint implements RestEndpoint {
                 json.writeEndArray();
             }
             default ->
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "[group_by] must be [nodes, parents, none], got [" + grouping + "]");
+                throw SearchException.invalid("[group_by] must be [nodes, parents, none], got [" + grouping + "]");
         }
     }
 

@@ -1,7 +1,7 @@
 package io.diagon.coordinator.core.cluster;
 
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -74,7 +74,7 @@ public record Preference(Set<Integer> shardNumbers, Kind kind, List<String> node
             case "_search_replica" -> of(shards, Kind.SEARCH_REPLICA);
             case "_prefer_nodes" -> new Preference(shards, Kind.PREFER_NODES, names(text, colon), "");
             case "_only_nodes" -> new Preference(shards, Kind.ONLY_NODES, names(text, colon), "");
-            default -> throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "no Preference for [" + text + "]");
+            default -> throw invalid("no Preference for [" + text + "]");
         };
     }
 
@@ -143,7 +143,7 @@ public record Preference(Set<Integer> shardNumbers, Kind kind, List<String> node
                 numbers.add(Integer.parseInt(number.trim()));
             }
         } catch (NumberFormatException malformed) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "malformed preference [" + text + "]");
+            throw invalid("malformed preference [" + text + "]");
         }
         return numbers;
     }

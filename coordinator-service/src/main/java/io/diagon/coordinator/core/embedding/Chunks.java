@@ -1,6 +1,5 @@
 package io.diagon.coordinator.core.embedding;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.text.BreakIterator;
 import java.util.ArrayList;
@@ -25,8 +24,7 @@ public final class Chunks {
     /** Returns nothing for a blank text. */
     public static List<String> of(String text) {
         if (text.length() > MAX_TEXT_LENGTH) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw SearchException.invalid(
                     "a text to embed is longer than [" + MAX_TEXT_LENGTH + "] characters [" + text.length() + "]");
         }
         List<String> chunks = new ArrayList<>();

@@ -94,8 +94,7 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
             beforeBlocking.run();
             String chunk = Chunks.of(text).stream()
                     .findFirst()
-                    .orElseThrow(
-                            () -> new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "[query_text] must not be blank"));
+                    .orElseThrow(() -> SearchException.invalid("[query_text] must not be blank"));
             List<String> input = List.of(models.settings(model).queryPrefix() + chunk);
             embedding = await(submit(queryThreads, () -> models.get(model).embed(input)))
                     .getFirst();

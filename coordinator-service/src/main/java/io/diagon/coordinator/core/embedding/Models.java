@@ -1,8 +1,9 @@
 package io.diagon.coordinator.core.embedding;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.embedding.EmbeddingModel;
 import io.diagon.embedding.ModelRuntime;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.SemanticFields;
 import java.io.IOException;
@@ -36,12 +37,10 @@ final class Models implements AutoCloseable {
         EmbeddingSettings.Model model = settings.models()
                 .getOrDefault(id, id.equals(SemanticFields.BUILT_IN_MODEL) ? EmbeddingSettings.Model.BUILT_IN : null);
         if (model == null) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "no such model in [diagon.embeddings.models]: [" + id + "]");
+            throw invalid("no such model in [diagon.embeddings.models]: [" + id + "]");
         }
         if (model.url() == null && settings.module() == null) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw invalid(
                     "the model needs the embeddings module, but [diagon.embeddings.module] is not set: [" + id + "]");
         }
         return model;
@@ -62,8 +61,7 @@ final class Models implements AutoCloseable {
                     Objects.requireNonNull(settings.module()).toAbsolutePath(), Models::load);
             return model.directory() == null ? runtime.builtIn() : runtime.open(model.directory(), model.pooling());
         } catch (IOException | UncheckedIOException | ServiceConfigurationError | LinkageError failed) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "failed to open model [" + id + "]: " + failed, failed);
+            throw invalid("failed to open model [" + id + "]: " + failed, failed);
         }
     }
 

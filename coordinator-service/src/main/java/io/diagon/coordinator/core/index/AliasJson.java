@@ -5,7 +5,6 @@ import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.AliasMetadata;
@@ -24,7 +23,7 @@ public final class AliasJson {
         AliasMetadata.Builder alias = AliasMetadata.newBuilder();
         for (Map.Entry<String, Json> member : definition.asObject("alias").entrySet()) {
             if (!readMember(alias, member.getKey(), member.getValue())) {
-                throw member.getValue().error(ErrorCode.PARSING, "Unknown field [" + member.getKey() + "] in alias");
+                throw member.getValue().malformed("Unknown field [" + member.getKey() + "] in alias");
             }
         }
         return alias.build();
@@ -35,7 +34,7 @@ public final class AliasJson {
         AliasMetadata.Builder alias = AliasMetadata.newBuilder();
         body.members().forEach((name, value) -> {
             if (!name.equals("index") && !name.equals("alias") && !readMember(alias, name, value)) {
-                throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "unknown field [" + name + "]");
+                throw value.invalid("unknown field [" + name + "]");
             }
         });
         return alias.build();
@@ -46,7 +45,7 @@ public final class AliasJson {
         switch (name) {
             case "filter" -> {
                 if (!value.isObject()) {
-                    throw value.error(ErrorCode.PARSING, "[filter] of an alias has to be an object");
+                    throw value.malformed("[filter] of an alias has to be an object");
                 }
                 if (!value.members().isEmpty()) {
                     alias.setFilter(value.toBytes());
@@ -112,8 +111,7 @@ public final class AliasJson {
         try {
             QueryParser.parse(Json.parse(metadata.getFilter(), context.memory()), context);
         } catch (SearchException failure) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "failed to parse filter for alias [" + alias + "]", failure);
+            throw SearchException.invalid("failed to parse filter for alias [" + alias + "]", failure);
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.diagon.coordinator.core.index;
 
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.AnalysisComponent;
 import io.diagon.protocol.mapping.AnalysisSettings;
@@ -51,7 +50,7 @@ public final class AnalysisParser {
         AnalysisComponent.Builder component = AnalysisComponent.newBuilder().setName(name);
         definition.members().forEach((parameter, value) -> put(component, parameter, value));
         if (component.getType().isEmpty()) {
-            throw definition.error(ErrorCode.ILLEGAL_ARGUMENT, "Missing [type] setting for anonymous component");
+            throw definition.invalid("Missing [type] setting for anonymous component");
         }
         return component.build();
     }
@@ -73,6 +72,6 @@ public final class AnalysisParser {
     }
 
     private static SearchException unknown(String path) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown setting [index.analysis." + path + "]");
+        return SearchException.invalid("unknown setting [index.analysis." + path + "]");
     }
 }

@@ -1,7 +1,6 @@
 package io.diagon.coordinator.core.index;
 
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.index.IndexNames;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexDefinition;
@@ -15,12 +14,12 @@ public final class CreateIndexParser {
     public static CreateIndexCommand.Builder parse(String name, Json body) {
         IndexNames.check(name);
         if (!body.isObject()) {
-            throw body.error(ErrorCode.PARSING, "expected the definition of an index, an object");
+            throw body.malformed("expected the definition of an index, an object");
         }
         IndexDefinition.Builder definition = IndexDefinition.newBuilder();
         body.members().forEach((member, value) -> {
             if (!DefinitionParser.readMember(definition, member, value)) {
-                throw value.error(ErrorCode.PARSING, "unknown key [" + member + "] for create index");
+                throw value.malformed("unknown key [" + member + "] for create index");
             }
         });
         DefinitionParser.checkFilters(definition);
@@ -59,7 +58,7 @@ public final class CreateIndexParser {
 
     private static long positive(Json number) {
         if (number.asLong() <= 0) {
-            throw number.error(ErrorCode.ILLEGAL_ARGUMENT, "a number of [history] must be positive");
+            throw number.invalid("a number of [history] must be positive");
         }
         return number.asLong();
     }

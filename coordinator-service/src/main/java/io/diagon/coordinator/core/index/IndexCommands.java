@@ -188,10 +188,8 @@ public final class IndexCommands {
     public void putCode(StoredCode code, Duration timeout) {
         int bytes = code.getIdBytes().size();
         if (bytes > MAX_ID_BYTES) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "id [" + code.getId() + "] exceeds maximum length of " + MAX_ID_BYTES + " UTF-8 bytes (actual: "
-                            + bytes + " bytes)");
+            throw SearchException.invalid("id [" + code.getId() + "] exceeds maximum length of " + MAX_ID_BYTES
+                    + " UTF-8 bytes (actual: " + bytes + " bytes)");
         }
         master.execute(ClusterCommand.newBuilder().setPutCode(code).build(), timeout);
     }

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.core.index;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.List;
 
@@ -52,7 +51,7 @@ public record IndexOptions(
     public IndexOptions expanding(List<String> states) {
         for (String state : states) {
             if (!List.of("open", "closed", "hidden", "all", "none").contains(state)) {
-                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "No valid expand wildcard value [" + state + "]");
+                throw SearchException.invalid("No valid expand wildcard value [" + state + "]");
             }
         }
         boolean all = states.contains("all");

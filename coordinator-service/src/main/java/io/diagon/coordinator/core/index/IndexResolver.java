@@ -150,10 +150,8 @@ public final class IndexResolver {
             return List.of();
         }
         throw isAlias
-                ? new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "The provided expression [" + name
-                                + "] matches an alias, specify the corresponding concrete indices instead.")
+                ? SearchException.invalid("The provided expression [" + name
+                        + "] matches an alias, specify the corresponding concrete indices instead.")
                 : SearchException.noSuchIndex(name);
     }
 

@@ -1,7 +1,6 @@
 package io.diagon.coordinator.core.index;
 
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.settings.IndexSettingRules;
@@ -29,7 +28,7 @@ public final class SettingsParser {
     /** Validates index settings, and adds a missing {@code index.} prefix. A null value removes a setting. */
     public static Parsed parse(Json settings) {
         if (!settings.isObject()) {
-            throw settings.error(ErrorCode.PARSING, "key [settings] must be an object");
+            throw settings.malformed("key [settings] must be an object");
         }
         SortedMap<String, Json> flat = new TreeMap<>();
         flatten("", settings, flat);
@@ -73,7 +72,7 @@ public final class SettingsParser {
             if (member.isObject()) {
                 flatten(path + '.', member, flat);
             } else if (flat.put(path, member) != null) {
-                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "duplicate settings key [" + path + "] found");
+                throw SearchException.invalid("duplicate settings key [" + path + "] found");
             }
         });
     }

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.core.index;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -32,13 +34,11 @@ public record WriteTarget(IndexMetadata index, String routing) {
             return Optional.empty();
         }
         IndexMetadata target = state.writeIndex(name)
-                .orElseThrow(() -> new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "no write index is defined for alias [" + name
-                                + "]. The write index may be explicitly disabled using "
-                                + "is_write_index=false or the alias points to multiple indices without one being "
-                                + "designated as a "
-                                + "write index"));
+                .orElseThrow(() -> invalid("no write index is defined for alias [" + name
+                        + "]. The write index may be explicitly disabled using "
+                        + "is_write_index=false or the alias points to multiple indices without one being "
+                        + "designated as a "
+                        + "write index"));
         return Optional.of(new WriteTarget(
                 requireOpen(target),
                 target.getAliasesOrDefault(name, AliasMetadata.getDefaultInstance())
@@ -52,11 +52,9 @@ public record WriteTarget(IndexMetadata index, String routing) {
             throw SearchException.noSuchIndex(name); // ids are not unique in a data stream
         }
         if (members.size() > 1) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "alias [" + name + "] has more than one index associated with it "
-                            + members.stream().map(IndexMetadata::getName).toList()
-                            + ", can't execute a single index op");
+            throw invalid("alias [" + name + "] has more than one index associated with it "
+                    + members.stream().map(IndexMetadata::getName).toList()
+                    + ", can't execute a single index op");
         }
         if (members.size() == 1) {
             IndexMetadata only = requireOpen(members.getFirst());

@@ -13,7 +13,6 @@ import io.diagon.dsl.IndexedDocuments;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.Attempt;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.write.GetRequest;
@@ -71,7 +70,7 @@ record Lookups(
         Attempt.requireVirtualThread();
         int depth = DEPTH.orElse(0) + 1;
         if (depth > MAX_DEPTH) {
-            throw query.error(ErrorCode.ILLEGAL_ARGUMENT, "lookups are nested deeper than [" + MAX_DEPTH + "] levels");
+            throw query.invalid("lookups are nested deeper than [" + MAX_DEPTH + "] levels");
         }
         SearchHits found = ScopedValue.where(DEPTH, depth)
                 .call(() -> searches.search(
@@ -95,10 +94,8 @@ record Lookups(
                                 SearchOptions.ALL_SHARDS.withPipeline(PipelineChoice.NONE))
                         .hits());
         if (found.total() > found.hits().size()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Terms lookup subquery total hits [" + found.total() + "] exceed fetch limit ["
-                            + found.hits().size() + "]; filter may be incomplete.");
+            throw SearchException.invalid("Terms lookup subquery total hits [" + found.total()
+                    + "] exceed fetch limit [" + found.hits().size() + "]; filter may be incomplete.");
         }
         return found.hits().stream().map(hit -> hit.document().getSource()).toList();
     }

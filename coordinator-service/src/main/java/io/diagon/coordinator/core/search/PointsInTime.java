@@ -195,12 +195,10 @@ public final class PointsInTime {
         Map<String, String> settings = state.get().settings();
         long limit = (settings.containsKey(setting.name()) ? setting.in(settings) : maxKeepAlive).toMillis();
         if (millis > limit) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Keep alive for request (" + HumanReadable.duration(millis)
-                            + ") is too large. It must be less than (" + HumanReadable.duration(limit)
-                            + "). This limit can be set by changing the [" + setting.name()
-                            + "] cluster level setting.");
+            throw SearchException.invalid("Keep alive for request (" + HumanReadable.duration(millis)
+                    + ") is too large. It must be less than (" + HumanReadable.duration(limit)
+                    + "). This limit can be set by changing the [" + setting.name()
+                    + "] cluster level setting.");
         }
     }
 

@@ -35,7 +35,7 @@ final class Scrolls {
 
     ScrollPage start(SearchRequest request, long keepAliveMillis) {
         if (request.body().hasFusion()) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Scroll operation is not supported in hybrid query");
+            throw SearchException.invalid("Scroll operation is not supported in hybrid query");
         }
         PointsInTime.Opened opened = pointsInTime.open(request, keepAliveMillis, ByteString.EMPTY);
         SearchBody body = request.body();

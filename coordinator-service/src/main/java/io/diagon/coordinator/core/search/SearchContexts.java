@@ -96,7 +96,7 @@ public final class SearchContexts {
             Cipher cipher = cipher(Cipher.DECRYPT_MODE, salt, kind);
             return SearchContext.parseFrom(cipher.doFinal(bytes, SALT_BYTES, bytes.length - SALT_BYTES));
         } catch (InvalidProtocolBufferException | IllegalArgumentException | GeneralSecurityException foreign) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, kind.invalidIdMessage(id), foreign);
+            throw SearchException.invalid(kind.invalidIdMessage(id), foreign);
         }
     }
 

@@ -2,7 +2,6 @@ package io.diagon.coordinator.core.search;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.DocumentJson;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.common.SourceFilter;
@@ -63,9 +62,7 @@ public final class SourceFiltering {
         void spend(long steps) {
             spent += steps;
             if (spent > limit) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "the patterns of [_source] are too many or too long for the document");
+                throw SearchException.invalid("the patterns of [_source] are too many or too long for the document");
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.diagon.coordinator.core.write;
 
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.write.WriteOperation;
 
@@ -31,9 +31,5 @@ final class DataStreamWrites {
                     + "targeting backing indices is not allowed, target corresponding data stream ["
                     + index.getBacking().getDataStream() + "] instead");
         }
-    }
-
-    private static SearchException invalid(String reason) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
     }
 }

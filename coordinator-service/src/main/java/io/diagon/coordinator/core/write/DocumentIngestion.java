@@ -141,7 +141,7 @@ final class DocumentIngestion {
         if (value instanceof Number number) {
             setter.accept(number.longValue());
         } else if (value != null) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "[" + name + "] is not a number [" + value + "]");
+            throw SearchException.invalid("[" + name + "] is not a number [" + value + "]");
         }
     }
 

@@ -120,7 +120,7 @@ final class PercolatorQueries {
             queries.add(
                     PercolatorQuery.newBuilder().setField(path).setQuery(query).build());
         } else {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "a document can only contain one percolator query");
+            throw SearchException.invalid("a document can only contain one percolator query");
         }
     }
 }

@@ -47,8 +47,7 @@ record RoutedItem(
         String routing = asked.getRouting();
         if (!target.routing().isEmpty()) {
             if (!routing.isEmpty() && !routing.equals(target.routing())) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
+                throw SearchException.invalid(
                         "Alias [" + item.index() + "] has index routing associated with it [" + target.routing()
                                 + "], and was provided with routing value [" + routing + "], rejecting operation");
             }

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.core.write;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.write.VersionType;
 import io.diagon.protocol.write.WriteOperation;
@@ -88,7 +87,7 @@ public final class WriteValidation {
             case "internal" -> VersionType.INTERNAL;
             case "external", "external_gt" -> VersionType.EXTERNAL;
             case "external_gte" -> VersionType.EXTERNAL_GTE;
-            default -> throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "No version type match [" + text + "]");
+            default -> throw SearchException.invalid("No version type match [" + text + "]");
         };
     }
 }

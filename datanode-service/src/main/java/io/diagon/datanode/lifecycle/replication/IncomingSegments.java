@@ -196,7 +196,7 @@ final class IncomingSegments {
     private Path path(String name) {
         Path path = directory.resolve(name);
         if (name.isEmpty() || name.startsWith(".") || name.contains("/")) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "not a file name [" + name + "]");
+            throw SearchException.invalid("not a file name [" + name + "]");
         }
         return path;
     }

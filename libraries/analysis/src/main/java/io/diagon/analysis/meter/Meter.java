@@ -1,5 +1,7 @@
 package io.diagon.analysis.meter;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.sun.management.ThreadMXBean;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -110,9 +112,9 @@ public final class Meter {
         } catch (LimitExceeded exceeded) {
             throw new SearchException(exceeded.code, String.valueOf(exceeded.getMessage()));
         } catch (StackOverflowError deep) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "the analysis nests too deeply");
+            throw invalid("the analysis nests too deeply");
         } catch (Exception failure) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason(failure));
+            throw invalid(reason(failure));
         } finally {
             CURRENT.set(null);
         }

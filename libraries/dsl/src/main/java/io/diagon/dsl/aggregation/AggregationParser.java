@@ -7,7 +7,6 @@ import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.reduce.OrderPaths;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
 import java.util.ArrayList;
@@ -85,15 +84,11 @@ public final class AggregationParser {
 
     private static List<Aggregation> parse(Json body, QueryContext context, int depth) {
         if (depth > MAX_DEPTH) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "aggregations are nested deeper than the maximum of [" + MAX_DEPTH + "]");
+            throw body.invalid("aggregations are nested deeper than the maximum of [" + MAX_DEPTH + "]");
         }
         if (!body.isObject()) {
-            throw body.error(
-                    ErrorCode.PARSING,
-                    "Unexpected token " + body.kind().token()
-                            + " in [aggs]: aggregations definitions must start with an object");
+            throw body.malformed("Unexpected token " + body.kind().token()
+                    + " in [aggs]: aggregations definitions must start with an object");
         }
         List<Aggregation> aggregations = new ArrayList<>();
         body.members().forEach((name, definition) -> aggregations.add(parseOne(name, definition, context, depth)));
@@ -102,16 +97,12 @@ public final class AggregationParser {
 
     private static Aggregation parseOne(String name, Json definition, QueryContext context, int depth) {
         if (!NAME.matcher(name).matches()) {
-            throw definition.error(
-                    ErrorCode.PARSING,
-                    "Invalid aggregation name [" + name
-                            + "]. Aggregation names can contain any character except '[', ']', and '>'");
+            throw definition.malformed("Invalid aggregation name [" + name
+                    + "]. Aggregation names can contain any character except '[', ']', and '>'");
         }
         if (!definition.isObject()) {
-            throw definition.error(
-                    ErrorCode.PARSING,
-                    "Aggregation definition for [" + name + " starts with a ["
-                            + definition.kind().token() + "], expected a [START_OBJECT].");
+            throw definition.malformed("Aggregation definition for [" + name + " starts with a ["
+                    + definition.kind().token() + "], expected a [START_OBJECT].");
         }
         Aggregation.Builder aggregation = Aggregation.newBuilder().setName(name);
         String type = "";
@@ -122,10 +113,8 @@ public final class AggregationParser {
                 case "meta" -> aggregation.setMeta(value.toBytes());
                 default -> {
                     if (!type.isEmpty()) {
-                        throw value.error(
-                                ErrorCode.PARSING,
-                                "Found two aggregation type definitions in [" + name + "]: [" + type + "] and ["
-                                        + member.getKey() + "]");
+                        throw value.malformed("Found two aggregation type definitions in [" + name + "]: [" + type
+                                + "] and [" + member.getKey() + "]");
                     }
                     type = member.getKey();
                     parseType(name, type, value, aggregation, context);
@@ -133,7 +122,7 @@ public final class AggregationParser {
             }
         }
         if (type.isEmpty()) {
-            throw definition.error(ErrorCode.PARSING, "Missing definition for aggregation [" + name + "]");
+            throw definition.malformed("Missing definition for aggregation [" + name + "]");
         }
         validate(definition, type, aggregation);
         return aggregation.build();
@@ -143,13 +132,11 @@ public final class AggregationParser {
             String name, String type, Json value, Aggregation.Builder aggregation, QueryContext context) {
         AggregationType declared = TYPES.get(type);
         if (declared == null) {
-            throw value.error(ErrorCode.PARSING, "Unknown aggregation type [" + type + "]");
+            throw value.malformed("Unknown aggregation type [" + type + "]");
         }
         if (!value.isObject()) {
-            throw value.error(
-                    ErrorCode.PARSING,
-                    "Expected [START_OBJECT] under [" + type + "], but got a ["
-                            + value.kind().token() + "] in [" + name + "]");
+            throw value.malformed("Expected [START_OBJECT] under [" + type + "], but got a ["
+                    + value.kind().token() + "] in [" + name + "]");
         }
         declared.parser().accept(value, new Place(type, aggregation, context));
     }
@@ -163,25 +150,20 @@ public final class AggregationParser {
                     case RANGE, FILTERS, NESTED, SAMPLER, JOIN, COMPOSITE, AUTO_HISTOGRAM -> List.of();
                     default -> {
                         if (aggregation.getSubAggregationsCount() > 0) {
-                            throw definition.error(
-                                    ErrorCode.ILLEGAL_ARGUMENT,
-                                    "Aggregator [" + aggregation.getName() + "] of type [" + type
-                                            + "] cannot accept sub-aggregations");
+                            throw definition.invalid("Aggregator [" + aggregation.getName() + "] of type [" + type
+                                    + "] cannot accept sub-aggregations");
                         }
                         yield List.of();
                     }
                 };
         if (!CompositeAggregations.canContainComposite(aggregation)
                 && CompositeAggregations.containsComposite(aggregation.getSubAggregationsList())) {
-            throw definition.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[composite] aggregation cannot be used with a parent aggregation of type: ["
-                            + CompositeAggregations.factoryName(type) + "]");
+            throw definition.invalid("[composite] aggregation cannot be used with a parent aggregation of type: ["
+                    + CompositeAggregations.factoryName(type) + "]");
         }
         for (Aggregation sub : aggregation.getSubAggregationsList()) {
             if (sub.getFilters().getSingleBucketType().equals("global")) {
-                throw definition.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
+                throw definition.invalid(
                         "Aggregation [" + aggregation.getName() + "] cannot have a global sub-aggregation ["
                                 + sub.getName()
                                 + "]. Global aggregations can only be defined as top level aggregations");

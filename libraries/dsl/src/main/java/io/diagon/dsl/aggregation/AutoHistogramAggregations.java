@@ -9,7 +9,6 @@ import io.diagon.dsl.aggregation.type.Input;
 import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.AutoHistogramAggregation;
 import io.diagon.protocol.aggregation.CalendarUnit;
 import java.util.List;
@@ -65,10 +64,8 @@ final class AutoHistogramAggregations {
         Json buffer = body.members().get("initial_buffer");
         long values = buffer == null ? Math.min(10L * shardSize, MAX_BUFFER) : buffer.asInt();
         if (values < buckets) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "initial_buffer must be at least buckets but was [" + values + "<" + buckets + "] for [" + name
-                            + "]");
+            throw body.invalid("initial_buffer must be at least buckets but was [" + values + "<" + buckets + "] for ["
+                    + name + "]");
         }
         // OpenSearch forms three quarters as many clusters from the buffered values.
         histogram.setShardSize((int) Math.max(1, shardSize * 3L / 4));

@@ -10,7 +10,6 @@ import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.AggregationOrBuilder;
 import io.diagon.protocol.aggregation.CompositeAggregation;
@@ -94,7 +93,7 @@ final class CompositeAggregations {
 
     private static void requireDistinctNames(Json body, CompositeAggregation.Builder composite) {
         if (composite.getSourcesCount() == 0) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "Composite [sources] cannot be null or empty");
+            throw body.invalid("Composite [sources] cannot be null or empty");
         }
         Set<String> names = new HashSet<>();
         Set<String> duplicates = new TreeSet<>();
@@ -104,9 +103,7 @@ final class CompositeAggregations {
             }
         }
         if (!duplicates.isEmpty()) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Composite source names must be unique, found duplicates: " + duplicates);
+            throw body.invalid("Composite source names must be unique, found duplicates: " + duplicates);
         }
     }
 
@@ -119,7 +116,7 @@ final class CompositeAggregations {
         KeySource.Builder key = KeySource.newBuilder().setName(source.getKey());
         Members<KeySource.Builder> members = SOURCES.get(type.getKey());
         if (members == null) {
-            throw definition.error(ErrorCode.PARSING, "invalid source type: " + type.getKey());
+            throw definition.malformed("invalid source type: " + type.getKey());
         }
         if (type.getKey().equals("geotile_grid")) {
             key.setGrid(GeoAggregations.DEFAULT_TILES);
@@ -135,47 +132,40 @@ final class CompositeAggregations {
         }
         String text = order.asText().toLowerCase(Locale.ROOT);
         if (!text.equals("default") && !key.getMissingBucket()) {
-            throw order.error(ErrorCode.ILLEGAL_ARGUMENT, "missing_order require missing_bucket is true");
+            throw order.invalid("missing_order require missing_bucket is true");
         }
         return switch (text) {
             case "default" -> key.getDescending();
             case "first" -> false;
             case "last" -> true;
             default ->
-                throw order.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "No enum constant org.opensearch.search.aggregations.bucket.missing.MissingOrder."
-                                + text.toUpperCase(Locale.ROOT));
+                throw order.invalid("No enum constant org.opensearch.search.aggregations.bucket.missing.MissingOrder."
+                        + text.toUpperCase(Locale.ROOT));
         };
     }
 
     private static void parseAfter(Json after, CompositeAggregation.Builder composite) {
         if (!after.isObject()) {
-            throw after.error(
-                    ErrorCode.PARSING,
-                    "[composite] after doesn't support values of type: "
-                            + after.kind().token());
+            throw after.malformed("[composite] after doesn't support values of type: "
+                    + after.kind().token());
         }
         Map<String, Json> values = after.members();
         if (values.size() != composite.getSourcesCount()) {
-            throw after.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw after.invalid(
                     "[after] has " + values.size() + " value(s) but [sources] has " + composite.getSourcesCount());
         }
         for (KeySource source : composite.getSourcesList()) {
             Json value = values.get(source.getName());
             if (value == null) {
-                throw after.error(ErrorCode.ILLEGAL_ARGUMENT, "Missing value for [after." + source.getName() + "]");
+                throw after.invalid("Missing value for [after." + source.getName() + "]");
             }
             if (value.isNull() && source.getMissingBucket()) {
                 composite.addAfter(Value.getDefaultInstance());
             } else if (value.isScalar() && !value.isNull()) {
                 composite.addAfter(value.asValue());
             } else {
-                throw value.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Invalid value for [after." + source.getName() + "], expected comparable, got ["
-                                + (value.isNull() ? "null" : value.isArray() ? "ArrayList" : "LinkedHashMap") + "]");
+                throw value.invalid("Invalid value for [after." + source.getName() + "], expected comparable, got ["
+                        + (value.isNull() ? "null" : value.isArray() ? "ArrayList" : "LinkedHashMap") + "]");
             }
         }
     }
@@ -207,23 +197,18 @@ final class CompositeAggregations {
             throw unexpectedToken("START_OBJECT", object);
         }
         if (object.members().isEmpty()) {
-            throw object.error(
-                    ErrorCode.PARSING,
+            throw object.malformed(
                     "Failed to parse object: expecting token of type [FIELD_NAME] but found [END_OBJECT]");
         }
         if (object.members().size() > 1) {
-            throw object.error(
-                    ErrorCode.PARSING,
-                    "a source has one name and one type, but found "
-                            + object.members().keySet());
+            throw object.malformed("a source has one name and one type, but found "
+                    + object.members().keySet());
         }
         return object.members().entrySet().iterator().next();
     }
 
     private static RuntimeException unexpectedToken(String expected, Json found) {
-        return found.error(
-                ErrorCode.PARSING,
-                "Failed to parse object: expecting token of type [" + expected + "] but found ["
-                        + found.kind().token() + "]");
+        return found.malformed("Failed to parse object: expecting token of type [" + expected + "] but found ["
+                + found.kind().token() + "]");
     }
 }

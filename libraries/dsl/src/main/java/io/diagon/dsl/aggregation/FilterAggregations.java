@@ -12,7 +12,6 @@ import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.FiltersAggregation;
 import io.diagon.protocol.aggregation.JoinAggregation;
@@ -112,7 +111,7 @@ final class FilterAggregations {
             filters.addFilters(QueryParser.parseNested(query, place.context()));
         }
         if (filters.getFiltersCount() == 0) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[filters] cannot be empty in [" + place.name() + "]");
+            throw body.invalid("[filters] cannot be empty in [" + place.name() + "]");
         }
     }
 
@@ -129,8 +128,7 @@ final class FilterAggregations {
 
     private static void require(String member, String value, Json body, Place place) {
         if (value.isEmpty()) {
-            throw body.error(
-                    ErrorCode.PARSING,
+            throw body.malformed(
                     "Missing [%s] field for %s aggregation [%s]".formatted(member, place.key(), place.name()));
         }
     }

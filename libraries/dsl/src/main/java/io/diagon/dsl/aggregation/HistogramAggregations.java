@@ -13,7 +13,6 @@ import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.CalendarUnit;
 import io.diagon.protocol.aggregation.DateHistogramAggregation;
 import io.diagon.protocol.aggregation.HistogramAggregation;
@@ -106,17 +105,14 @@ final class HistogramAggregations {
         String name = place.name();
         double interval = histogram.getInterval();
         if (!(interval > 0) || Double.isInfinite(interval)) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "[interval] must be >0 for histogram aggregation [" + name + "]");
+            throw body.invalid("[interval] must be >0 for histogram aggregation [" + name + "]");
         }
         if (histogram.hasExtendedMin()
                 && histogram.hasExtendedMax()
                 && histogram.getExtendedMin() > histogram.getExtendedMax()) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[extended_bounds.min][" + histogram.getExtendedMin()
-                            + "] cannot be greater than [extended_bounds.max][" + histogram.getExtendedMax()
-                            + "] for histogram aggregation [" + name + "]");
+            throw body.invalid("[extended_bounds.min][" + histogram.getExtendedMin()
+                    + "] cannot be greater than [extended_bounds.max][" + histogram.getExtendedMax()
+                    + "] for histogram aggregation [" + name + "]");
         }
         double offset = histogram.getOffset();
         histogram.setOffset(offset - Math.floor(offset / interval) * interval);
@@ -124,7 +120,7 @@ final class HistogramAggregations {
 
     private static void requireInterval(Json body, DateHistogramAggregation.Builder histogram) {
         if (histogram.getIntervalCase() == DateHistogramAggregation.IntervalCase.INTERVAL_NOT_SET) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "Invalid interval specified, must be non-null and non-empty");
+            throw body.invalid("Invalid interval specified, must be non-null and non-empty");
         }
     }
 
@@ -132,8 +128,7 @@ final class HistogramAggregations {
         requireSingleInterval(value, histogram);
         CalendarUnit unit = calendarUnit(value.asText());
         if (unit == null) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw value.invalid(
                     "The supplied interval [" + value.asText() + "] could not be parsed as a calendar interval.");
         }
         histogram.setCalendarUnit(unit);
@@ -144,7 +139,7 @@ final class HistogramAggregations {
         long millis =
                 value.isNumber() ? value.asLong() : TimeValues.millis(value.asText(), "date_histogram.fixedInterval");
         if (millis <= 0) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Zero or negative time interval not supported");
+            throw value.invalid("Zero or negative time interval not supported");
         }
         histogram.setFixedMillis(millis);
     }
@@ -160,8 +155,7 @@ final class HistogramAggregations {
 
     private static void requireSingleInterval(Json value, DateHistogramAggregation.Builder histogram) {
         if (histogram.getIntervalCase() != DateHistogramAggregation.IntervalCase.INTERVAL_NOT_SET) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw value.invalid(
                     "Cannot use [interval] with [fixed_interval] or [calendar_interval] configuration options.");
         }
     }
@@ -216,17 +210,15 @@ final class HistogramAggregations {
         if (histogram.hasExtendedMinMillis()
                 && histogram.hasExtendedMaxMillis()
                 && histogram.getExtendedMinMillis() > histogram.getExtendedMaxMillis()) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[extended_bounds.min][" + histogram.getExtendedMinMillis()
-                            + "] cannot be greater than [extended_bounds.max][" + histogram.getExtendedMaxMillis()
-                            + "] for histogram aggregation [" + name + "]");
+            throw body.invalid("[extended_bounds.min][" + histogram.getExtendedMinMillis()
+                    + "] cannot be greater than [extended_bounds.max][" + histogram.getExtendedMaxMillis()
+                    + "] for histogram aggregation [" + name + "]");
         }
     }
 
     private static long requireInRange(Json value, long millis) {
         if (Math.abs((double) millis) > MAX_MILLIS) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "date_histogram does not support the time [" + millis + "]");
+            throw value.invalid("date_histogram does not support the time [" + millis + "]");
         }
         return millis;
     }

@@ -1,7 +1,6 @@
 package io.diagon.dsl.aggregation;
 
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.TermsAggregation;
 import java.util.List;
 
@@ -24,7 +23,7 @@ final class IncludeExclude {
     private static void requireSameKind(Json value, TermsAggregation.Builder terms) {
         boolean values = terms.getIncludeValuesCount() + terms.getExcludeValuesCount() > 0;
         if (values && !(terms.getIncludeRegexp() + terms.getExcludeRegexp()).isEmpty()) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Cannot mix a regex-based include with a set-based method");
+            throw value.invalid("Cannot mix a regex-based include with a set-based method");
         }
     }
 
@@ -32,35 +31,31 @@ final class IncludeExclude {
     private static void partition(Json value, TermsAggregation.Builder terms) {
         value.members().forEach((key, number) -> {
             if (!key.equals("partition") && !key.equals("num_partitions")) {
-                throw number.error(ErrorCode.PARSING, "Unknown parameter in Include/Exclude clause: " + key);
+                throw number.malformed("Unknown parameter in Include/Exclude clause: " + key);
             }
         });
         int partition = number(value, "partition");
         int partitions = number(value, "num_partitions");
         if (partition < 0 || partition >= partitions) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "Partition must be >=0 and < numPartition which is " + partitions);
+            throw value.invalid("Partition must be >=0 and < numPartition which is " + partitions);
         }
         terms.setPartition(partition).setNumPartitions(partitions);
         if (!terms.getExcludeRegexp().isEmpty() || terms.getExcludeValuesCount() > 0) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "Cannot specify any excludes when using a partition-based include");
+            throw value.invalid("Cannot specify any excludes when using a partition-based include");
         }
     }
 
     private static int number(Json value, String key) {
         Json number = value.members().get(key);
         if (number == null) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "Missing [" + key + "] parameter for partition-based include");
+            throw value.invalid("Missing [" + key + "] parameter for partition-based include");
         }
         return number.asInt();
     }
 
     static void exclude(Json value, TermsAggregation.Builder terms) {
         if (terms.getNumPartitions() > 0) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "Cannot specify any excludes when using a partition-based include");
+            throw value.invalid("Cannot specify any excludes when using a partition-based include");
         }
         if (value.isArray()) {
             value.elements().forEach(element -> terms.addExcludeValues(element.asValue()));
@@ -74,10 +69,8 @@ final class IncludeExclude {
         if (value.isObject()) {
             Json pattern = value.members().get("pattern");
             if (pattern == null) {
-                throw value.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "terms aggregations do not support "
-                                + List.copyOf(value.members().keySet()) + " in [include]");
+                throw value.invalid("terms aggregations do not support "
+                        + List.copyOf(value.members().keySet()) + " in [include]");
             }
             return pattern.asText();
         }

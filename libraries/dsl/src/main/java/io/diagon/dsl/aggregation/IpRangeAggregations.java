@@ -4,7 +4,6 @@ import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.aggregation.type.Input;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.RangeAggregation;
 import io.diagon.protocol.common.ValueFormat;
 import java.math.BigInteger;
@@ -52,7 +51,7 @@ final class IpRangeAggregations {
         Json key = range.members().get("key");
         range.members().keySet().forEach(parameter -> {
             if (!List.of("key", "from", "to", "mask").contains(parameter)) {
-                throw range.error(ErrorCode.PARSING, "Unexpected ip range parameter: [" + parameter + "]");
+                throw range.malformed("Unexpected ip range parameter: [" + parameter + "]");
             }
         });
         if (mask != null && !mask.isNull()) {
@@ -67,7 +66,7 @@ final class IpRangeAggregations {
     private static Range network(Json mask, String key) {
         String[] parts = mask.asText().split("/", -1);
         if (parts.length != 2) {
-            throw mask.error(ErrorCode.ILLEGAL_ARGUMENT, "Expected [ip/prefix] but was [" + mask.asText() + "]");
+            throw mask.invalid("Expected [ip/prefix] but was [" + mask.asText() + "]");
         }
         BigInteger address = address(parts[0], mask);
         int bits = parts[0].contains(":") ? BITS : IPV4_BITS;
@@ -81,10 +80,8 @@ final class IpRangeAggregations {
     private static int prefix(String text, int bits, Json mask) {
         int prefix = text.matches("\\d{1,3}") ? Integer.parseInt(text) : -1;
         if (prefix < 0 || prefix > bits) {
-            throw mask.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Illegal prefix length [" + text + "] in [" + mask.asText()
-                            + "]. Must be 0-32 for IPv4 ranges, 0-128 for IPv6 ranges");
+            throw mask.invalid("Illegal prefix length [" + text + "] in [" + mask.asText()
+                    + "]. Must be 0-32 for IPv4 ranges, 0-128 for IPv6 ranges");
         }
         return prefix;
     }
@@ -99,7 +96,7 @@ final class IpRangeAggregations {
             BigInteger number = new BigInteger(1, bytes);
             return bytes.length == Integer.BYTES ? number.add(IPV4_PREFIX) : number;
         } catch (IllegalArgumentException invalid) {
-            throw at.error(ErrorCode.ILLEGAL_ARGUMENT, "'" + text + "' is not an IP string literal.");
+            throw at.invalid("'" + text + "' is not an IP string literal.");
         }
     }
 

@@ -12,7 +12,6 @@ import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.RangeAggregation;
@@ -29,9 +28,7 @@ final class RangeAggregations {
             .deferred("ranges", MemberType.json("ranges"))
             .then((_, body, place) -> {
                 if (body.find("ranges").map(Json::asList).orElse(List.of()).isEmpty()) {
-                    throw body.error(
-                            ErrorCode.ILLEGAL_ARGUMENT,
-                            "No [ranges] specified for the [" + place.name() + "] aggregation");
+                    throw body.invalid("No [ranges] specified for the [" + place.name() + "] aggregation");
                 }
             });
 

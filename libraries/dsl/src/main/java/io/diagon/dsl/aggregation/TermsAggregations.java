@@ -14,7 +14,6 @@ import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.AdjacencyMatrix;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.KeySource;
@@ -190,10 +189,8 @@ final class TermsAggregations {
     private static void requireTwoSources(TermsAggregation.Builder terms, Json body, Place place) {
         int sources = terms.getKeySourcesCount();
         if (sources < 2) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "multi term aggregation must has at least 2 terms. Found [" + sources + "] in [" + place.name()
-                            + "]" + (sources == 1 ? " Use terms aggregation for single term aggregation" : ""));
+            throw body.invalid("multi term aggregation must has at least 2 terms. Found [" + sources + "] in ["
+                    + place.name() + "]" + (sources == 1 ? " Use terms aggregation for single term aggregation" : ""));
         }
     }
 
@@ -203,23 +200,20 @@ final class TermsAggregations {
                 || type == FieldType.FLOAT
                 || type == FieldType.HALF_FLOAT
                 || type == FieldType.SCALED_FLOAT) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "RareTerms aggregation does not support floating point fields.");
+            throw body.invalid("RareTerms aggregation does not support floating point fields.");
         }
     }
 
     private static void readFilters(AdjacencyMatrix.Builder matrix, Json body, Place place) {
         Json value = body.members().getOrDefault("filters", Json.EMPTY_OBJECT);
         if (!value.isObject()) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[filters] doesn't support arrays. Use a single object with multiple fields.");
+            throw value.invalid("[filters] doesn't support arrays. Use a single object with multiple fields.");
         }
         new TreeMap<>(value.members())
                 .forEach((filter, query) -> matrix.addKeys(filter)
                         .addFilters(QueryParser.parseMember("adjacency_matrix", "filters", query, place.context())));
         if (matrix.getFiltersCount() == 0) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + place.name() + "] is missing : filters parameter");
+            throw body.invalid("[" + place.name() + "] is missing : filters parameter");
         }
     }
 

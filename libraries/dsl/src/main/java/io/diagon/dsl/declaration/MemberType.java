@@ -129,8 +129,7 @@ public record MemberType<T>(String description, List<String> examples, BiFunctio
         return new MemberType<>(description, examples, (json, place) -> {
             T value = reader.apply(json, place);
             if (!isValid.test(value)) {
-                throw json.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
+                throw json.invalid(
                         "[%s] must be %s. Found [%s] in [%s]".formatted(place.key(), demand, value, place.name()));
             }
             return value;

@@ -120,7 +120,7 @@ public final class Members<B> {
     /** Sets the error for members that are not declared. {@link Place#describe} completes it. */
     public Members<B> refusing(String reason) {
         return others((_, value, place) -> {
-            throw value.error(ErrorCode.PARSING, place.describe(reason));
+            throw value.malformed(place.describe(reason));
         });
     }
 
@@ -168,7 +168,7 @@ public final class Members<B> {
             Step<B> step = entry == null ? otherNames : entry.step;
             if (step == null) {
                 String hint = ClosestName.hint(name, entries.keySet());
-                throw value.error(ErrorCode.PARSING, "[" + place.key() + "] unknown field [" + name + "]" + hint);
+                throw value.malformed("[" + place.key() + "] unknown field [" + name + "]" + hint);
             }
             step.run(builder, value, place.enter(name));
         });

@@ -81,9 +81,7 @@ public final class QueryParameters {
             int low = Integer.parseInt(bounds.group(1));
             int high = Integer.parseInt(bounds.group(2));
             if (low > high) {
-                throw value.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "fuzziness low bound can not be larger than the high one [" + text + "]");
+                throw value.invalid("fuzziness low bound can not be larger than the high one [" + text + "]");
             }
             return Fuzziness.newBuilder()
                     .setAuto(true)
@@ -92,7 +90,7 @@ public final class QueryParameters {
                     .build();
         }
         if (!text.matches("\\+?(\\d+\\.?\\d*|\\.\\d+)(E[-+]?\\d)?[FD]?")) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Invalid fuzziness value: " + value.asText());
+            throw value.invalid("Invalid fuzziness value: " + value.asText());
         }
         return Fuzziness.newBuilder()
                 .setEdits((int) Math.min(2, Float.parseFloat(text)))
@@ -141,8 +139,7 @@ public final class QueryParameters {
             case "phrase_prefix" -> MultiMatchQuery.Type.PHRASE_PREFIX;
             case "bool_prefix" -> MultiMatchQuery.Type.BOOL_PREFIX;
             default ->
-                throw value.error(
-                        ErrorCode.PARSING,
+                throw value.malformed(
                         "failed to parse [multi_match] query type [" + value.asText() + "]. unknown type.");
         };
     }
@@ -151,7 +148,7 @@ public final class QueryParameters {
     public static int nonNegative(Json value, String parameter) {
         int number = value.asInt();
         if (number < 0) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "No negative " + parameter + " allowed.");
+            throw value.invalid("No negative " + parameter + " allowed.");
         }
         return number;
     }
@@ -160,7 +157,7 @@ public final class QueryParameters {
     public static int positive(Json value, String parameter) {
         int number = value.asInt();
         if (number <= 0) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, parameter + " must be a positive number, found " + number);
+            throw value.invalid(parameter + " must be a positive number, found " + number);
         }
         return number;
     }
@@ -174,7 +171,7 @@ public final class QueryParameters {
         } else if (value.asText().equals("scoring_boolean")) {
             rewrite.setMethod(Rewrite.Method.SCORING_BOOLEAN);
         } else if (!List.of("constant_score", "constant_score_boolean").contains(value.asText())) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Failed to parse rewrite_method [" + value.asText() + "]");
+            throw value.invalid("Failed to parse rewrite_method [" + value.asText() + "]");
         }
         return rewrite.build();
     }

@@ -2,7 +2,6 @@ package io.diagon.dsl.declaration;
 
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.query.Query;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +61,7 @@ public record QueryType(
             String field = fieldOf(body, place);
             Json value = body.required(field);
             if (!value.isObject() && shortMember.isEmpty()) {
-                throw value.error(ErrorCode.PARSING, place.enter(field).describe(UNSUPPORTED));
+                throw value.malformed(place.enter(field).describe(UNSUPPORTED));
             }
             members.read(start.apply(place.query(), field), value.isObject() ? value : value.under(shortMember), place);
         });
@@ -101,10 +100,8 @@ public record QueryType(
     private static float boost(Json value) {
         float boost = value.asFloat();
         if (!(boost >= 0) || Float.isInfinite(boost)) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "negative [boost] are not allowed in [boost: " + boost
-                            + "], use a value between 0 and 1 to deboost");
+            throw value.invalid("negative [boost] are not allowed in [boost: " + boost
+                    + "], use a value between 0 and 1 to deboost");
         }
         return boost;
     }
@@ -117,21 +114,18 @@ public record QueryType(
             if ((field != null || value.isScalar()) && BESIDE_FIELD.has(key)) {
                 BESIDE_FIELD.read(place.query(), value.under(key), place);
             } else if (field != null) {
-                throw value.error(
-                        ErrorCode.PARSING,
-                        "[%s] query doesn't support multiple fields, found [%s] and [%s]"
-                                .formatted(place.type(), field, key));
+                throw value.malformed("[%s] query doesn't support multiple fields, found [%s] and [%s]"
+                        .formatted(place.type(), field, key));
             } else if (value.isArray()) {
-                throw value.error(
-                        ErrorCode.PARSING, "[" + place.type() + "] unexpected token [START_ARRAY] after [" + key + "]");
+                throw value.malformed("[" + place.type() + "] unexpected token [START_ARRAY] after [" + key + "]");
             } else if (value.isNull()) {
-                throw value.error(ErrorCode.PARSING, "No text specified for text query");
+                throw value.malformed("No text specified for text query");
             } else {
                 field = key;
             }
         }
         if (field == null || field.isEmpty()) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "field name is null or empty");
+            throw body.invalid("field name is null or empty");
         }
         return field;
     }

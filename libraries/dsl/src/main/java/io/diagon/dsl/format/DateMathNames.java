@@ -1,7 +1,6 @@
 package io.diagon.dsl.format;
 
 import io.diagon.date.DateFormat;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.DateTimeException;
 import java.time.ZoneId;
@@ -111,7 +110,6 @@ public final class DateMathNames {
     }
 
     private static SearchException invalid(String name, String why) {
-        return new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT, "invalid dynamic name expression [" + name + "], " + why);
+        return SearchException.invalid("invalid dynamic name expression [" + name + "], " + why);
     }
 }

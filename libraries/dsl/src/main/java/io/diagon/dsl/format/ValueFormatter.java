@@ -125,7 +125,7 @@ public final class ValueFormatter {
         try {
             return new DecimalFormat(pattern, DecimalFormatSymbols.getInstance(Locale.ROOT));
         } catch (IllegalArgumentException invalid) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, String.valueOf(invalid.getMessage()), invalid);
+            throw SearchException.invalid(String.valueOf(invalid.getMessage()), invalid);
         }
     }
 }

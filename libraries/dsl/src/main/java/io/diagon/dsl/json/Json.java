@@ -99,7 +99,7 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
     public Json required(String name) {
         Json member = members.get(name);
         if (member == null) {
-            throw error(ErrorCode.ILLEGAL_ARGUMENT, "Required [" + name + "]");
+            throw invalid("Required [" + name + "]");
         }
         return member;
     }
@@ -180,7 +180,7 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
     /** Returns a scalar as text, with numbers and booleans as the user typed them. */
     public String asText() {
         if (!isScalar() || isNull()) {
-            throw error(ErrorCode.PARSING, "Can't get text on a " + kind.token() + " at " + line + ":" + column);
+            throw malformed("Can't get text on a " + kind.token() + " at " + line + ":" + column);
         }
         return text;
     }
@@ -191,10 +191,8 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
             case "true" -> true;
             case "false" -> false;
             default ->
-                throw error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Failed to parse value [" + (isScalar() ? text : kind.token())
-                                + "] as only [true] or [false] are allowed.");
+                throw invalid("Failed to parse value [" + (isScalar() ? text : kind.token())
+                        + "] as only [true] or [false] are allowed.");
         };
     }
 
@@ -263,7 +261,7 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
             case DECIMAL -> value.setDoubleValue(asDouble());
             case INTEGER -> setInteger(value);
             case NULL, OBJECT, ARRAY ->
-                throw error(ErrorCode.PARSING, "Can't get text on a " + kind.token() + " at " + line + ":" + column);
+                throw malformed("Can't get text on a " + kind.token() + " at " + line + ":" + column);
         }
         return value.build();
     }
@@ -288,6 +286,16 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         return new SearchException(code, reason, line, column);
     }
 
+    /** An ILLEGAL_ARGUMENT error at this value. */
+    public SearchException invalid(String reason) {
+        return error(ErrorCode.ILLEGAL_ARGUMENT, reason);
+    }
+
+    /** A PARSING error at this value. */
+    public SearchException malformed(String reason) {
+        return error(ErrorCode.PARSING, reason);
+    }
+
     /** Creates an exception for a member of an object, whose invalid value this is. */
     public SearchException failedToParse(String object, String member, SearchException cause) {
         return new SearchException(
@@ -298,9 +306,7 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
 
     private String numericText() {
         if (!isScalar() || isNull() || kind == Kind.BOOLEAN) {
-            throw error(
-                    ErrorCode.PARSING,
-                    "Current token (" + kind.token() + ") not numeric, can not use numeric value accessors");
+            throw malformed("Current token (" + kind.token() + ") not numeric, can not use numeric value accessors");
         }
         return text;
     }

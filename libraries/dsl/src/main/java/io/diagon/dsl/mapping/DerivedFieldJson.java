@@ -3,7 +3,6 @@ package io.diagon.dsl.mapping;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
 import io.diagon.protocol.mapping.DerivedField;
@@ -66,8 +65,7 @@ public final class DerivedFieldJson {
         Json type = definition.isObject() ? definition.members().get("type") : definition;
         String name = type == null ? "" : type.asText();
         if (!TYPES.contains(name)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "Type [" + name + "] isn't supported in Derived field context.");
+            throw SearchException.invalid("Type [" + name + "] isn't supported in Derived field context.");
         }
         return FieldType.valueOf(name.toUpperCase(Locale.ROOT));
     }

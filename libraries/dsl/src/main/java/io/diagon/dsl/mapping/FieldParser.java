@@ -64,7 +64,7 @@ final class FieldParser {
 
     private static FieldMapping parseField(String name, Json definition, int depth) {
         if (name.isEmpty()) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "name cannot be empty string");
+            throw SearchException.invalid("name cannot be empty string");
         }
         if (!definition.isObject()) {
             throw failure("Expected map for property [fields] on field [" + name + "] but got a value");

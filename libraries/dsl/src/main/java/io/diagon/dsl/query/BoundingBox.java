@@ -2,7 +2,6 @@ package io.diagon.dsl.query;
 
 import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.GeoPoint;
 import io.diagon.protocol.query.Geometry;
 import java.util.Map;
@@ -46,10 +45,8 @@ public record BoundingBox(double top, double left, double bottom, double right) 
                 case "wkt" -> {
                     Geometry shape = Wkt.parse(value, false);
                     if (shape == null || shape.getType() != Geometry.Type.ENVELOPE) {
-                        throw value.error(
-                                ErrorCode.PARSING,
-                                "failed to parse WKT bounding box. [" + (shape == null ? "EMPTY" : shape.getType())
-                                        + "] found. expected [ENVELOPE]");
+                        throw value.malformed("failed to parse WKT bounding box. ["
+                                + (shape == null ? "EMPTY" : shape.getType()) + "] found. expected [ENVELOPE]");
                     }
                     left = shape.getCoordinates(0);
                     top = shape.getCoordinates(1);
@@ -57,9 +54,7 @@ public record BoundingBox(double top, double left, double bottom, double right) 
                     bottom = shape.getCoordinates(3);
                 }
                 default ->
-                    throw value.error(
-                            ErrorCode.PARSING,
-                            "failed to parse bounding box. unexpected field [" + member.getKey() + "]");
+                    throw value.malformed("failed to parse bounding box. unexpected field [" + member.getKey() + "]");
             }
         }
         return new BoundingBox(top, left, bottom, right);

@@ -107,7 +107,7 @@ final class CompoundQueries {
         List<Query> clauses = new ArrayList<>();
         for (Json clause : value.isNull() ? List.<Json>of() : value.asList()) {
             if (clause.isScalar()) {
-                throw clause.error(PARSING, "[bool] query malformed, no start_object after query name");
+                throw clause.malformed("[bool] query malformed, no start_object after query name");
             }
             clauses.add(QueryParser.parseMember("bool", place.key(), clause, place.context()));
         }

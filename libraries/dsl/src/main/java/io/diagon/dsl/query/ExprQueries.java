@@ -2,8 +2,6 @@ package io.diagon.dsl.query;
 
 import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
 import static io.diagon.dsl.declaration.MemberType.INTEGER;
-import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
-import static io.diagon.error.ErrorCode.PARSING;
 
 import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.declaration.Members;
@@ -85,13 +83,13 @@ final class ExprQueries {
 
     private static Expression expression(Json node, int depth) {
         if (depth > MAX_DEPTH) {
-            throw node.error(ILLEGAL_ARGUMENT, "[expr] is nested deeper than [" + MAX_DEPTH + "]");
+            throw node.invalid("[expr] is nested deeper than [" + MAX_DEPTH + "]");
         }
         if (node.isNumber() || node.kind() == Json.Kind.BOOLEAN) {
             return constant(node);
         }
         if (!node.isObject()) {
-            throw node.error(PARSING, "[expr] expects an object with [field], [const] or [op]");
+            throw node.malformed("[expr] expects an object with [field], [const] or [op]");
         }
         Map<String, Json> members = node.members();
         if (members.containsKey("op")) {
@@ -105,8 +103,7 @@ final class ExprQueries {
         if (members.size() == 1 && members.containsKey("const")) {
             return constant(required(node, "const"));
         }
-        throw node.error(
-                PARSING, "[expr] expects an object with [field], [const] or [op] but found " + members.keySet());
+        throw node.malformed("[expr] expects an object with [field], [const] or [op] but found " + members.keySet());
     }
 
     private static Expression constant(Json value) {
@@ -117,8 +114,7 @@ final class ExprQueries {
                 Expression.newBuilder().setConstant(value.asBoolean() ? 1 : 0).build();
             case INTEGER, DECIMAL ->
                 Expression.newBuilder().setConstant(value.asDouble()).build();
-            case NULL, OBJECT, ARRAY ->
-                throw value.error(PARSING, "[expr] constant must be a number, boolean or string");
+            case NULL, OBJECT, ARRAY -> throw value.malformed("[expr] constant must be a number, boolean or string");
         };
     }
 
@@ -126,7 +122,7 @@ final class ExprQueries {
         Json name = required(node, "op");
         Op op = OPERATORS.get(name.asText());
         if (op == null) {
-            throw name.error(PARSING, "[expr] unknown operator [" + name.asText() + "]");
+            throw name.malformed("[expr] unknown operator [" + name.asText() + "]");
         }
         Expression.Builder operation = Expression.newBuilder().setOp(op);
         int known = 1;
@@ -146,10 +142,8 @@ final class ExprQueries {
             }
         }
         if (known != node.members().size()) {
-            throw node.error(
-                    PARSING,
-                    "[expr] operator [" + name.asText() + "] has unknown parameters in "
-                            + node.members().keySet());
+            throw node.malformed("[expr] operator [" + name.asText() + "] has unknown parameters in "
+                    + node.members().keySet());
         }
         if (op == Op.SUB && operation.getOperandsCount() == 1) {
             operation.setOp(Op.NEG);
@@ -167,17 +161,15 @@ final class ExprQueries {
                     case OP_UNSPECIFIED, UNRECOGNIZED -> 0;
                 };
         if (operation.getOperandsCount() != expected) {
-            throw name.error(
-                    PARSING,
-                    "[expr] operator [" + name.asText() + "] takes [" + expected + "] operands but got ["
-                            + operation.getOperandsCount() + "]");
+            throw name.malformed("[expr] operator [" + name.asText() + "] takes [" + expected + "] operands but got ["
+                    + operation.getOperandsCount() + "]");
         }
     }
 
     private static Json required(Json node, String key) {
         Json value = node.members().get(key);
         if (value == null) {
-            throw node.error(PARSING, "[expr] requires [" + key + "]");
+            throw node.malformed("[expr] requires [" + key + "]");
         }
         return value;
     }

@@ -135,7 +135,7 @@ final class FullTextQueries {
             if (body.members().containsKey(member)) {
                 String type = multi.getType().name().toLowerCase(Locale.ROOT);
                 String subject = member.equals("fuzziness") ? "Fuzziness" : "[" + member + "]";
-                throw body.error(PARSING, subject + " not allowed for type [" + type + "]");
+                throw body.malformed(subject + " not allowed for type [" + type + "]");
             }
         }
         if (body.find("lenient").isEmpty()) {

@@ -67,7 +67,7 @@ final class FunctionScoreQueries {
                     Decay.Builder::setMultiValueMode)
             .others((decay, curve, place) -> {
                 if (!decay.getField().isEmpty() || !curve.isObject()) {
-                    throw curve.error(PARSING, "malformed score function score parameters.");
+                    throw curve.malformed("malformed score function score parameters.");
                 }
                 CURVE.read(decay.setField(place.key()), curve, place);
             })
@@ -144,13 +144,11 @@ final class FunctionScoreQueries {
         return new Members<ScoreFunction.Builder>()
                 .optional(name, MemberType.json("object", example), (function, body, place) -> {
                     if (hasKind(function)) {
-                        throw body.error(
-                                PARSING,
-                                FAILED + "already found function, now encountering [" + name
-                                        + "]. use [functions] array if you want to define several functions.");
+                        throw body.malformed(FAILED + "already found function, now encountering [" + name
+                                + "]. use [functions] array if you want to define several functions.");
                     }
                     if (!body.isObject()) {
-                        throw body.error(PARSING, "[" + name + "] malformed, expected START_OBJECT");
+                        throw body.malformed("[" + name + "] malformed, expected START_OBJECT");
                     }
                     members.read(start.apply(function), body, place);
                 });
@@ -176,12 +174,11 @@ final class FunctionScoreQueries {
         Json functions = body.members().get("functions");
         if (functions != null) {
             body.members().keySet().stream().filter(FUNCTION::has).findFirst().ifPresent(key -> {
-                throw body.error(PARSING, FAILED + "already found [functions] array, now encountering [" + key + "].");
+                throw body.malformed(FAILED + "already found [functions] array, now encountering [" + key + "].");
             });
             for (Json each : functions.asList()) {
                 if (!each.isObject()) {
-                    throw each.error(
-                            PARSING,
+                    throw each.malformed(
                             "failed to parse [function_score]. malformed query, expected a [START_OBJECT] while "
                                     + "parsing functions but got a ["
                                     + each.kind().token() + "] instead");
@@ -212,7 +209,7 @@ final class FunctionScoreQueries {
     private static double decayFactor(Json value) {
         double factor = value.asDouble();
         if (!(factor > 0 && factor < 1)) {
-            throw value.error(ILLEGAL_ARGUMENT, "decay must be in range (0..1)");
+            throw value.invalid("decay must be in range (0..1)");
         }
         return factor;
     }

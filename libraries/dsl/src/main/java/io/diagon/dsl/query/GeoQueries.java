@@ -1,7 +1,6 @@
 package io.diagon.dsl.query;
 
 import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
-import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
 import static io.diagon.error.ErrorCode.PARSING;
 
 import io.diagon.dsl.GeoPoints;
@@ -23,8 +22,7 @@ final class GeoQueries {
             .deferred("validation_method", MemberType.text("choice", "strict", "coerce", "ignore_malformed"))
             .others((geo, value, place) -> {
                 if (!geo.getField().isEmpty() || value.isNumber() || value.isNull()) {
-                    throw value.error(
-                            PARSING, place.describe("failed to parse [<type>] query. unexpected field [<key>]"));
+                    throw value.malformed(place.describe("failed to parse [<type>] query. unexpected field [<key>]"));
                 }
                 geo.setField(place.key());
             })
@@ -62,10 +60,10 @@ final class GeoQueries {
         Json region = body.required(geo.getField());
         BoundingBox box = BoundingBox.parse(region);
         if (!box.isComplete()) {
-            throw region.error(ILLEGAL_ARGUMENT, "[geo_bounding_box] needs all four sides of the box");
+            throw region.invalid("[geo_bounding_box] needs all four sides of the box");
         }
         if (box.top() < box.bottom()) {
-            throw body.error(ILLEGAL_ARGUMENT, "top is below bottom corner: " + box.top() + " vs. " + box.bottom());
+            throw body.invalid("top is below bottom corner: " + box.top() + " vs. " + box.bottom());
         }
         GeoPoint topLeft = checked(GeoPoints.point(box.top(), box.left()), body, place);
         GeoPoint bottomRight = checked(GeoPoints.point(box.bottom(), box.right()), body, place);
@@ -81,7 +79,7 @@ final class GeoQueries {
         double meters = GeoPoints.distance(
                 distance, body.find("unit").map(GeoPoints::unit).orElse(1.0));
         if (!(meters > 0)) {
-            throw distance.error(ILLEGAL_ARGUMENT, "distance must be greater than zero");
+            throw distance.invalid("distance must be greater than zero");
         }
         geo.getCircleBuilder()
                 .setCenter(checked(GeoPoints.parse(body.required(geo.getField())), body, place))
@@ -92,8 +90,7 @@ final class GeoQueries {
         Json region = body.required(geo.getField());
         List<Json> points = region.find("points").map(Json::elements).orElse(List.of());
         if (points.size() < 3) {
-            throw region.error(
-                    ILLEGAL_ARGUMENT, (points.isEmpty() ? "no" : "too few") + " points defined for geo_polygon query");
+            throw region.invalid((points.isEmpty() ? "no" : "too few") + " points defined for geo_polygon query");
         }
         GeoQuery.Ring.Builder ring = geo.getPolygonBuilder().getOuterBuilder();
         points.forEach(point -> ring.addPoints(checked(GeoPoints.parse(point), body, place)));

@@ -54,8 +54,7 @@ final class GeoShapeQueries {
 
     private static void readField(GeoShapeQuery.Builder query, Json value, Place place) {
         if (!value.isObject() || !query.getField().isEmpty()) {
-            throw value.error(
-                    PARSING, place.describe(value.isObject() ? "point specified twice. [<key>]" : UNSUPPORTED));
+            throw value.malformed(place.describe(value.isObject() ? "point specified twice. [<key>]" : UNSUPPORTED));
         }
         OF_FIELD.read(query.setField(place.key()), value, place);
     }
@@ -64,12 +63,10 @@ final class GeoShapeQueries {
         query.setShape(body.find("shape")
                 .map(shape -> ShapeParser.parse(shape, false))
                 .or(() -> body.find("indexed_shape").map(indexed -> indexedShape(indexed, place.context())))
-                .orElseThrow(() -> body.error(ILLEGAL_ARGUMENT, "either shape or indexedShapeId is required")));
+                .orElseThrow(() -> body.invalid("either shape or indexedShapeId is required")));
         if (parameter(body, "strategy", "").equals("term") && query.getRelation() != Relation.INTERSECTS) {
-            throw body.error(
-                    ILLEGAL_ARGUMENT,
-                    "strategy [term] only supports relation [intersects] found relation ["
-                            + query.getRelation().name().toLowerCase(Locale.ROOT) + "]");
+            throw body.invalid("strategy [term] only supports relation [intersects] found relation ["
+                    + query.getRelation().name().toLowerCase(Locale.ROOT) + "]");
         }
     }
 
@@ -77,7 +74,7 @@ final class GeoShapeQueries {
     private static @Nullable Geometry indexedShape(Json indexed, QueryContext context) {
         indexed.members().forEach((key, value) -> {
             if (!value.isScalar()) {
-                throw value.error(PARSING, "unknown token [" + value.kind().token() + "] after [" + key + "]");
+                throw value.malformed("unknown token [" + value.kind().token() + "] after [" + key + "]");
             }
         });
         String id = parameter(indexed, "id", "");
@@ -89,14 +86,13 @@ final class GeoShapeQueries {
                 .read(new IndexedDocuments.Reference(
                         parameter(indexed, "index", "shapes"), id, parameter(indexed, "routing", ""), "", null));
         if (source == null) {
-            throw indexed.error(ILLEGAL_ARGUMENT, "Shape with ID [" + id + "] not found");
+            throw indexed.invalid("Shape with ID [" + id + "] not found");
         }
         Json value = Json.parse(source, context.memory());
         for (String name : path.split("\\.", -1)) {
             value = value.members().get(name);
             if (value == null) {
-                throw indexed.error(
-                        ILLEGAL_ARGUMENT, "Shape with name [" + id + "] found but missing " + path + " field");
+                throw indexed.invalid("Shape with name [" + id + "] found but missing " + path + " field");
             }
         }
         return ShapeParser.parse(value, true);

@@ -1,7 +1,6 @@
 package io.diagon.dsl.query;
 
-import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
-import static io.diagon.error.ErrorCode.PARSING;
+import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.dsl.Queries;
 import io.diagon.dsl.QueryContext;
@@ -11,7 +10,6 @@ import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.declaration.QueryParameters;
 import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.SearchException;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.ScoreFusion;
@@ -58,15 +56,12 @@ public final class HybridQueries {
     private static void read(Query.Builder hybrid, Json body, Place place) {
         QueryContext context = place.context();
         if (context.isWithinQuery()) {
-            throw body.error(
-                    ILLEGAL_ARGUMENT,
-                    "hybrid query must be a top level query and cannot be wrapped into other queries");
+            throw body.invalid("hybrid query must be a top level query and cannot be wrapped into other queries");
         }
 
         List<Json> queries = body.required("queries").elements();
         if (queries.isEmpty() || queries.size() > MAX_QUERIES) {
-            throw body.error(
-                    PARSING,
+            throw body.malformed(
                     "[hybrid] requires between 1 and " + MAX_QUERIES + " [queries], got [" + queries.size() + "]");
         }
         Optional<Query> filter = body.find("filter").map(json -> QueryParser.parseNested(json, context));
@@ -145,10 +140,8 @@ public final class HybridQueries {
                     .mapToDouble(Float::doubleValue)
                     .sum();
             if (!(Math.abs(sum - 1) <= 0.01) || fusion.getWeightsList().stream().anyMatch(weight -> weight < 0)) {
-                throw weights.error(
-                        ILLEGAL_ARGUMENT,
-                        "weights must be in the range [0.0 ... 1.0] and their sum must be 1.0, got "
-                                + fusion.getWeightsList());
+                throw weights.invalid("weights must be in the range [0.0 ... 1.0] and their sum must be 1.0, got "
+                        + fusion.getWeightsList());
             }
         });
         return fusion.build();
@@ -157,7 +150,7 @@ public final class HybridQueries {
     private static Json object(Json owner, String name, String... members) {
         Json object = owner.find(name).orElse(Json.EMPTY_OBJECT);
         if (!object.isObject()) {
-            throw object.error(PARSING, "[" + name + "] must be an object");
+            throw object.malformed("[" + name + "] must be an object");
         }
         object.allowOnly(name, members);
         return object;
@@ -168,9 +161,7 @@ public final class HybridQueries {
             case "min_max" -> Normalization.MIN_MAX;
             case "l2" -> Normalization.L2_NORM;
             case "z_score" -> Normalization.Z_SCORE;
-            default ->
-                throw name.error(
-                        ILLEGAL_ARGUMENT, "provided normalization technique is not supported [" + name.asText() + "]");
+            default -> throw name.invalid("provided normalization technique is not supported [" + name.asText() + "]");
         };
     }
 
@@ -178,9 +169,7 @@ public final class HybridQueries {
         return switch (name.asText()) {
             case "arithmetic_mean", "geometric_mean", "harmonic_mean", "rrf" ->
                 Combination.valueOf(name.asText().toUpperCase(Locale.ROOT));
-            default ->
-                throw name.error(
-                        ILLEGAL_ARGUMENT, "provided combination technique is not supported [" + name.asText() + "]");
+            default -> throw name.invalid("provided combination technique is not supported [" + name.asText() + "]");
         };
     }
 
@@ -209,9 +198,5 @@ public final class HybridQueries {
             throw invalid("[search_after] of a hybrid query needs a sort by fields; "
                     + "use [from] and [pagination_depth] to page by score");
         }
-    }
-
-    private static SearchException invalid(String reason) {
-        return new SearchException(ILLEGAL_ARGUMENT, reason);
     }
 }

@@ -148,8 +148,7 @@ final class IntervalsQueries {
     private static void requireOneRule(Json body) {
         List<String> names = body.members().keySet().stream().filter(RULES::has).toList();
         if (names.size() != 1) {
-            throw body.error(
-                    PARSING,
+            throw body.malformed(
                     names.isEmpty()
                             ? "Missing intervals from interval query definition"
                             : "Only one interval rule can be specified, found [" + String.join("] and [", names) + "]");
@@ -171,7 +170,7 @@ final class IntervalsQueries {
 
     private static Filter filter(Json body, Place place) {
         if (body.members().size() != 1) {
-            throw body.error(PARSING, "[filter] must have one rule");
+            throw body.malformed("[filter] must have one rule");
         }
         String name = body.members().keySet().iterator().next();
         Filter.Builder filter = Filter.newBuilder();

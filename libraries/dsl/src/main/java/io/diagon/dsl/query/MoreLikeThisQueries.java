@@ -8,6 +8,7 @@ import static io.diagon.dsl.declaration.QueryParameters.FIELD;
 import static io.diagon.dsl.declaration.QueryParameters.MINIMUM;
 import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
 import static io.diagon.error.ErrorCode.PARSING;
+import static io.diagon.error.SearchException.invalid;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.IndexedDocuments;
@@ -91,7 +92,7 @@ final class MoreLikeThisQueries {
     private static void readLiked(MoreLikeThisQuery.Builder more, Json body, Place place) {
         Json like = body.members().get("like");
         if (like == null || like.asList().isEmpty()) {
-            throw body.error(PARSING, "more_like_this requires 'like' to be specified");
+            throw body.malformed("more_like_this requires 'like' to be specified");
         }
         List<String> liked = new ArrayList<>();
         read(like, more::addLikeTexts, more::addLikeDocuments, liked, place.context());
@@ -121,8 +122,7 @@ final class MoreLikeThisQueries {
                     parsed.read(context, documents);
                 }
             } else if (item.isArray() || item.isNull()) {
-                throw new SearchException(
-                        ILLEGAL_ARGUMENT, "Content of 'like' parameter should either be a string or an object");
+                throw invalid("Content of 'like' parameter should either be a string or an object");
             } else {
                 texts.accept(item.asText());
             }
@@ -191,8 +191,7 @@ final class MoreLikeThisQueries {
          */
         void read(QueryContext context, Consumer<Document> documents) {
             if (!context.state().known()) {
-                throw new SearchException(
-                        ILLEGAL_ARGUMENT,
+                throw invalid(
                         "a stored [more_like_this] query can not refer to a document; give it as [doc] [" + id + "]");
             }
             List<String> indices = index.isEmpty() ? context.documents().searchedIndices() : List.of(index);

@@ -1,8 +1,8 @@
 package io.diagon.dsl.query;
 
 import static io.diagon.dsl.declaration.QueryParameters.FIELD;
-import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
 import static io.diagon.error.ErrorCode.PARSING;
+import static io.diagon.error.SearchException.invalid;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.IndexedDocuments;
@@ -51,12 +51,10 @@ final class PercolateQueries {
         Map<String, Json> members = body.members();
         List<String> given = SOURCES.stream().filter(members::containsKey).toList();
         if (given.size() > 1) {
-            throw new SearchException(
-                    ILLEGAL_ARGUMENT, "The following fields are not allowed together: " + given + " ");
+            throw invalid("The following fields are not allowed together: " + given + " ");
         }
         if (given.isEmpty()) {
-            throw new SearchException(
-                    ILLEGAL_ARGUMENT, "Required one of fields " + SOURCES + ", but none were specified. ");
+            throw invalid("Required one of fields " + SOURCES + ", but none were specified. ");
         }
 
         if (members.containsKey("id")) {
@@ -74,14 +72,14 @@ final class PercolateQueries {
             throw new SearchException(ErrorCode.RESOURCE_NOT_FOUND, name + " couldn't be found");
         }
         if (source.isEmpty()) {
-            throw new SearchException(ILLEGAL_ARGUMENT, name + " source disabled");
+            throw invalid(name + " source disabled");
         }
         return source;
     }
 
     private static IndexedDocuments.Reference reference(Map<String, Json> members) {
         if (!members.containsKey("index")) {
-            throw new SearchException(ILLEGAL_ARGUMENT, "[index] is a required argument");
+            throw invalid("[index] is a required argument");
         }
         Json version = members.get("version");
         return new IndexedDocuments.Reference(

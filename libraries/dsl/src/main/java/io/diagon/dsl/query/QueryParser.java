@@ -72,27 +72,23 @@ public final class QueryParser {
     /** An unknown query type fails with PARSING. Unlike {@link #parseNested}, it adds no level of depth. */
     public static Query parse(Json body, QueryContext context) {
         if (!body.isObject()) {
-            throw body.error(ErrorCode.PARSING, "[_na] query malformed, must start with start_object");
+            throw body.malformed("[_na] query malformed, must start with start_object");
         }
         if (body.members().isEmpty()) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "query malformed, empty clause found at [" + body.line() + ":" + body.column() + "]");
+            throw body.invalid("query malformed, empty clause found at [" + body.line() + ":" + body.column() + "]");
         }
         Map.Entry<String, Json> first = body.members().entrySet().iterator().next();
         String name = first.getKey();
         Json clause = first.getValue();
         if (!clause.isObject()) {
-            throw clause.error(ErrorCode.PARSING, "[" + name + "] query malformed, no start_object after query name");
+            throw clause.malformed("[" + name + "] query malformed, no start_object after query name");
         }
         QueryType type = TYPES.get(name);
         if (type == null) {
-            throw clause.error(
-                    ErrorCode.PARSING, "unknown query [" + name + "]" + ClosestName.hint(name, TYPES.keySet()));
+            throw clause.malformed("unknown query [" + name + "]" + ClosestName.hint(name, TYPES.keySet()));
         }
         if (body.members().size() > 1) {
-            throw body.error(
-                    ErrorCode.PARSING, "[" + name + "] malformed query, expected [END_OBJECT] but found [FIELD_NAME]");
+            throw body.malformed("[" + name + "] malformed query, expected [END_OBJECT] but found [FIELD_NAME]");
         }
         return type.parse(clause, context);
     }
@@ -111,13 +107,13 @@ public final class QueryParser {
     private static Query wrapper(Json body, QueryContext context) {
         Json encoded = body.members().get("query");
         if (encoded == null || body.members().size() > 1) {
-            throw body.error(ErrorCode.PARSING, "[wrapper] query malformed, it must have only a [query]");
+            throw body.malformed("[wrapper] query malformed, it must have only a [query]");
         }
         byte[] json;
         try {
             json = Base64.getDecoder().decode(encoded.asText());
         } catch (IllegalArgumentException malformed) {
-            throw encoded.error(ErrorCode.PARSING, "[wrapper] query is not Base64");
+            throw encoded.malformed("[wrapper] query is not Base64");
         }
         return parseNested(Json.parse(ByteString.copyFrom(json), context.memory()), context);
     }

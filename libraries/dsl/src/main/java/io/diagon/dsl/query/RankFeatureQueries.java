@@ -2,7 +2,6 @@ package io.diagon.dsl.query;
 
 import static io.diagon.dsl.declaration.MemberType.FLOAT;
 import static io.diagon.dsl.declaration.QueryParameters.FIELD;
-import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
 
 import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.declaration.Members;
@@ -43,9 +42,7 @@ final class RankFeatureQueries {
                                         .filter(FUNCTIONS::has)
                                         .count()
                                 > 1) {
-                            throw body.error(
-                                    ILLEGAL_ARGUMENT,
-                                    "Can only specify one of [log], [saturation], [sigmoid] and [linear]");
+                            throw body.invalid("Can only specify one of [log], [saturation], [sigmoid] and [linear]");
                         }
                     }));
 

@@ -2,7 +2,6 @@ package io.diagon.dsl.query;
 
 import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.query.Geometry;
 import java.util.List;
@@ -40,14 +39,12 @@ final class ShapeParser {
         if (type.equals("bbox")) {
             return Geometry.Type.ENVELOPE;
         }
-        throw at.error(ErrorCode.ILLEGAL_ARGUMENT, "unknown geo_shape [" + name + "]");
+        throw at.invalid("unknown geo_shape [" + name + "]");
     }
 
     static void checkDepth(Json at, int depth) {
         if (depth > MAX_DEPTH) {
-            throw at.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "geometry collections are nested more than [" + MAX_DEPTH + "] levels deep");
+            throw at.invalid("geometry collections are nested more than [" + MAX_DEPTH + "] levels deep");
         }
     }
 
@@ -120,14 +117,14 @@ final class ShapeParser {
         if (orientation != null
                 && !List.of("right", "counterclockwise", "ccw", "left", "clockwise", "cw")
                         .contains(orientation.asText().toLowerCase(Locale.ROOT))) {
-            throw orientation.error(ErrorCode.ILLEGAL_ARGUMENT, "Unknown orientation [" + orientation.asText() + "]");
+            throw orientation.invalid("Unknown orientation [" + orientation.asText() + "]");
         }
     }
 
     private static double radius(Json value) {
         double meters = GeoPoints.distance(value, 1);
         if (!(meters >= 0)) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Circle radius [" + meters + "] cannot be negative");
+            throw value.invalid("Circle radius [" + meters + "] cannot be negative");
         }
         return meters;
     }
@@ -235,7 +232,7 @@ final class ShapeParser {
 
     private static void checkEnvelope(Json at, Geometry.Builder envelope) {
         if (envelope.getCoordinates(1) < envelope.getCoordinates(3)) {
-            throw at.error(ErrorCode.ILLEGAL_ARGUMENT, "max y cannot be less than min x");
+            throw at.invalid("max y cannot be less than min x");
         }
     }
 
@@ -244,7 +241,7 @@ final class ShapeParser {
         List<Json> numbers = position.elements();
         for (Json number : numbers) {
             if (number.isNull()) {
-                throw number.error(ErrorCode.ILLEGAL_ARGUMENT, "coordinates cannot contain NULL values)");
+                throw number.invalid("coordinates cannot contain NULL values)");
             }
             if (!number.isNumber()) {
                 throw parsing(number, "geo coordinates must be numbers");
@@ -265,6 +262,6 @@ final class ShapeParser {
     }
 
     private static SearchException parsing(Json at, String reason) {
-        return at.error(ErrorCode.PARSING, reason);
+        return at.malformed(reason);
     }
 }

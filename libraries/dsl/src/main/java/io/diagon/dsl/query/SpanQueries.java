@@ -49,7 +49,7 @@ final class SpanQueries {
             .optional("post", INTEGER, SpanQuery.Builder::setPost)
             .then((_, body, _) -> {
                 if (body.find("dist").isPresent() && Stream.of("pre", "post").anyMatch(body.members()::containsKey)) {
-                    throw body.error(PARSING, "span_not can either use [dist] or [pre] & [post] (or none)");
+                    throw body.malformed("span_not can either use [dist] or [pre] & [post] (or none)");
                 }
             });
 
@@ -123,8 +123,7 @@ final class SpanQueries {
 
     private static void gap(Json body, Place place) {
         if (body.members().size() != 1) {
-            throw body.error(
-                    PARSING,
+            throw body.malformed(
                     body.members().isEmpty()
                             ? "[span_gap] field name is null or empty"
                             : "[span_gap] query doesn't support multiple fields");
@@ -137,11 +136,10 @@ final class SpanQueries {
     private static Query clause(Json body, Place place) {
         Query clause = QueryParser.parseNested(body, place.context());
         if (!clause.hasSpan()) {
-            throw body.error(PARSING, place.describe("<type> [<key>] must be of type span query"));
+            throw body.malformed(place.describe("<type> [<key>] must be of type span query"));
         }
         if (clause.hasBoost() && clause.getBoost() != 1) {
-            throw body.error(
-                    PARSING,
+            throw body.malformed(
                     place.describe("<type> [<key>] as a nested span clause can't have non-default boost value [")
                             + clause.getBoost() + "]");
         }

@@ -202,7 +202,7 @@ final class TermLevelQueries {
                 new Members<B>().optional("value", type.unless(Json::isNull, ILLEGAL_ARGUMENT, NO_VALUE), setter);
         return (members.has(alias) ? members : members.alias(alias, "value")).then((_, body, _) -> {
             if (body.find("value").isEmpty() && body.find(alias).isEmpty()) {
-                throw body.error(ILLEGAL_ARGUMENT, NO_VALUE);
+                throw body.invalid(NO_VALUE);
             }
         });
     }
@@ -213,16 +213,14 @@ final class TermLevelQueries {
                 .filter(key -> !body.required(key).isScalar())
                 .toList();
         if (fields.size() > 1) {
-            throw body.required(fields.get(1)).error(PARSING, "[terms] query does not support multiple fields");
+            throw body.required(fields.get(1)).malformed("[terms] query does not support multiple fields");
         }
         String field = fields.isEmpty() ? "" : fields.getFirst();
         Json options = body.with(field, null);
         TERMS_OPTIONS.parser().accept(options, place);
         if (field.isEmpty()) {
-            throw body.error(
-                    PARSING,
-                    "[terms] query requires a field name, followed by array of terms or a document lookup "
-                            + "specification");
+            throw body.malformed("[terms] query requires a field name, followed by array of terms or a document lookup "
+                    + "specification");
         }
         TermsQuery.Builder terms = place.query().getTermsBuilder().setField(field);
         Json given = body.required(field);
@@ -245,7 +243,7 @@ final class TermLevelQueries {
     private static void addValues(List<Json> values, TermsQuery.Builder terms) {
         for (Json element : values) {
             if (element.isNull()) {
-                throw element.error(ILLEGAL_ARGUMENT, "No value specified for terms query");
+                throw element.invalid("No value specified for terms query");
             }
             terms.addValues((element.isScalar()
                             ? element
@@ -283,7 +281,7 @@ final class TermLevelQueries {
             bounds += range.members().containsKey(name) ? 1 : 0;
         }
         if (bounds > 1) {
-            throw range.error(PARSING, "invalid " + side + " bound for [range] query");
+            throw range.malformed("invalid " + side + " bound for [range] query");
         }
     }
 }

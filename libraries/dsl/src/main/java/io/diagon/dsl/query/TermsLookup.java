@@ -1,5 +1,7 @@
 package io.diagon.dsl.query;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.IndexedDocuments;
 import io.diagon.dsl.QueryContext;
@@ -40,13 +42,11 @@ final class TermsLookup {
                 .filter(name -> !members.containsKey(name))
                 .toList();
         if (!missing.isEmpty()) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Required " + missing);
+            throw invalid("Required " + missing);
         }
         Json query = lookup.find("query").orElse(null);
         if (members.containsKey("id") == (query != null)) {
-            throw lookup.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[terms] query lookup element requires specifying either the [id] or the [query]");
+            throw lookup.invalid("[terms] query lookup element requires specifying either the [id] or the [query]");
         }
         if (query != null) {
             return context.documents().search(text(members, "index"), query).stream()
@@ -78,24 +78,21 @@ final class TermsLookup {
         return switch (valueType.asText().toLowerCase(Locale.ROOT)) {
             case "default" -> false;
             case "bitmap" -> true;
-            default ->
-                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, valueType.asText() + " is not valid value_type");
+            default -> throw invalid(valueType.asText() + " is not valid value_type");
         };
     }
 
     /** @param query for the position in errors */
     static ByteString bitmap(Json query, List<Json> values) {
         if (values.size() != 1 || !values.getFirst().isString()) {
-            throw query.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Invalid value for bitmap type: Expected a single-element array with a base64 encoded "
-                            + "serialized bitmap.");
+            throw query.invalid("Invalid value for bitmap type: Expected a single-element array with a base64 encoded "
+                    + "serialized bitmap.");
         }
         try {
             return ByteString.copyFrom(
                     Base64.getDecoder().decode(values.getFirst().text()));
         } catch (IllegalArgumentException malformed) {
-            throw query.error(ErrorCode.ILLEGAL_ARGUMENT, String.valueOf(malformed.getMessage()));
+            throw query.invalid(String.valueOf(malformed.getMessage()));
         }
     }
 }

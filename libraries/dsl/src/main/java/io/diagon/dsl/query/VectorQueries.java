@@ -115,8 +115,7 @@ final class VectorQueries {
         String field = knn.getField();
         Set<SemanticMapping> definitions = place.context().fields().semantic(field);
         if (definitions.size() > 1) {
-            throw options.error(
-                    ILLEGAL_ARGUMENT,
+            throw options.invalid(
                     "the indices have different models or chunking for the semantic field [" + field + "]");
         }
         SemanticMapping semantic = definitions.stream().findAny().orElse(null);
@@ -159,8 +158,7 @@ final class VectorQueries {
     static KnnScore knnScore(Json script) {
         script.allowOnly("script", "lang", "source", "params");
         if (!script.required("source").asText().equals("knn_score")) {
-            throw script.error(
-                    ILLEGAL_ARGUMENT,
+            throw script.invalid(
                     "Unknown script name " + script.required("source").asText());
         }
         Json parameters = script.required("params");
@@ -173,7 +171,7 @@ final class VectorQueries {
 
     private static void readVector(Json vector, Consumer<Float> add) {
         if (vector.elements().isEmpty()) {
-            throw vector.error(ILLEGAL_ARGUMENT, "[knn] field 'vector' requires to be non-null and non-empty");
+            throw vector.invalid("[knn] field 'vector' requires to be non-null and non-empty");
         }
         vector.elements().forEach(value -> add.accept(value.asFloat()));
     }
@@ -196,7 +194,7 @@ final class VectorQueries {
 
     private static void require(boolean isValid, Json at, String reason) {
         if (!isValid) {
-            throw at.error(ILLEGAL_ARGUMENT, reason);
+            throw at.invalid(reason);
         }
     }
 }

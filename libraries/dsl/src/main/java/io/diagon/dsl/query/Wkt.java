@@ -1,7 +1,6 @@
 package io.diagon.dsl.query;
 
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.query.Geometry;
 import java.io.IOException;
 import java.text.ParseException;
@@ -38,9 +37,9 @@ final class Wkt {
             var shape = new WellKnownText(coerce, _ -> {}).fromWKT(plain);
             return shape.isEmpty() ? null : convert(shape, text, 0).build();
         } catch (IOException | ParseException malformed) {
-            throw text.error(ErrorCode.PARSING, String.valueOf(malformed.getMessage()));
+            throw text.malformed(String.valueOf(malformed.getMessage()));
         } catch (IllegalArgumentException invalid) {
-            throw text.error(ErrorCode.ILLEGAL_ARGUMENT, String.valueOf(invalid.getMessage()));
+            throw text.invalid(String.valueOf(invalid.getMessage()));
         }
     }
 
@@ -52,10 +51,9 @@ final class Wkt {
             if (next == '(') {
                 ShapeParser.checkDepth(source, ++depth - DEEPEST_SHAPE);
             } else if (next == '#' || (next == ')' && --depth <= 0 && at + 1 < text.length())) {
-                throw source.error(ErrorCode.PARSING, "expected end of WKT string but found additional text");
+                throw source.malformed("expected end of WKT string but found additional text");
             } else if (next == ',' && ++points >= MAX_POINTS) {
-                throw source.error(
-                        ErrorCode.ILLEGAL_ARGUMENT, "the WKT string has more than [" + MAX_POINTS + "] points");
+                throw source.invalid("the WKT string has more than [" + MAX_POINTS + "] points");
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.diagon.dsl.querystring;
 
-import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
 import static io.diagon.error.ErrorCode.PARSING;
 
 import io.diagon.dsl.Queries;
@@ -91,7 +90,7 @@ public final class QueryStringQueries {
 
     static void checkDepth(int groups) {
         if (groups > MAX_DEPTH) {
-            throw new SearchException(ILLEGAL_ARGUMENT, "query string is nested deeper than [" + MAX_DEPTH + "]");
+            throw SearchException.invalid("query string is nested deeper than [" + MAX_DEPTH + "]");
         }
     }
 
@@ -116,7 +115,7 @@ public final class QueryStringQueries {
     private static Query parse(Json text, QueryStringOptions options, QueryContext context) {
         String query = text.asText();
         if (query.length() > MAX_LENGTH) {
-            throw text.error(ILLEGAL_ARGUMENT, "Query string length exceeds max allowed length " + MAX_LENGTH);
+            throw text.invalid("Query string length exceeds max allowed length " + MAX_LENGTH);
         }
         if (query.trim().isEmpty()) {
             return Queries.matchNone();
@@ -145,8 +144,7 @@ public final class QueryStringQueries {
                     features.add(Arrays.stream(SimpleQueryParser.Feature.values())
                             .filter(feature -> feature.name().equals(name))
                             .findFirst()
-                            .orElseThrow(() ->
-                                    value.error(ILLEGAL_ARGUMENT, "Unknown simple_query_string flag [" + name + "]")));
+                            .orElseThrow(() -> value.invalid("Unknown simple_query_string flag [" + name + "]")));
             }
         }
         return features;

@@ -3,7 +3,6 @@ package io.diagon.dsl.reduce;
 import io.diagon.dsl.aggregation.metric.Metric;
 import io.diagon.dsl.aggregation.metric.Metrics;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
 import io.diagon.protocol.aggregation.PartialAggregation;
@@ -21,11 +20,9 @@ public final class OrderPaths {
                 continue;
             }
             if (subAggregations.stream().noneMatch(aggregation -> hasSingleValue(aggregation, path))) {
-                throw at.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Invalid aggregation order path [" + path
-                                + "]. The provided aggregation either does not exist, "
-                                + "or has no such single value to sort the buckets by");
+                throw at.invalid("Invalid aggregation order path [" + path
+                        + "]. The provided aggregation either does not exist, "
+                        + "or has no such single value to sort the buckets by");
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.diagon.dsl.reduce;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Significance;
 import io.diagon.script.Scripts;
@@ -54,8 +53,7 @@ record TermSignificance(double with, double without, double othersWith, double o
         long othersWith = spec.getSeparateBackground() ? backgroundCount : backgroundCount - count;
         long others = spec.getSeparateBackground() ? background : background - documents;
         if (othersWith < 0 || others < othersWith) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw SearchException.invalid(
                     "the background does not include all documents in the bucket. If it is intentional, "
                             + "set \"background_is_superset\": false");
         }

@@ -1,9 +1,10 @@
 package io.diagon.dsl.search;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.declaration.QueryParameters;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.FieldAndFormat;
 import io.diagon.protocol.search.SearchBody;
@@ -15,19 +16,18 @@ final class CollapseParser {
 
     static void parse(Json value, SearchBody.Builder body, QueryContext context) {
         if (!value.isObject()) {
-            throw value.error(
-                    ErrorCode.PARSING, "Unknown key for a " + value.kind().token() + " in [collapse].");
+            throw value.malformed("Unknown key for a " + value.kind().token() + " in [collapse].");
         }
         value.members().forEach((key, option) -> {
             switch (key) {
                 case "field" -> body.getShardBuilder().setCollapseField(option.asText());
                 case "max_concurrent_group_searches" -> QueryParameters.positive(option, key);
                 case "inner_hits" -> option.asList().forEach(hits -> body.addGroupSearches(groupSearch(hits, context)));
-                default -> throw option.error(ErrorCode.PARSING, "[collapse] unknown field [" + key + "]");
+                default -> throw option.malformed("[collapse] unknown field [" + key + "]");
             }
         });
         if (body.getShard().getCollapseField().isEmpty()) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[collapse] requires a [field]");
+            throw value.invalid("[collapse] requires a [field]");
         }
     }
 
@@ -36,7 +36,7 @@ final class CollapseParser {
         if (inner != null) {
             inner.members().forEach((key, option) -> {
                 if (!key.equals("field")) {
-                    SearchException invalid = option.error(ErrorCode.PARSING, "Invalid token in the inner collapse");
+                    SearchException invalid = option.malformed("Invalid token in the inner collapse");
                     throw option.failedToParse(
                             "collapse", "inner_hits", option.failedToParse("inner_hits", "collapse", invalid));
                 }
@@ -44,7 +44,7 @@ final class CollapseParser {
         }
         SearchBody.Builder search = InnerHitsParser.search(options, context);
         if (search.getName().isEmpty()) {
-            throw options.error(ErrorCode.ILLEGAL_ARGUMENT, "[inner_hits] of [collapse] requires a [name]");
+            throw options.invalid("[inner_hits] of [collapse] requires a [name]");
         }
         if (inner != null) {
             parse(inner, search, context);
@@ -63,14 +63,11 @@ final class CollapseParser {
         }
         if (shard.getSearchAfterCount() > 0
                 && (shard.getSortCount() != 1 || !shard.getSort(0).getField().equals(field))) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "cannot use `collapse` in conjunction with `search_after`, "
-                            + "unless the collapse field is the only sort field");
+            throw invalid("cannot use `collapse` in conjunction with `search_after`, "
+                    + "unless the collapse field is the only sort field");
         }
         if (shard.getRescoresCount() > 0) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "cannot use `collapse` in conjunction with `rescore`");
+            throw invalid("cannot use `collapse` in conjunction with `rescore`");
         }
         if (body.getFetch().getDocvalueFieldsList().stream()
                 .noneMatch(each -> each.getField().equals(field))) {

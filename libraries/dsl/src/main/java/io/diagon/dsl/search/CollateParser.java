@@ -7,7 +7,6 @@ import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.dsl.template.Template;
-import io.diagon.error.ErrorCode;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.Collate;
@@ -33,9 +32,7 @@ public final class CollateParser {
             switch (key) {
                 case "query", "params" -> {}
                 case "prune" -> collate.setPrune(prune(value));
-                default ->
-                    throw value.error(
-                            ErrorCode.PARSING, "suggester[phrase][collate] doesn't support field [" + key + "]");
+                default -> throw value.malformed("suggester[phrase][collate] doesn't support field [" + key + "]");
             }
         });
         Json query = body.members().get("query");
@@ -52,7 +49,7 @@ public final class CollateParser {
 
     private static boolean prune(Json value) {
         if (!value.isScalar() || !(value.text().equals("true") || value.text().equals("false"))) {
-            throw value.error(ErrorCode.PARSING, "suggester[phrase][collate] prune must be either 'true' or 'false'");
+            throw value.malformed("suggester[phrase][collate] prune must be either 'true' or 'false'");
         }
         return value.asBoolean();
     }

@@ -3,7 +3,6 @@ package io.diagon.dsl.search;
 import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.declaration.QueryParameters;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.GeoPoint;
 import io.diagon.protocol.query.Fuzziness;
@@ -62,7 +61,7 @@ final class CompletionOptions {
                 case "flags" -> {
                     for (String flag : option.asText().split("\\|", -1)) {
                         if (!REGEXP_FLAGS.contains(flag)) {
-                            throw option.error(ErrorCode.ILLEGAL_ARGUMENT, "Unknown regexp flag [" + flag + "]");
+                            throw option.invalid("Unknown regexp flag [" + flag + "]");
                         }
                     }
                     suggester.setRegexFlags(option.asText());
@@ -77,10 +76,8 @@ final class CompletionOptions {
     /** The shards know whether a context is a category or a place. */
     static void contexts(Json value, CompletionSuggester.Builder suggester) {
         if (!value.isObject()) {
-            throw value.error(
-                    ErrorCode.PARSING,
-                    "[completion] contexts doesn't support values of type: "
-                            + value.kind().token());
+            throw value.malformed("[completion] contexts doesn't support values of type: "
+                    + value.kind().token());
         }
         value.members()
                 .forEach((name, given) -> given.asList()
@@ -106,7 +103,7 @@ final class CompletionOptions {
                 case "boost" -> {
                     int boost = option.asInt();
                     if (boost <= 0) {
-                        throw option.error(ErrorCode.ILLEGAL_ARGUMENT, "boost must be greater than 0");
+                        throw option.invalid("boost must be greater than 0");
                     }
                     filter.setBoost(boost);
                 }
@@ -123,7 +120,7 @@ final class CompletionOptions {
             filter.setPoint(parsed);
         }
         if (filter.getValueCase() == ContextFilter.ValueCase.VALUE_NOT_SET) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "category must not be null");
+            throw value.invalid("category must not be null");
         }
         return filter;
     }
@@ -131,12 +128,12 @@ final class CompletionOptions {
     private static int nonNegative(Json value, String name) {
         int number = value.asInt();
         if (number < 0) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, name + " must not be negative");
+            throw value.invalid(name + " must not be negative");
         }
         return number;
     }
 
     private static SearchException unknown(String parser, String key, Json value) {
-        return value.error(ErrorCode.PARSING, "[" + parser + "] unknown field [" + key + "]");
+        return value.malformed("[" + parser + "] unknown field [" + key + "]");
     }
 }

@@ -4,7 +4,6 @@ import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.declaration.QueryParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.search.Highlight;
 import java.util.List;
 import java.util.Locale;
@@ -78,14 +77,14 @@ public final class HighlightParser {
             case "fragment_offset" -> field.setFragmentOffset(QueryParameters.nonNegative(value, key));
             // ignored: texts are always read from _source, and boundaries are the same in all languages
             case "boundary_scanner_locale", "force_source", "options" -> {}
-            default -> throw value.error(ErrorCode.PARSING, "[highlight] unknown field [" + key + "]");
+            default -> throw value.malformed("[highlight] unknown field [" + key + "]");
         }
     }
 
     private static List<String> tags(Json value) {
         List<Json> tags = value.asList();
         if (tags.isEmpty()) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "highlight tags must not be empty");
+            throw value.invalid("highlight tags must not be empty");
         }
         return tags.stream().map(Json::asText).toList();
     }
@@ -96,7 +95,7 @@ public final class HighlightParser {
             case "default" -> {}
             case "styled" ->
                 IntStream.rangeClosed(1, 10).forEach(style -> field.addPreTags("<em class=\"hlt" + style + "\">"));
-            default -> throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Unknown tag schema [" + value.asText() + "]");
+            default -> throw value.invalid("Unknown tag schema [" + value.asText() + "]");
         }
     }
 
@@ -104,16 +103,14 @@ public final class HighlightParser {
         String scanner = value.asText().toLowerCase(Locale.ROOT);
         return switch (scanner) {
             case "sentence", "word", "chars" -> scanner;
-            default ->
-                throw value.error(ErrorCode.PARSING, "[highlight_field] failed to parse field [boundary_scanner]");
+            default -> throw value.malformed("[highlight_field] failed to parse field [boundary_scanner]");
         };
     }
 
     private static int maxAnalyzerOffset(Json value) {
         int offset = value.asInt();
         if (offset <= 0) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "the value [" + offset + "] of max_analyzer_offset is invalid");
+            throw value.invalid("the value [" + offset + "] of max_analyzer_offset is invalid");
         }
         return offset;
     }
@@ -124,20 +121,17 @@ public final class HighlightParser {
         switch (field.getType()) {
             case "unified" -> {
                 if (field.getBoundaryScanner().equals("chars")) {
-                    throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Invalid boundary scanner type: chars");
+                    throw value.invalid("Invalid boundary scanner type: chars");
                 }
             }
             case "plain", "fvh" -> {}
             default ->
-                throw value.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
+                throw value.invalid(
                         "unknown highlighter type [" + field.getType() + "] for the field [" + field.getField() + "]");
         }
         if (plain && !List.of("simple", "span").contains(field.getFragmenter())) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "unknown fragmenter option [" + field.getFragmenter() + "] for the field [" + field.getField()
-                            + "]");
+            throw value.invalid("unknown fragmenter option [" + field.getFragmenter() + "] for the field ["
+                    + field.getField() + "]");
         }
     }
 }

@@ -2,7 +2,6 @@ package io.diagon.dsl.search;
 
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.search.InnerHits;
 import io.diagon.protocol.search.SearchBody;
 
@@ -50,7 +49,7 @@ final class InnerHitsParser {
                         "seq_no_primary_term" -> SearchBodyParser.readMember(key, value, search, context);
                 case "collapse" -> {} // only has an effect in the inner hits of collapse
 
-                default -> throw value.error(ErrorCode.PARSING, "[inner_hits] unknown field [" + key + "]");
+                default -> throw value.malformed("[inner_hits] unknown field [" + key + "]");
             }
         });
         SearchBodyParser.omitSourceBesideScripts(options, search);

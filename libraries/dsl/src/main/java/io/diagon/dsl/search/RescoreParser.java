@@ -4,7 +4,6 @@ import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.declaration.QueryParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.Rescore;
 import java.util.List;
@@ -22,22 +21,21 @@ final class RescoreParser {
 
     private static Rescore rescorer(Json body, QueryContext context) {
         if (!body.isObject()) {
-            throw body.error(
-                    ErrorCode.PARSING, "Unknown key for a " + body.kind().token() + " in [rescore].");
+            throw body.malformed("Unknown key for a " + body.kind().token() + " in [rescore].");
         }
         Rescore.Builder rescore = Rescore.newBuilder().setWindowSize(DEFAULT_WINDOW);
         body.members().forEach((key, value) -> {
             switch (key) {
                 case "window_size" -> rescore.setWindowSize(QueryParameters.nonNegative(value, key));
                 case "query" -> readQuery(value, rescore, context);
-                default -> throw value.error(ErrorCode.PARSING, "rescore doesn't support [" + key + "]");
+                default -> throw value.malformed("rescore doesn't support [" + key + "]");
             }
         });
         if (!body.members().containsKey("query")) {
-            throw body.error(ErrorCode.PARSING, "missing rescore type");
+            throw body.malformed("missing rescore type");
         }
         if (!rescore.hasQuery()) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "rescore_query cannot be null");
+            throw SearchException.invalid("rescore_query cannot be null");
         }
         return rescore.build();
     }
@@ -50,7 +48,7 @@ final class RescoreParser {
                 case "query_weight" -> rescore.setQueryWeight(value.asFloat());
                 case "rescore_query_weight" -> rescore.setRescoreQueryWeight(value.asFloat());
                 case "score_mode" -> rescore.setScoreMode(scoreMode(value));
-                default -> throw value.error(ErrorCode.PARSING, "[query] unknown field [" + key + "]");
+                default -> throw value.malformed("[query] unknown field [" + key + "]");
             }
         });
     }
@@ -62,7 +60,7 @@ final class RescoreParser {
             case "avg" -> Rescore.ScoreMode.AVG;
             case "max" -> Rescore.ScoreMode.MAX;
             case "min" -> Rescore.ScoreMode.MIN;
-            default -> throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "illegal score_mode [" + value.asText() + "]");
+            default -> throw value.invalid("illegal score_mode [" + value.asText() + "]");
         };
     }
 }

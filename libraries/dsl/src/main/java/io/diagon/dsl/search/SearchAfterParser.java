@@ -3,7 +3,6 @@ package io.diagon.dsl.search;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.search.SortField;
@@ -19,18 +18,15 @@ final class SearchAfterParser {
 
     static List<SortValue> parse(Json values, List<SortField> sort, FieldCatalog catalog) {
         if (!values.isArray()) {
-            throw values.error(
-                    ErrorCode.PARSING,
-                    "Expected [START_ARRAY] in [search_after] but found ["
-                            + values.kind().token() + "]");
+            throw values.malformed("Expected [START_ARRAY] in [search_after] but found ["
+                    + values.kind().token() + "]");
         }
         int expected = Math.max(1, sort.size());
         if (sort.isEmpty() && values.elements().isEmpty()) {
-            throw values.error(ErrorCode.ILLEGAL_ARGUMENT, "Values must contains at least one value.");
+            throw values.invalid("Values must contains at least one value.");
         }
         if (values.elements().size() != expected) {
-            throw values.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw values.invalid(
                     "search_after has " + values.elements().size() + " value(s) but sort has " + expected + ".");
         }
         List<SortValue> parsed = new ArrayList<>();
@@ -46,8 +42,7 @@ final class SearchAfterParser {
             return parsed.setNullValue(true).build();
         }
         if (!value.isScalar()) {
-            throw value.error(
-                    ErrorCode.PARSING,
+            throw value.malformed(
                     "Expected [VALUE_STRING] or [VALUE_NUMBER] or [VALUE_BOOLEAN] or [VALUE_NULL] but found ["
                             + value.kind().token() + "] inside search_after.");
         }
@@ -103,15 +98,15 @@ final class SearchAfterParser {
         try {
             number = new BigDecimal(text).stripTrailingZeros();
         } catch (NumberFormatException malformed) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "For input string: \"" + text + "\"");
+            throw value.invalid("For input string: \"" + text + "\"");
         }
         if (number.scale() > 0) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Value [" + text + "] has a decimal part");
+            throw value.invalid("Value [" + text + "] has a decimal part");
         }
         // A number such as 1e999999999 has too many digits to be expanded, so its size is checked first.
         boolean small = number.precision() - (long) number.scale() <= 20;
         if (number.signum() < 0 || !small || number.toBigInteger().bitLength() > Long.SIZE) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Value [" + text + "] is out of range for an unsigned long");
+            throw value.invalid("Value [" + text + "] is out of range for an unsigned long");
         }
         return number.longValue();
     }

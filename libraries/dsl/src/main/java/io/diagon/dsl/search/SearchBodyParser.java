@@ -1,5 +1,7 @@
 package io.diagon.dsl.search;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.dsl.FieldCatalog.UnmappedType;
 import io.diagon.dsl.Queries;
 import io.diagon.dsl.QueryContext;
@@ -54,8 +56,7 @@ public final class SearchBodyParser {
     /** Fills the builder. It reads derived fields and queries before the other members. */
     public static void parse(Json json, SearchBody.Builder body, QueryContext context) {
         if (!json.isObject()) {
-            throw json.error(
-                    ErrorCode.PARSING,
+            throw json.malformed(
                     "Expected [START_OBJECT] but found [" + json.kind().token() + "]");
         }
         context.innerHits().enable(options -> InnerHitsParser.parse(options, context));
@@ -120,20 +121,16 @@ public final class SearchBodyParser {
         }
         FetchSpecOrBuilder fetch = body.getFetch();
         if (fetch.getWithoutIds() && (fetch.getSource() || fetch.getFieldsCount() > 0)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[stored_fields] cannot be disabled "
-                            + (fetch.getSource() ? "if [_source] is requested" : "when using the [fields] option"));
+            throw invalid("[stored_fields] cannot be disabled "
+                    + (fetch.getSource() ? "if [_source] is requested" : "when using the [fields] option"));
         }
         CollapseParser.validate(body);
         if (body.hasFusion()) {
             HybridQueries.validate(body);
         }
         if (shard.getRescoresCount() > 0 && shard.getSortCount() + shard.getSearchAfterCount() > 0) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Cannot use [" + (shard.getSortCount() > 0 ? "sort" : "search_after")
-                            + "] option in conjunction with [rescore].");
+            throw invalid("Cannot use [" + (shard.getSortCount() > 0 ? "sort" : "search_after")
+                    + "] option in conjunction with [rescore].");
         }
     }
 
@@ -197,11 +194,8 @@ public final class SearchBodyParser {
                 shard.getDerivedBuilder().putAllByName(DerivedFieldJson.parse(value, context::script));
                 context.fields().addDerived(shard.getDerived().getByNameMap().keySet());
             }
-            case "verbose_pipeline" ->
-                throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + key + "] is not supported by this search");
-            default ->
-                throw value.error(
-                        ErrorCode.PARSING, "Unknown key for a " + value.kind().token() + " in [" + key + "].");
+            case "verbose_pipeline" -> throw value.invalid("[" + key + "] is not supported by this search");
+            default -> throw value.malformed("Unknown key for a " + value.kind().token() + " in [" + key + "].");
         }
     }
 
@@ -235,7 +229,7 @@ public final class SearchBodyParser {
                 case "id" -> slice.setId(QueryParameters.nonNegative(value, key));
                 case "max" -> slice.setMax(QueryParameters.positive(value, key));
                 case "field" -> slice.setField(value.asText());
-                default -> throw value.error(ErrorCode.PARSING, "[slice] unknown field [" + key + "]");
+                default -> throw value.malformed("[slice] unknown field [" + key + "]");
             }
         });
         return Queries.slice(slice.getId(), slice.getMax(), slice.getField());
@@ -244,7 +238,7 @@ public final class SearchBodyParser {
     private static int from(Json value) {
         int from = value.asInt();
         if (from < 0) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[from] parameter cannot be negative, found [" + from + "]");
+            throw value.invalid("[from] parameter cannot be negative, found [" + from + "]");
         }
         return from;
     }
@@ -253,7 +247,7 @@ public final class SearchBodyParser {
     public static int size(Json value) {
         int size = value.asInt();
         if (size < 0) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[size] parameter cannot be negative, found [" + size + "]");
+            throw value.invalid("[size] parameter cannot be negative, found [" + size + "]");
         }
         return size;
     }
@@ -274,9 +268,7 @@ public final class SearchBodyParser {
     /** @param limit the number of hits to count; -1 for all */
     public static void trackTotalHits(int limit, SearchBody.Builder body) {
         if (limit < -1) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[track_total_hits] parameter must be positive or equals to -1, got " + limit);
+            throw invalid("[track_total_hits] parameter must be positive or equals to -1, got " + limit);
         }
         body.getShardBuilder().setTrackTotalHitsUpTo(limit);
         body.setReturnTotalHits(true);
@@ -302,11 +294,11 @@ public final class SearchBodyParser {
             switch (key) {
                 case "field" -> field.setField(option.asText());
                 case "format" -> field.setFormat(option.asText());
-                default -> throw option.error(ErrorCode.PARSING, "[docvalues_field] unknown field [" + key + "]");
+                default -> throw option.malformed("[docvalues_field] unknown field [" + key + "]");
             }
         });
         if (field.getField().isEmpty()) {
-            throw json.error(ErrorCode.ILLEGAL_ARGUMENT, "Required [field]");
+            throw json.invalid("Required [field]");
         }
         return field.build();
     }
@@ -318,7 +310,7 @@ public final class SearchBodyParser {
     public static void storedFields(List<String> names, SearchBody.Builder body) {
         boolean none = names.contains("_none_");
         if (none && names.size() > 1) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "cannot combine _none_ with other fields");
+            throw invalid("cannot combine _none_ with other fields");
         }
         FetchSpec.Builder fetch = body.getFetchBuilder().setWithoutIds(none).setSource(names.contains("_source"));
         names.stream()
@@ -331,11 +323,11 @@ public final class SearchBodyParser {
             switch (key) {
                 case "id" -> body.setPitId(option.asText());
                 case "keep_alive" -> body.setPitKeepAliveMillis(TimeValues.millis(option.asText(), "keep_alive"));
-                default -> throw option.error(ErrorCode.PARSING, "[pit] unknown field [" + key + "]");
+                default -> throw option.malformed("[pit] unknown field [" + key + "]");
             }
         });
         if (body.getPitId().isEmpty()) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Required [id]");
+            throw value.invalid("Required [id]");
         }
     }
 

@@ -37,8 +37,7 @@ public final class SortParser {
                             });
                 }
             } else {
-                throw element.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
+                throw element.invalid(
                         "malformed sort format, within the sort array, an object, or an actual string are allowed");
             }
         }
@@ -82,8 +81,7 @@ public final class SortParser {
             return field.setDescending(descending(options.text())).build();
         }
         if (!options.isObject()) {
-            throw options.error(
-                    ErrorCode.PARSING, "[field_sort] malformed, expected an object or an order for [" + name + "]");
+            throw options.malformed("[field_sort] malformed, expected an object or an order for [" + name + "]");
         }
         options.members().forEach((key, value) -> {
             switch (key) {
@@ -99,11 +97,11 @@ public final class SortParser {
                 case "nested" -> field.setNested(nested(value, context));
                 case "nested_path" -> field.getNestedBuilder().setPath(value.asText());
                 case "nested_filter" -> field.getNestedBuilder().setFilter(QueryParser.parseNested(value, context));
-                default -> throw value.error(ErrorCode.PARSING, "[field_sort] unknown field [" + key + "]");
+                default -> throw value.malformed("[field_sort] unknown field [" + key + "]");
             }
         });
         if (field.hasNested() && field.getMode() == SortField.Mode.MEDIAN) {
-            throw options.error(ErrorCode.ILLEGAL_ARGUMENT, "Unsupported sort mode: MEDIAN");
+            throw options.invalid("Unsupported sort mode: MEDIAN");
         }
         return field.build();
     }
@@ -119,9 +117,7 @@ public final class SortParser {
                         switch (type.asText().toLowerCase(Locale.ROOT)) {
                             case "number" -> Script.Context.NUMBER_SORT;
                             case "string" -> Script.Context.STRING_SORT;
-                            default ->
-                                throw type.error(
-                                        ErrorCode.ILLEGAL_ARGUMENT, "Unknown ScriptSortType [" + type.text() + "]");
+                            default -> throw type.invalid("Unknown ScriptSortType [" + type.text() + "]");
                         }));
     }
 
@@ -159,14 +155,12 @@ public final class SortParser {
                 case "mode" -> {
                     field.setMode(mode(value));
                     if (field.getMode() == SortField.Mode.SUM) {
-                        throw value.error(
-                                ErrorCode.ILLEGAL_ARGUMENT,
-                                "sort_mode [sum] isn't supported for sorting by geo distance");
+                        throw value.invalid("sort_mode [sum] isn't supported for sorting by geo distance");
                     }
                 }
                 default -> {
                     if (value.isNumber() || value.isNull() || field.hasField()) {
-                        throw value.error(ErrorCode.PARSING, "[_geo_distance] does not support [" + key + "]");
+                        throw value.malformed("[_geo_distance] does not support [" + key + "]");
                     }
                     field.setField(key);
                     GeoPoints.parseAll(value)
@@ -175,7 +169,7 @@ public final class SortParser {
             }
         });
         if (distance.getOriginsCount() == 0) {
-            throw options.error(ErrorCode.ILLEGAL_ARGUMENT, "Geo distance sorting needs at least one point.");
+            throw options.invalid("Geo distance sorting needs at least one point.");
         }
         return field.build();
     }
@@ -195,7 +189,7 @@ public final class SortParser {
                                 ErrorCode.QUERY_SHARD, "max_children is only supported on top level of nested sort");
                     }
                 }
-                default -> throw value.error(ErrorCode.PARSING, "[nested_sort] unknown field [" + key + "]");
+                default -> throw value.malformed("[nested_sort] unknown field [" + key + "]");
             }
         });
         context.leaveQuery();
@@ -206,7 +200,7 @@ public final class SortParser {
         return switch (order.toLowerCase(Locale.ROOT)) {
             case "asc" -> false;
             case "desc" -> true;
-            default -> throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Unknown SortOrder [" + order + "]");
+            default -> throw SearchException.invalid("Unknown SortOrder [" + order + "]");
         };
     }
 
@@ -217,7 +211,7 @@ public final class SortParser {
             case "sum" -> SortField.Mode.SUM;
             case "avg" -> SortField.Mode.AVG;
             case "median" -> SortField.Mode.MEDIAN;
-            default -> throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Unknown SortMode [" + value.asText() + "]");
+            default -> throw value.invalid("Unknown SortMode [" + value.asText() + "]");
         };
     }
 
@@ -232,8 +226,7 @@ public final class SortParser {
     private static String numericType(Json value) {
         String type = value.asText();
         if (!List.of("long", "double", "date", "date_nanos").contains(type)) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw value.invalid(
                     "invalid value for [numeric_type], must be [long, double, date, date_nanos], got " + type);
         }
         return type;

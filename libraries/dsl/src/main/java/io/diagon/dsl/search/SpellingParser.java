@@ -2,7 +2,6 @@ package io.diagon.dsl.search;
 
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.search.PhraseSuggester;
 import io.diagon.protocol.search.TermSuggester;
 import java.util.List;
@@ -51,16 +50,14 @@ final class SpellingParser {
                         switch (value.asText().toLowerCase(Locale.ROOT)) {
                             case "score" -> false;
                             case "frequency" -> true;
-                            default ->
-                                throw value.error(
-                                        ErrorCode.ILLEGAL_ARGUMENT, "Illegal sort option [" + value.asText() + "]");
+                            default -> throw value.invalid("Illegal sort option [" + value.asText() + "]");
                         });
             case "string_distance" -> suggester.setDistance(distance(value));
             case "accuracy" -> suggester.setAccuracy(between(key, value, 0, 1));
             case "max_edits" -> {
                 int edits = value.asInt();
                 if (edits < 1 || edits > 2) {
-                    throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "maxEdits must be between 1 and 2");
+                    throw value.invalid("maxEdits must be between 1 and 2");
                 }
                 suggester.setMaxEdits(edits);
             }
@@ -69,7 +66,7 @@ final class SpellingParser {
             case "min_doc_freq" -> suggester.setMinDocFreq(frequency(key, value));
             case "prefix_length" -> suggester.setPrefixLength(nonNegative(key, value));
             case "min_word_length" -> suggester.setMinWordLength(positive(key, value));
-            default -> throw value.error(ErrorCode.PARSING, owner + " doesn't support field [" + key + "]");
+            default -> throw value.malformed(owner + " doesn't support field [" + key + "]");
         }
     }
 
@@ -78,7 +75,7 @@ final class SpellingParser {
             case "missing" -> TermSuggester.Mode.MISSING;
             case "popular" -> TermSuggester.Mode.POPULAR;
             case "always" -> TermSuggester.Mode.ALWAYS;
-            default -> throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Illegal suggest mode [" + value.asText() + "]");
+            default -> throw value.invalid("Illegal suggest mode [" + value.asText() + "]");
         };
     }
 
@@ -88,7 +85,7 @@ final class SpellingParser {
             case "levenshtein" -> TermSuggester.Distance.LEVENSHTEIN;
             case "jaro_winkler" -> TermSuggester.Distance.JARO_WINKLER;
             case "ngram" -> TermSuggester.Distance.NGRAM;
-            default -> throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Illegal distance option " + value.asText());
+            default -> throw value.invalid("Illegal distance option " + value.asText());
         };
     }
 
@@ -132,7 +129,7 @@ final class SpellingParser {
             case "highlight" -> highlight(value, suggester);
             case "smoothing" -> smoothing(value, suggester);
             case "collate" -> CollateParser.parse(value, suggester, context.state());
-            default -> throw value.error(ErrorCode.PARSING, "suggester[phrase] doesn't support field [" + key + "]");
+            default -> throw value.malformed("suggester[phrase] doesn't support field [" + key + "]");
         }
     }
 
@@ -154,13 +151,11 @@ final class SpellingParser {
             switch (key) {
                 case "pre_tag" -> suggester.setPreTag(value.asText());
                 case "post_tag" -> suggester.setPostTag(value.asText());
-                default ->
-                    throw value.error(
-                            ErrorCode.PARSING, "suggester[phrase][highlight] doesn't support field [" + key + "]");
+                default -> throw value.malformed("suggester[phrase][highlight] doesn't support field [" + key + "]");
             }
         });
         if (suggester.getPreTag().isEmpty() != suggester.getPostTag().isEmpty()) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "Pre and post tag must both be null or both not be null.");
+            throw body.invalid("Pre and post tag must both be null or both not be null.");
         }
     }
 
@@ -183,20 +178,17 @@ final class SpellingParser {
                             parameter(given, "bigram_lambda", 0),
                             parameter(given, "unigram_lambda", 0));
                     if (Math.abs(lambdas.stream().mapToDouble(each -> each).sum() - 1) > 0.001) {
-                        throw options.error(ErrorCode.ILLEGAL_ARGUMENT, "linear smoothing lambdas must sum to 1");
+                        throw options.invalid("linear smoothing lambdas must sum to 1");
                     }
                     suggester
                             .setSmoothing(PhraseSuggester.Smoothing.LINEAR_INTERPOLATION)
                             .addAllSmoothingParameters(lambdas);
                 }
-                default ->
-                    throw options.error(
-                            ErrorCode.ILLEGAL_ARGUMENT,
-                            "suggester[phrase] doesn't support object field [" + model + "]");
+                default -> throw options.invalid("suggester[phrase] doesn't support object field [" + model + "]");
             }
         });
         if (suggester.getSmoothingParametersCount() == 0) {
-            throw body.error(ErrorCode.PARSING, "Missing one smoothing model");
+            throw body.malformed("Missing one smoothing model");
         }
     }
 
@@ -207,20 +199,20 @@ final class SpellingParser {
 
     private static void requireField(String field, Json body) {
         if (field.isEmpty()) {
-            throw body.error(ErrorCode.PARSING, "the required field option [field] is missing");
+            throw body.malformed("the required field option [field] is missing");
         }
     }
 
     private static int positive(String key, Json value) {
         if (value.asInt() <= 0) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + key + "] must be positive");
+            throw value.invalid("[" + key + "] must be positive");
         }
         return value.asInt();
     }
 
     private static int nonNegative(String key, Json value) {
         if (value.asInt() < 0) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + key + "] must not be negative");
+            throw value.invalid("[" + key + "] must not be negative");
         }
         return value.asInt();
     }
@@ -228,7 +220,7 @@ final class SpellingParser {
     private static float between(String key, Json value, float low, float high) {
         float number = value.asFloat();
         if (!(number >= low && number <= high)) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + key + "] must be between " + low + " and " + high);
+            throw value.invalid("[" + key + "] must be between " + low + " and " + high);
         }
         return number;
     }
@@ -237,8 +229,7 @@ final class SpellingParser {
     private static float frequency(String key, Json value) {
         float frequency = between(key, value, 0, Float.MAX_VALUE);
         if (frequency > 1 && frequency != Math.rint(frequency)) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "if [" + key + "] is greater than 1, it must not be a fraction");
+            throw value.invalid("if [" + key + "] is greater than 1, it must not be a fraction");
         }
         return frequency;
     }

@@ -2,7 +2,6 @@ package io.diagon.dsl.search;
 
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.search.CompletionSuggester;
 import io.diagon.protocol.search.ShardSearchRequest;
 import java.util.Map;
@@ -33,7 +32,7 @@ final class SuggestParser {
 
     private static String required(String text, Json suggester) {
         if (text.isEmpty()) {
-            throw suggester.error(ErrorCode.ILLEGAL_ARGUMENT, "The required text option is missing");
+            throw suggester.invalid("The required text option is missing");
         }
         return text;
     }
@@ -50,14 +49,14 @@ final class SuggestParser {
                     }
                 }
                 case "completion" -> value.members().forEach((option, given) -> option(option, given, suggester));
-                default -> throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "suggester [" + key + "] not supported");
+                default -> throw value.invalid("suggester [" + key + "] not supported");
             }
         });
         if (suggester.getField().isEmpty()) {
-            throw body.error(ErrorCode.PARSING, "the required field option [field] is missing");
+            throw body.malformed("the required field option [field] is missing");
         }
         if (suggester.getRegex() && suggester.hasFuzzy()) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "can not use 'fuzzy' options with 'regex");
+            throw body.invalid("can not use 'fuzzy' options with 'regex");
         }
         if (!hasText(body) && !suggester.getRegex()) {
             required(text, body);
@@ -78,14 +77,14 @@ final class SuggestParser {
             case "size" -> {
                 int size = value.asInt();
                 if (size <= 0) {
-                    throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "size must be positive");
+                    throw value.invalid("size must be positive");
                 }
                 suggester.setSize(size);
             }
             case "fuzzy" -> CompletionOptions.fuzzy(value, suggester);
             case "regex" -> CompletionOptions.regex(value, suggester);
             case "contexts", "context" -> CompletionOptions.contexts(value, suggester);
-            default -> throw value.error(ErrorCode.PARSING, "[completion] unknown field [" + name + "]");
+            default -> throw value.malformed("[completion] unknown field [" + name + "]");
         }
     }
 }

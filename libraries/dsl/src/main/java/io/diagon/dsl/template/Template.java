@@ -37,8 +37,7 @@ public final class Template {
     public static Template of(Script script, ClusterState state) {
         Script inline = Scripts.inlined(state, script);
         if (!inline.getLang().equals("mustache")) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw SearchException.invalid(
                     "a template must have the language [mustache], found [" + inline.getLang() + "]");
         }
         return parse(inline.getSource());

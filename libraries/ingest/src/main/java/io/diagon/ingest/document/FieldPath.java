@@ -1,5 +1,7 @@
 package io.diagon.ingest.document;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.script.runtime.JsonMaps;
@@ -32,10 +34,6 @@ public record FieldPath(String text, List<String> elements, boolean isOfIngest) 
             throw invalid("path has more than [" + JsonMaps.MAX_DEPTH + "] elements");
         }
         return new FieldPath(text, elements, isOfIngest);
-    }
-
-    static SearchException invalid(String reason) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
     }
 
     String last() {

@@ -1,5 +1,7 @@
 package io.diagon.ingest.document;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.SearchException;
 import io.diagon.script.runtime.JsonMaps;
 import io.diagon.script.sandbox.Sandbox;
@@ -82,7 +84,7 @@ public final class IngestDocument {
     /** Called before each processor, because processors within {@code foreach} may run very often. */
     public void requireTime(long now) {
         if (now - start > TimeUnit.SECONDS.toNanos(MAX_SECONDS)) {
-            throw FieldPath.invalid("processors took longer than [" + MAX_SECONDS + "s] for the document");
+            throw invalid("processors took longer than [" + MAX_SECONDS + "s] for the document");
         }
     }
 
@@ -90,8 +92,7 @@ public final class IngestDocument {
     public void reserve(long characters) {
         addedCharacters += characters;
         if (addedCharacters > MAX_ADDED_CHARACTERS) {
-            throw FieldPath.invalid(
-                    "processors added more than [" + MAX_ADDED_CHARACTERS + "] characters to the document");
+            throw invalid("processors added more than [" + MAX_ADDED_CHARACTERS + "] characters to the document");
         }
     }
 
@@ -235,7 +236,7 @@ public final class IngestDocument {
     }
 
     private static SearchException missing(FieldPath path, String element) {
-        return FieldPath.invalid("field [" + element + "] not present as part of path [" + path.text() + "]");
+        return invalid("field [" + element + "] not present as part of path [" + path.text() + "]");
     }
 
     private static SearchException failed(String what, FieldPath path, String element, String why, Object context) {
@@ -243,6 +244,6 @@ public final class IngestDocument {
     }
 
     private static SearchException failed(String what, FieldPath path, String element, String why) {
-        return FieldPath.invalid(what + " [" + element + "] " + why + " as part of path [" + path.text() + "]");
+        return invalid(what + " [" + element + "] " + why + " as part of path [" + path.text() + "]");
     }
 }

@@ -1,6 +1,7 @@
 package io.diagon.ingest.pipeline;
 
-import io.diagon.error.ErrorCode;
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.protocol.script.Script;
@@ -93,10 +94,8 @@ public record ProcessorStep(
     private static SearchException error(Throwable failure) {
         return switch (failure) {
             case SearchException error -> error;
-            case StackOverflowError _ ->
-                new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT, "the value is nested too deeply, or too long for the expression");
-            default -> new SearchException(ErrorCode.ILLEGAL_ARGUMENT, String.valueOf(failure.getMessage()), failure);
+            case StackOverflowError _ -> invalid("the value is nested too deeply, or too long for the expression");
+            default -> invalid(String.valueOf(failure.getMessage()), failure);
         };
     }
 

@@ -1,5 +1,7 @@
 package io.diagon.ingest.processors;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.pipeline.Operation;
@@ -81,7 +83,7 @@ final class CommunityId implements Operation {
             return;
         }
         if (from.length != to.length) {
-            throw Errors.invalid("source ip and destination ip must have same format");
+            throw invalid("source ip and destination ip must have same format");
         }
         boolean isIcmp = protocol == ICMP || protocol == ICMP_V6;
         Integer first = isIcmp ? number(icmpType, "icmp message type", 0xFF, document) : port(sourcePort, document);
@@ -122,7 +124,7 @@ final class CommunityId implements Operation {
         Integer number = protocolNumber == null ? null : protocolNumber.integer(document);
         if (number != null) {
             if (!PROTOCOLS.containsValue(number)) {
-                throw Errors.invalid("unsupported iana protocol number [" + number + "]");
+                throw invalid("unsupported iana protocol number [" + number + "]");
             }
             return number;
         }
@@ -134,7 +136,7 @@ final class CommunityId implements Operation {
         }
         Integer named = PROTOCOLS.get(name.toUpperCase(Locale.ROOT));
         if (named == null) {
-            throw Errors.invalid("unsupported protocol [" + name + "]");
+            throw invalid("unsupported protocol [" + name + "]");
         }
         return named;
     }
@@ -145,7 +147,7 @@ final class CommunityId implements Operation {
 
     private void requireIgnored(String reason) {
         if (!ignoresMissing) {
-            throw Errors.invalid(reason);
+            throw invalid(reason);
         }
     }
 
@@ -161,7 +163,7 @@ final class CommunityId implements Operation {
         }
         byte[] address = NetUtil.createByteArrayFromIpAddressString(text);
         if (address == null) {
-            throw Errors.invalid(
+            throw invalid(
                     "ip address [" + text + "] in the field [" + field.name() + "] is not a valid ipv4/ipv6 address");
         }
         return address;
@@ -182,8 +184,8 @@ final class CommunityId implements Operation {
             return null;
         }
         if (value < 0 || value > max) {
-            throw Errors.invalid(noun + " must be between 0 and " + max + ", but in the field [" + field.name()
-                    + "] is [" + value + "]");
+            throw invalid(noun + " must be between 0 and " + max + ", but in the field [" + field.name() + "] is ["
+                    + value + "]");
         }
         return value;
     }

@@ -1,5 +1,7 @@
 package io.diagon.ingest.processors;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.document.Values;
@@ -91,7 +93,7 @@ final class CsvLine implements Operation {
         for (; at < line.length() && line.charAt(at) != separator; at++) {
             char c = line.charAt(at);
             if (c == '\n' || c == '\r' || c == quote) {
-                throw Errors.invalid("Illegal character inside unquoted field at " + at);
+                throw invalid("Illegal character inside unquoted field at " + at);
             }
         }
         int end = at;
@@ -108,7 +110,7 @@ final class CsvLine implements Operation {
         while (true) {
             int end = line.indexOf(quote, at);
             if (end < 0) {
-                throw Errors.invalid("Unmatched quote");
+                throw invalid("Unmatched quote");
             }
             value.append(line, at, end);
             at = end + 1;
@@ -120,7 +122,7 @@ final class CsvLine implements Operation {
         }
         at = skipSpaces(line, at);
         if (at < line.length() && line.charAt(at) != separator) {
-            throw Errors.invalid("character '" + line.charAt(at) + "' after quoted field at " + at);
+            throw invalid("character '" + line.charAt(at) + "' after quoted field at " + at);
         }
         return at + 1;
     }

@@ -1,5 +1,7 @@
 package io.diagon.ingest.processors;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.date.DateFormat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -54,7 +56,7 @@ final class DateOperations {
         try {
             return ZoneId.of(text);
         } catch (DateTimeException unknown) {
-            throw Errors.invalid(String.valueOf(unknown.getMessage()));
+            throw invalid(String.valueOf(unknown.getMessage()));
         }
     }
 
@@ -66,7 +68,7 @@ final class DateOperations {
                             .setLanguageTag(text.replace('_', '-'))
                             .build();
         } catch (IllformedLocaleException invalid) {
-            throw Errors.invalid("Invalid language tag specified: " + text);
+            throw invalid("Invalid language tag specified: " + text);
         }
     }
 
@@ -96,7 +98,7 @@ final class DateOperations {
         }
         String reason = "unable to parse date [" + value + "]";
         throw first == null
-                ? Errors.invalid(reason)
+                ? SearchException.invalid(reason)
                 : SearchException.causedBy(first, ErrorCode.ILLEGAL_ARGUMENT, reason);
     }
 

@@ -45,7 +45,7 @@ final class DateReader {
                 default -> pattern().parseInCurrentYear(text, zone);
             };
         } catch (DateTimeException | IllegalArgumentException | StringIndexOutOfBoundsException other) {
-            throw Errors.invalid(
+            throw Errors.causedBy(
                     "failed to parse date field [" + text + "] with format [" + format + "]",
                     ErrorCode.ILLEGAL_ARGUMENT,
                     other);

@@ -7,11 +7,7 @@ import io.diagon.error.SearchException;
 final class Errors {
     private Errors() {}
 
-    static SearchException invalid(String reason) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
-    }
-
-    static SearchException invalid(String reason, ErrorCode code, Exception cause) {
+    static SearchException causedBy(String reason, ErrorCode code, Exception cause) {
         SearchException reported = new SearchException(code, String.valueOf(cause.getMessage()));
         return SearchException.causedBy(reported, ErrorCode.ILLEGAL_ARGUMENT, reason);
     }

@@ -1,5 +1,7 @@
 package io.diagon.ingest.processors;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.document.Values;
@@ -38,7 +40,7 @@ record Field(String name, @Nullable FieldPath path, boolean ignoresMissing) {
         if (value == null || expected.isInstance(value)) {
             return expected.cast(value);
         }
-        throw Errors.invalid(
+        throw invalid(
                 "field [" + name + "] of type [" + Values.typeName(value) + "] cannot be cast to [" + typeName + "]");
     }
 
@@ -77,7 +79,7 @@ record Field(String name, @Nullable FieldPath path, boolean ignoresMissing) {
 
     private void requireIgnored(String purpose) {
         if (!ignoresMissing) {
-            throw Errors.invalid("field [" + name + "] is null, " + purpose);
+            throw invalid("field [" + name + "] is null, " + purpose);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.diagon.ingest.processors;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.document.IngestDocument;
@@ -50,7 +52,7 @@ final class FieldOperations {
             }
             FieldPath to = target.path(document);
             if (document.has(to, true) && !overrides) {
-                throw Errors.invalid("field [" + to.text() + "] already exists");
+                throw invalid("field [" + to.text() + "] already exists");
             }
             Object value = document.get(from);
             document.remove(from);
@@ -76,14 +78,14 @@ final class FieldOperations {
             }
             String name = target.render(document);
             if (name.isEmpty()) {
-                throw Errors.invalid("target field path cannot be null nor empty");
+                throw invalid("target field path cannot be null nor empty");
             }
             if (name.equals(from.text())) {
-                throw Errors.invalid("source field path and target field path cannot be same");
+                throw invalid("source field path and target field path cannot be same");
             }
             FieldPath to = FieldPath.parse(name);
             if (!overrides && document.has(to, true) && document.get(to) != null) {
-                throw Errors.invalid("target field [" + name + "] already exists");
+                throw invalid("target field [" + name + "] already exists");
             }
             Object value = document.get(from);
             document.reserve(Values.length(value));
@@ -103,8 +105,7 @@ final class FieldOperations {
         if (ignoresMissing) {
             return null;
         }
-        throw Errors.invalid(
-                path == null ? noun + " path cannot be null nor empty" : noun + " [" + name + "] doesn't exist");
+        throw invalid(path == null ? noun + " path cannot be null nor empty" : noun + " [" + name + "] doesn't exist");
     }
 
     static Operation expandDots(ProcessorOptions options) {
@@ -129,7 +130,7 @@ final class FieldOperations {
         Object object = parent == null ? document.fields() : document.get(parent);
         if (!(object instanceof Map<?, ?> map)) {
             String type = object == null ? "null" : Values.typeName(object);
-            throw Errors.invalid("field [" + (parent == null ? "" : parent.text()) + "] of type [" + type
+            throw invalid("field [" + (parent == null ? "" : parent.text()) + "] of type [" + type
                     + "] cannot be cast to [java.util.Map]");
         }
         if (!map.containsKey(field)) {
@@ -146,7 +147,7 @@ final class FieldOperations {
                 break;
             }
             if (!(document.get(outer) instanceof Map)) {
-                throw Errors.invalid("cannot expend [" + name + "], because [" + outer.text()
+                throw invalid("cannot expend [" + name + "], because [" + outer.text()
                         + "] is not an object field, but a value field");
             }
         }

@@ -1,5 +1,6 @@
 package io.diagon.ingest.processors;
 
+import io.diagon.error.SearchException;
 import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.document.Metadata;
@@ -78,7 +79,7 @@ final class Fingerprint implements Operation {
         FieldPath path = FieldPath.parse(name);
         if (!document.has(path)) {
             if (!ignoresMissing) {
-                throw Errors.invalid("field [" + name + "] doesn't exist");
+                throw SearchException.invalid("field [" + name + "] doesn't exist");
             }
             return;
         }

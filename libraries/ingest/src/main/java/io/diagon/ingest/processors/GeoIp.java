@@ -1,5 +1,7 @@
 package io.diagon.ingest.processors;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.maxmind.db.CHMCache;
 import com.maxmind.db.DatabaseRecord;
 import com.maxmind.db.Reader;
@@ -73,12 +75,12 @@ final class GeoIp {
                 return;
             }
             if (value == null) {
-                throw Errors.invalid("field [" + field.name() + "] is null, cannot extract geoip information.");
+                throw invalid("field [" + field.name() + "] is null, cannot extract geoip information.");
             }
             List<@Nullable Object> places = new ArrayList<>();
             for (Object address : value instanceof List<?> list ? list : List.of(value)) {
                 if (!(address instanceof String text)) {
-                    throw Errors.invalid("field [" + field.name() + "] should contain only string or array of strings");
+                    throw invalid("field [" + field.name() + "] should contain only string or array of strings");
                 }
                 Sandbox.checkDeadline();
                 places.add(find(file, text, properties));
@@ -94,13 +96,13 @@ final class GeoIp {
     private @Nullable Map<String, Object> find(String file, String text, List<String> properties) {
         InetAddress address = NetUtil.createInetAddressFromIpAddressString(text);
         if (address == null) {
-            throw Errors.invalid("'" + text + "' is not an IP string literal.");
+            throw invalid("'" + text + "' is not an IP string literal.");
         }
         DatabaseRecord<?> found;
         try {
             found = open(file).getRecord(address, Map.class);
         } catch (IOException unreadable) {
-            throw Errors.invalid(
+            throw Errors.causedBy(
                     "database file [" + file + "] can not be read from [diagon.ingest.geoip-directory]",
                     ErrorCode.ILLEGAL_ARGUMENT,
                     unreadable);

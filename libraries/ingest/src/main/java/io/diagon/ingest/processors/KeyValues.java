@@ -1,5 +1,6 @@
 package io.diagon.ingest.processors;
 
+import io.diagon.error.SearchException;
 import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.pipeline.FieldName;
@@ -67,7 +68,7 @@ final class KeyValues implements Operation {
         for (String part : fieldSplit.split(text, 0)) {
             String[] pair = valueSplit.split(part, 2);
             if (pair.length != 2) {
-                throw Errors.invalid(
+                throw SearchException.invalid(
                         "field [" + path.text() + "] does not contain value_split [" + valueSeparator + "]");
             }
             String key = strip(keyTrim, pair[0], document);

@@ -1,5 +1,7 @@
 package io.diagon.ingest.processors;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.document.Values;
@@ -72,7 +74,7 @@ final class ListOperations {
 
     private static String joined(@Nullable Object element) {
         if (element == null) {
-            throw Errors.invalid("cannot join a list with a null");
+            throw invalid("cannot join a list with a null");
         }
         return element.toString();
     }
@@ -101,10 +103,10 @@ final class ListOperations {
     @SuppressWarnings("unchecked")
     private static int compare(@Nullable Object one, @Nullable Object other) {
         if (one == null || other == null) {
-            throw Errors.invalid("cannot sort a list with a null");
+            throw invalid("cannot sort a list with a null");
         }
         if (one.getClass() != other.getClass() || !(one instanceof Comparable<?>)) {
-            throw Errors.invalid("cannot compare [" + Values.typeName(one) + "] with [" + Values.typeName(other) + "]");
+            throw invalid("cannot compare [" + Values.typeName(one) + "] with [" + Values.typeName(other) + "]");
         }
         return ((Comparable<Object>) one).compareTo(other);
     }

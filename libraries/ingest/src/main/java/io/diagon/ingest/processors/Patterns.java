@@ -1,5 +1,7 @@
 package io.diagon.ingest.processors;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.pipeline.Operation;
@@ -120,7 +122,7 @@ public final class Patterns {
             if (text != null) {
                 Map<String, Object> captures = grok.captures(text);
                 if (captures == null) {
-                    throw Errors.invalid("Provided Grok expressions do not match field value: [" + text + "]");
+                    throw invalid("Provided Grok expressions do not match field value: [" + text + "]");
                 }
                 captures.forEach((name, value) -> document.set(FieldPath.parse(name), value));
                 if (traces) {
@@ -193,7 +195,7 @@ public final class Patterns {
         try {
             return parser.parse(text);
         } catch (DissectException mismatch) {
-            throw Errors.invalid(String.valueOf(mismatch.getMessage()));
+            throw invalid(String.valueOf(mismatch.getMessage()));
         }
     }
 }

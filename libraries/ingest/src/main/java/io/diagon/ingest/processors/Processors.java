@@ -111,9 +111,7 @@ public final class Processors {
             if (result != null) {
                 document.set(target, result);
             } else if (!ignoresMissing) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "the document lacks a field of function [" + function.getUdf() + "]");
+                throw SearchException.invalid("the document lacks a field of function [" + function.getUdf() + "]");
             }
         };
     }

@@ -1,5 +1,6 @@
 package io.diagon.ingest.processors;
 
+import io.diagon.error.SearchException;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.pipeline.ProcessorOptions;
 import io.diagon.script.sandbox.LimitedText;
@@ -53,7 +54,7 @@ public final class Regex {
                         .skip(MAX_PARTS)
                         .findFirst()
                         .isPresent()) {
-            throw Errors.invalid("the text has more than [" + MAX_PARTS + "] parts");
+            throw SearchException.invalid("the text has more than [" + MAX_PARTS + "] parts");
         }
         return pattern.split(limited(text), limit);
     }

@@ -1,5 +1,7 @@
 package io.diagon.ingest.processors;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.ingest.document.FieldPath;
@@ -61,15 +63,14 @@ final class RemoveOperations {
             if (ignoresMissing) {
                 return;
             }
-            throw Errors.invalid(
-                    path == null ? "field path cannot be null nor empty" : "field [" + name + "] doesn't exist");
+            throw invalid(path == null ? "field path cannot be null nor empty" : "field [" + name + "] doesn't exist");
         }
         if (Set.of(Metadata.INDEX, Metadata.VERSION, Metadata.VERSION_TYPE).contains(name)) {
-            throw Errors.invalid("cannot remove metadata field [" + name + "]");
+            throw invalid("cannot remove metadata field [" + name + "]");
         }
         Object versionType = document.fields().get(Metadata.VERSION_TYPE);
         if (name.equals(Metadata.ID) && versionType != null && !versionType.equals("internal")) {
-            throw Errors.invalid(
+            throw invalid(
                     "cannot remove metadata field [_id] when specifying external version for the document, version: "
                             + document.fields().get(Metadata.VERSION) + ", version_type: " + versionType);
         }

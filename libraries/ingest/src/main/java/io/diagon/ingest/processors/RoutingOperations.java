@@ -1,6 +1,7 @@
 package io.diagon.ingest.processors;
 
 import io.diagon.date.DateFormat;
+import io.diagon.error.SearchException;
 import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.document.Metadata;
@@ -93,7 +94,7 @@ final class RoutingOperations {
                 if (value != null) {
                     document.set(path, routing.apply(value.toString()));
                 } else if (!field.ignoresMissing()) {
-                    throw Errors.invalid("field [" + field.name() + "] doesn't exist");
+                    throw SearchException.invalid("field [" + field.name() + "] doesn't exist");
                 }
             }
         };

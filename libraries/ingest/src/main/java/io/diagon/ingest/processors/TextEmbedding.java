@@ -1,6 +1,5 @@
 package io.diagon.ingest.processors;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.SemanticFields;
 import io.diagon.ingest.document.FieldPath;
@@ -78,8 +77,7 @@ final class TextEmbedding implements Operation {
 
     private List<Float> embed(@Nullable Object value, String field, IngestDocument document) {
         if (!(value instanceof String text) || text.isBlank()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw SearchException.invalid(
                     "field [" + field + "] has a value that is not a string or is empty, cannot process it");
         }
         document.requireTime(System.nanoTime());

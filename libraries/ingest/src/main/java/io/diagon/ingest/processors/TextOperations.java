@@ -1,5 +1,7 @@
 package io.diagon.ingest.processors;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.FieldPath;
@@ -94,7 +96,7 @@ final class TextOperations {
             Object value = field.find(document);
             if (value == null) {
                 if (!field.ignoresMissing()) {
-                    throw Errors.invalid("field [" + field.name() + "] is null, cannot process it.");
+                    throw invalid("field [" + field.name() + "] is null, cannot process it.");
                 }
                 return;
             }
@@ -108,14 +110,14 @@ final class TextOperations {
             return change.apply(text, document);
         }
         if (!(value instanceof List<?> list)) {
-            throw Errors.invalid("field [" + field.name() + "] of type [" + Values.typeName(value)
+            throw invalid("field [" + field.name() + "] of type [" + Values.typeName(value)
                     + "] cannot be cast to [java.lang.String]");
         }
         List<Object> changed = new ArrayList<>(list.size());
         for (Object element : list) {
             if (!(element instanceof String text)) {
                 String type = element == null ? "null" : Values.typeName(element);
-                throw Errors.invalid("value [" + element + "] of type [" + type + "] in list field [" + field.name()
+                throw invalid("value [" + element + "] of type [" + type + "] in list field [" + field.name()
                         + "] cannot be cast to [java.lang.String]");
             }
             changed.add(change.apply(text, document));

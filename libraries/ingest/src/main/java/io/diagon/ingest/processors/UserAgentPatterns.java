@@ -2,7 +2,6 @@ package io.diagon.ingest.processors;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -113,8 +112,7 @@ final class UserAgentPatterns {
         try {
             return new UserAgentPatterns(Files.newInputStream(file));
         } catch (IOException | JacksonException | PatternSyntaxException invalid) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "the regex file is not valid [" + file.getFileName() + "]", invalid);
+            throw SearchException.invalid("the regex file is not valid [" + file.getFileName() + "]", invalid);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.diagon.ingest.processors;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -56,8 +58,7 @@ final class ValueOperations {
             Object value = field.find(document);
             if (value == null) {
                 if (!field.ignoresMissing()) {
-                    throw Errors.invalid(
-                            "Field [" + field.name() + "] is null, cannot be converted to type [" + type + "]");
+                    throw invalid("Field [" + field.name() + "] is null, cannot be converted to type [" + type + "]");
                 }
                 return;
             }
@@ -81,7 +82,7 @@ final class ValueOperations {
         try {
             return (isHexadecimal ? decode : parse).apply(text);
         } catch (NumberFormatException malformed) {
-            throw Errors.invalid("unable to convert [" + value + "] to " + type, ErrorCode.NUMBER_FORMAT, malformed);
+            throw Errors.causedBy("unable to convert [" + value + "] to " + type, ErrorCode.NUMBER_FORMAT, malformed);
         }
     }
 
@@ -89,7 +90,7 @@ final class ValueOperations {
         return switch (value.toString().toLowerCase(Locale.ROOT)) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw Errors.invalid("[" + value + "] is not a boolean value, cannot convert to boolean");
+            default -> throw invalid("[" + value + "] is not a boolean value, cannot convert to boolean");
         };
     }
 
@@ -98,7 +99,7 @@ final class ValueOperations {
                 && text.indexOf('[') < 0
                 && (NetUtil.isValidIpV4Address(text) || NetUtil.isValidIpV6Address(text));
         if (!isAddress) {
-            throw Errors.invalid("[" + value + "] is not a valid ipv4/ipv6 address");
+            throw invalid("[" + value + "] is not a valid ipv4/ipv6 address");
         }
         return value;
     }
@@ -141,7 +142,7 @@ final class ValueOperations {
             } else if (parse(document.fields().get(field.name())) instanceof Map<?, ?> map) {
                 document.fields().putAll(JsonMaps.cast(map));
             } else {
-                throw Errors.invalid("cannot add non-map fields to root of document");
+                throw invalid("cannot add non-map fields to root of document");
             }
         };
     }

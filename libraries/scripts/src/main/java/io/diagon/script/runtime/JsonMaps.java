@@ -148,7 +148,7 @@ public final class JsonMaps {
         try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
             write(value, json);
         } catch (JacksonException invalid) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, invalid.getOriginalMessage());
+            throw SearchException.invalid(invalid.getOriginalMessage());
         }
         return out.toByteString();
     }

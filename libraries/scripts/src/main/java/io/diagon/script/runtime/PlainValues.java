@@ -1,7 +1,7 @@
 package io.diagon.script.runtime;
 
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.script.sandbox.Sandbox;
 import io.diagon.script.sandbox.ValueSize;
 import java.lang.reflect.Array;
@@ -60,14 +60,10 @@ public final class PlainValues {
         try {
             size = ValueSize.of(value);
         } catch (ConcurrentModificationException stale) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "the result of the script has a view of a list that has changed",
-                    stale);
+            throw invalid("the result of the script has a view of a list that has changed", stale);
         }
         if (size > Sandbox.MAX_BYTES) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw invalid(
                     "the result of the script contains itself or has more than [" + Sandbox.MAX_BYTES + "] bytes");
         }
         return size;
@@ -93,9 +89,7 @@ public final class PlainValues {
                 value.toString();
             default -> {
                 if (!value.getClass().isArray()) {
-                    throw new SearchException(
-                            ErrorCode.ILLEGAL_ARGUMENT,
-                            "cannot write xcontent for unknown value of type " + value.getClass());
+                    throw invalid("cannot write xcontent for unknown value of type " + value.getClass());
                 }
                 yield copyArray(value);
             }

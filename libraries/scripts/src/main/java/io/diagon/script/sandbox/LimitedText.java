@@ -1,6 +1,5 @@
 package io.diagon.script.sandbox;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.function.LongConsumer;
 
@@ -31,8 +30,7 @@ public final class LimitedText implements CharSequence {
         long limit = MAX_READS + MAX_PASSES * text.length();
         return new LimitedText(text, reads -> {
             if (reads > limit) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT, "a pattern needs more than [" + limit + "] steps for one value");
+                throw SearchException.invalid("a pattern needs more than [" + limit + "] steps for one value");
             }
         });
     }

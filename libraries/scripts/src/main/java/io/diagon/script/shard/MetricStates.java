@@ -1,7 +1,6 @@
 package io.diagon.script.shard;
 
 import com.google.protobuf.ByteString;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
@@ -64,10 +63,8 @@ public final class MetricStates {
         try (StreamOutput out = new OutputStreamStreamOutput(bytes)) {
             out.writeGenericValue(result);
         } catch (IOException | RuntimeException unknown) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "the result of [combine_script] can not be sent: " + unknown.getMessage(),
-                    unknown);
+            throw SearchException.invalid(
+                    "the result of [combine_script] can not be sent: " + unknown.getMessage(), unknown);
         }
         return bytes.toByteString();
     }

@@ -1,7 +1,6 @@
 package io.diagon.script.shard;
 
 import com.google.protobuf.ByteString;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.script.Script;
@@ -71,10 +70,8 @@ final class ResultValues {
         if (value instanceof ZonedDateTime time) {
             return (double) time.toEpochSecond() * 1000 + time.get(ChronoField.MILLI_OF_SECOND);
         }
-        throw new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT,
-                "Unsupported script value of type ["
-                        + (value == null ? null : value.getClass().getSimpleName())
-                        + "], expected a number, date, or boolean");
+        throw SearchException.invalid("Unsupported script value of type ["
+                + (value == null ? null : value.getClass().getSimpleName())
+                + "], expected a number, date, or boolean");
     }
 }

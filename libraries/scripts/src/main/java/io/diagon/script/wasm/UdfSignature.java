@@ -1,9 +1,9 @@
 package io.diagon.script.wasm;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.dylibso.chicory.wasm.types.FunctionType;
 import com.dylibso.chicory.wasm.types.ValType;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -133,9 +133,5 @@ public record UdfSignature(String function, List<Parameter> parameters, boolean 
             return text;
         }
         throw invalid("[" + name + "] must be a string");
-    }
-
-    static SearchException invalid(String reason) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
     }
 }

@@ -125,7 +125,7 @@ public final class WasmCall {
                 && (parameter.type() == ParameterType.STRING
                         ? column.kind() != ValueFormat.Kind.STRING
                         : NO_NUMBERS.contains(column.kind()))) {
-            throw UdfSignature.invalid(
+            throw SearchException.invalid(
                     "field [" + parameter.field() + "] does not have the type of parameter [" + parameter.name() + "]");
         }
         return column;

@@ -13,7 +13,6 @@ import com.dylibso.chicory.wasm.types.ExternalType;
 import com.dylibso.chicory.wasm.types.FunctionType;
 import com.dylibso.chicory.wasm.types.Instruction;
 import com.dylibso.chicory.wasm.types.MemoryLimits;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.StoredCode;
@@ -81,10 +80,8 @@ public final class WasmFunction {
         try {
             return new WasmFunction(code, signature);
         } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError invalid) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "the module of function [" + code.getId() + "] is invalid: " + invalid.getMessage(),
-                    invalid);
+            throw SearchException.invalid(
+                    "the module of function [" + code.getId() + "] is invalid: " + invalid.getMessage(), invalid);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.diagon.sql.function;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.memory.MemoryAccount;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
@@ -57,7 +59,7 @@ public final class Accumulator {
         }
         if (function == Aggregate.SINGLE_VALUE) {
             if (++count > 1) {
-                throw Values.invalid("a subquery that is used as a value has more than one row");
+                throw invalid("a subquery that is used as a value has more than one row");
             }
             chosen = value;
         } else if (value instanceof List<?> several && (function != Aggregate.COUNT || distinct != null)) {
@@ -116,7 +118,7 @@ public final class Accumulator {
             try {
                 wholeSum = Math.addExact(wholeSum, Values.toLong(value));
             } catch (ArithmeticException overflow) {
-                throw Values.invalid("a sum is out of the range of a long");
+                throw invalid("a sum is out of the range of a long");
             }
         }
         double corrected = Values.toDouble(value) - second;
@@ -151,7 +153,7 @@ public final class Accumulator {
     private Object percentile(List<Object> values) {
         double percent = Values.toDouble(parameter);
         if (percent < 0 || percent > 100) {
-            throw Values.invalid("a percentile must be from 0 to 100 [" + percent + "]");
+            throw invalid("a percentile must be from 0 to 100 [" + percent + "]");
         }
         values.sort(Values::compare);
         return values.get(Math.min(values.size() - 1, (int) (percent / 100 * values.size())));

@@ -1,5 +1,6 @@
 package io.diagon.sql.function;
 
+import io.diagon.error.SearchException;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.math.BigInteger;
@@ -44,7 +45,7 @@ final class Addresses {
             try {
                 return body.apply(call);
             } catch (IllegalArgumentException malformed) {
-                throw Values.invalid(String.valueOf(malformed.getMessage()));
+                throw SearchException.invalid(String.valueOf(malformed.getMessage()));
             }
         };
     }

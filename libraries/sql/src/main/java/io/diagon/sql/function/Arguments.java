@@ -1,5 +1,6 @@
 package io.diagon.sql.function;
 
+import io.diagon.error.SearchException;
 import io.diagon.sql.value.Times;
 import io.diagon.sql.value.Values;
 import java.time.LocalDateTime;
@@ -75,6 +76,6 @@ public final class Arguments {
         if (values[position] instanceof Lambda lambda) {
             return lambda;
         }
-        throw Values.invalid("the function needs a lambda, such as [x -> x > 0]");
+        throw SearchException.invalid("the function needs a lambda, such as [x -> x > 0]");
     }
 }

@@ -1,6 +1,7 @@
 package io.diagon.sql.function;
 
 import com.google.common.base.Splitter;
+import io.diagon.error.SearchException;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.util.ArrayList;
@@ -169,7 +170,7 @@ public final class ArrayFunctions {
         values.forEach(value -> {
             bytes[0] += Values.bytes(value);
             if (bytes[0] > MAX_BYTES) {
-                throw Values.invalid("a function makes an array of at most [" + MAX_BYTES + "] bytes");
+                throw SearchException.invalid("a function makes an array of at most [" + MAX_BYTES + "] bytes");
             }
             array.addAll(value instanceof List<?> several ? several : Collections.singleton(value));
         });

@@ -1,5 +1,6 @@
 package io.diagon.sql.function;
 
+import io.diagon.error.SearchException;
 import io.diagon.sql.value.Times;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
@@ -124,7 +125,7 @@ final class Conversions {
                                 seconds % 60);
                     }
                     default ->
-                        throw Values.invalid(
+                        throw SearchException.invalid(
                                 "the format of [tostring] is binary, hex, commas, duration or duration_millis");
                 };
     }

@@ -1,6 +1,7 @@
 package io.diagon.sql.function;
 
-import io.diagon.sql.value.Values;
+import static io.diagon.error.SearchException.invalid;
+
 import java.text.ParsePosition;
 import java.time.DayOfWeek;
 import java.time.LocalDateTime;
@@ -73,7 +74,7 @@ final class DateFormats {
 
     private static Matcher specifiers(String format) {
         if (format.length() > MAX_LENGTH) {
-            throw Values.invalid("the format of a date has at most [" + MAX_LENGTH + "] characters");
+            throw invalid("the format of a date has at most [" + MAX_LENGTH + "] characters");
         }
         return SPECIFIER.matcher(format);
     }
@@ -139,7 +140,7 @@ final class DateFormats {
 
     private static WeekFields weeks(int mode) {
         if (mode < 0 || mode > 7) {
-            throw Values.invalid("the mode of weeks must be from 0 to 7 [" + mode + "]");
+            throw invalid("the mode of weeks must be from 0 to 7 [" + mode + "]");
         }
         boolean beginsOnMonday = mode % 2 == 1;
         return WeekFields.of(

@@ -1,8 +1,9 @@
 package io.diagon.sql.function;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.sql.value.Times;
 import io.diagon.sql.value.Type;
-import io.diagon.sql.value.Values;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -246,7 +247,7 @@ final class DateFunctions {
             case "month" -> ChronoUnit.MONTHS;
             case "quarter" -> IsoFields.QUARTER_YEARS;
             case "year" -> ChronoUnit.YEARS;
-            default -> throw Values.invalid("there is no such unit of time [" + name + "]");
+            default -> throw invalid("there is no such unit of time [" + name + "]");
         };
     }
 
@@ -273,7 +274,7 @@ final class DateFunctions {
         int first = PARTS.indexOf(unit.replaceFirst("_.*", ""));
         int last = PARTS.indexOf(unit.replaceFirst(".*_", ""));
         if (first < 0 || last < first) {
-            throw Values.invalid("there is no such unit of time [" + unit + "]");
+            throw invalid("there is no such unit of time [" + unit + "]");
         }
         return Long.parseLong(DateFormats.format(time, "%Y%m%d%H%i%s%f".substring(2 * first, 2 * last + 2)));
     }

@@ -1,5 +1,7 @@
 package io.diagon.sql.function;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.io.StringWriter;
@@ -155,7 +157,7 @@ final class JsonFunctions {
     private static void forPairs(Arguments call, int first, Setter<String> pair) {
         for (int i = first; i < call.size(); i += 2) {
             if (i + 1 == call.size() || call.orNull(i) == null) {
-                throw Values.invalid("a function of JSON needs pairs of a name and a value");
+                throw invalid("a function of JSON needs pairs of a name and a value");
             }
             pair.set(call.text(i), plain(call.orNull(i + 1)));
         }
@@ -191,7 +193,7 @@ final class JsonFunctions {
             return JSON.readValue(
                     value instanceof String text ? TextFunctions.checked(text) : write(value), Object.class);
         } catch (StreamConstraintsException | InputCoercionException tooLarge) {
-            throw Values.invalid("the JSON exceeds a limit: " + tooLarge.getOriginalMessage());
+            throw invalid("the JSON exceeds a limit: " + tooLarge.getOriginalMessage());
         } catch (JacksonException malformed) {
             return null;
         }
@@ -208,7 +210,7 @@ final class JsonFunctions {
         try {
             JSON.writeValue(text, value);
         } catch (JacksonException tooLarge) {
-            throw Values.invalid("the JSON exceeds a limit: " + tooLarge.getOriginalMessage());
+            throw invalid("the JSON exceeds a limit: " + tooLarge.getOriginalMessage());
         }
         return text.toString();
     }

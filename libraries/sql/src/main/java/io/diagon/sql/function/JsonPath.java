@@ -1,6 +1,6 @@
 package io.diagon.sql.function;
 
-import io.diagon.sql.value.Values;
+import io.diagon.error.SearchException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,7 @@ record JsonPath(List<Object> steps) {
             steps.add(name != null ? name : step.group(2) == null ? ALL : Integer.valueOf(step.group(2)));
         }
         if (end < path.length()) {
-            throw Values.invalid("the path is not valid [" + text + "]");
+            throw SearchException.invalid("the path is not valid [" + text + "]");
         }
         return new JsonPath(steps);
     }

@@ -1,8 +1,9 @@
 package io.diagon.sql.function;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.script.sandbox.LimitedText;
 import io.diagon.script.sandbox.UserPatterns;
-import io.diagon.sql.value.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,7 @@ public final class Patterns {
     /** Returns a pattern of any kind, or fails if it is too long. */
     public static String checked(String pattern) {
         if (pattern.length() > MAX_LENGTH) {
-            throw Values.invalid("a pattern has at most [" + MAX_LENGTH + "] characters");
+            throw invalid("a pattern has at most [" + MAX_LENGTH + "] characters");
         }
         return pattern;
     }
@@ -84,10 +85,9 @@ public final class Patterns {
         try {
             return cache.computeIfAbsent(checked(pattern), compile);
         } catch (PatternSyntaxException malformed) {
-            throw Values.invalid(
-                    "the regular expression is not valid: " + malformed.getDescription() + " [" + pattern + "]");
+            throw invalid("the regular expression is not valid: " + malformed.getDescription() + " [" + pattern + "]");
         } catch (IllegalArgumentException refused) {
-            throw Values.invalid(String.valueOf(refused.getMessage()));
+            throw invalid(String.valueOf(refused.getMessage()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.diagon.sql.function;
 
+import io.diagon.error.SearchException;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
@@ -46,7 +47,7 @@ public record Scalar(
             Object value = body.apply(new Arguments(arguments, step));
             return value instanceof Double number && !Double.isFinite(number) ? null : Values.convert(value, type);
         } catch (ArithmeticException overflow) {
-            throw Values.invalid("the result of [" + name + "] is out of range");
+            throw SearchException.invalid("the result of [" + name + "] is out of range");
         } catch (DateTimeException | NumberFormatException noSuchValue) {
             return null;
         }

@@ -1,5 +1,7 @@
 package io.diagon.sql.function;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.nio.charset.StandardCharsets;
@@ -154,7 +156,7 @@ final class TextFunctions {
 
     static void checkLength(long length) {
         if (length > MAX_LENGTH) {
-            throw Values.invalid("a function makes a text of at most [" + MAX_LENGTH + "] characters");
+            throw invalid("a function makes a text of at most [" + MAX_LENGTH + "] characters");
         }
     }
 
@@ -191,7 +193,7 @@ final class TextFunctions {
                 matcher.appendReplacement(result, replacement);
             }
         } catch (IndexOutOfBoundsException | IllegalArgumentException malformed) {
-            throw Values.invalid("the replacement is not valid: " + malformed.getMessage());
+            throw invalid("the replacement is not valid: " + malformed.getMessage());
         }
         return matcher.appendTail(result).toString();
     }
@@ -201,7 +203,7 @@ final class TextFunctions {
             return HexFormat.of()
                     .formatHex(MessageDigest.getInstance(algorithm).digest(text.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException unknown) {
-            throw Values.invalid("there is no such digest [" + algorithm + "]");
+            throw invalid("there is no such digest [" + algorithm + "]");
         }
     }
 }

@@ -42,7 +42,8 @@ public final class Expressions {
 
     /** A constant of the narrowest type. Fails with ILLEGAL_ARGUMENT if Calcite has no literal for the value. */
     public static RexNode literal(@Nullable Object value) {
-        return RelTypes.literal(value, Type.of(value)).orElseThrow(() -> Values.invalid("the constant is not valid"));
+        return RelTypes.literal(value, Type.of(value))
+                .orElseThrow(() -> SearchException.invalid("the constant is not valid"));
     }
 
     /** Folds a call with constant arguments. If its evaluation fails, the call stays and fails at run time. */

@@ -1,5 +1,6 @@
 package io.diagon.sql.plan;
 
+import io.diagon.error.SearchException;
 import io.diagon.sql.run.Constants;
 import io.diagon.sql.run.Expand;
 import io.diagon.sql.run.Filter;
@@ -16,7 +17,6 @@ import io.diagon.sql.search.GroupPlanner;
 import io.diagon.sql.search.IndexTable;
 import io.diagon.sql.search.Pushdown;
 import io.diagon.sql.value.RelTypes;
-import io.diagon.sql.value.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -84,7 +84,7 @@ public record OperatorPlanner(Pushdown pushdown) {
                 new Constants(values.getTuples().stream()
                         .map(tuple -> tuple.stream().map(RelTypes::valueOf).toArray())
                         .toList());
-            default -> throw Values.invalid("this kind of subquery is not supported: write it as a join");
+            default -> throw SearchException.invalid("this kind of subquery is not supported: write it as a join");
         };
     }
 

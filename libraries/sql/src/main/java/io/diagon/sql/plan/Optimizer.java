@@ -1,7 +1,7 @@
 package io.diagon.sql.plan;
 
+import io.diagon.error.SearchException;
 import io.diagon.sql.run.Execution;
-import io.diagon.sql.value.Values;
 import java.util.List;
 import java.util.Optional;
 import org.apache.calcite.plan.RelOptRule;
@@ -85,7 +85,8 @@ final class Optimizer {
      */
     private RelNode requireFewReads(RelNode join) {
         if (reads(join) > MAX_READS) {
-            throw Values.invalid("subqueries make at most [" + MAX_READS + "] reads of tables: write some as joins");
+            throw SearchException.invalid(
+                    "subqueries make at most [" + MAX_READS + "] reads of tables: write some as joins");
         }
         return join;
     }

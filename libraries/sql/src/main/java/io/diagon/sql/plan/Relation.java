@@ -1,8 +1,8 @@
 package io.diagon.sql.plan;
 
 import com.google.common.collect.ImmutableSet;
+import io.diagon.error.SearchException;
 import io.diagon.sql.value.RelTypes;
-import io.diagon.sql.value.Values;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Set;
@@ -61,7 +61,7 @@ public record Relation(RelNode node, List<Column> columns) {
     /** Conditions with subqueries come last, so that the others can move into joins and searches. */
     public static RelNode filter(RelNode input, RexNode condition, Set<CorrelationId> correlations) {
         if (RelOptUtil.conjunctions(condition).size() > MAX_CONDITIONS) {
-            throw Values.invalid("AND combines at most [" + MAX_CONDITIONS + "] conditions");
+            throw SearchException.invalid("AND combines at most [" + MAX_CONDITIONS + "] conditions");
         }
         // A join needs its keys outside of an OR.
         List<RexNode> parts = RelOptUtil.conjunctions(RexUtil.pullFactors(RelTypes.REX, condition));

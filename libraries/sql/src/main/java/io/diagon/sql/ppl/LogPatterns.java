@@ -1,5 +1,6 @@
 package io.diagon.sql.ppl;
 
+import io.diagon.error.SearchException;
 import io.diagon.sql.function.Patterns;
 import io.diagon.sql.function.Scalar;
 import io.diagon.sql.plan.Relation;
@@ -109,7 +110,7 @@ final class LogPatterns {
     private static Map<String, List<String>> tokens(String pattern, List<?> messages) {
         String[] constants = VARIABLE.split(pattern, -1);
         if ((long) constants.length * messages.size() > MAX_TOKENS) {
-            throw Values.invalid("the samples of a pattern have at most [" + MAX_TOKENS + "] tokens");
+            throw SearchException.invalid("the samples of a pattern have at most [" + MAX_TOKENS + "] tokens");
         }
         Map<String, List<String>> tokens = new HashMap<>();
         for (Object each : messages) {

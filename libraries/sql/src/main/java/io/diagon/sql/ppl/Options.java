@@ -1,9 +1,10 @@
 package io.diagon.sql.ppl;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.error.SearchException;
 import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.syntax.Token;
-import io.diagon.sql.value.Values;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +82,7 @@ final class Options {
 
     static int count(String text) {
         if (!text.matches("\\d{1,9}")) {
-            throw Values.invalid("expected a whole number from 0 to a billion");
+            throw invalid("expected a whole number from 0 to a billion");
         }
         return Integer.parseInt(text);
     }
@@ -94,6 +95,6 @@ final class Options {
                 text -> values.stream()
                         .filter(text::equalsIgnoreCase)
                         .findFirst()
-                        .orElseThrow(() -> Values.invalid("[" + name + "] must be one of " + values)));
+                        .orElseThrow(() -> invalid("[" + name + "] must be one of " + values)));
     }
 }

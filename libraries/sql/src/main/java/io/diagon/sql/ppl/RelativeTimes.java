@@ -1,6 +1,7 @@
 package io.diagon.sql.ppl;
 
 import io.diagon.date.DateFormat;
+import io.diagon.error.SearchException;
 import io.diagon.sql.function.Buckets;
 import io.diagon.sql.function.Patterns;
 import io.diagon.sql.plan.Planning;
@@ -57,7 +58,7 @@ final class RelativeTimes {
             }
         }
         if (end < text.length()) {
-            throw Values.invalid("the relative time is not valid [" + text + "]");
+            throw SearchException.invalid("the relative time is not valid [" + text + "]");
         }
         return time;
     }

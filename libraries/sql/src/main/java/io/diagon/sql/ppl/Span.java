@@ -1,5 +1,7 @@
 package io.diagon.sql.ppl;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.sql.function.Buckets;
 import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.syntax.Token;
@@ -38,13 +40,13 @@ record Span(Number width, String unit) {
     static Span parse(String text) {
         Matcher parts = FORM.matcher(text);
         if (text.isEmpty() || !parts.matches()) {
-            throw Values.invalid("expected a span, such as [10] or [5m]");
+            throw invalid("expected a span, such as [10] or [5m]");
         }
         Number width = parts.group(1).isEmpty() ? 1L : Values.toNumber(parts.group(1));
         String unit = parts.group(2);
         if (width.doubleValue() <= 0
                 || (!unit.isEmpty() && (width instanceof Double || width.longValue() > Integer.MAX_VALUE))) {
-            throw Values.invalid("a span is above 0, and one of time is a whole number");
+            throw invalid("a span is above 0, and one of time is a whole number");
         }
         return switch (unit) {
             case "" -> new Span(width, "");
@@ -69,7 +71,7 @@ record Span(Number width, String unit) {
         return UNITS.stream()
                 .filter(names -> names.contains(name))
                 .findFirst()
-                .orElseThrow(() -> Values.invalid("there is no such unit of time [" + unit + "]"));
+                .orElseThrow(() -> invalid("there is no such unit of time [" + unit + "]"));
     }
 
     static LocalDateTime add(LocalDateTime time, long count, String unit) {

@@ -1,5 +1,6 @@
 package io.diagon.sql.ppl;
 
+import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.sql.function.Patterns;
 import io.diagon.sql.function.Scalar;
@@ -8,7 +9,6 @@ import io.diagon.sql.ppl.Pipe.Named;
 import io.diagon.sql.run.Execution;
 import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.value.Type;
-import io.diagon.sql.value.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -128,7 +128,7 @@ final class TextCommands {
             return captures == null ? null : captures.get(name);
         } catch (RuntimeException failure) {
             execution.step(); // a cancellation has its own error
-            throw Values.invalid("[grok] has failed: " + failure.getMessage());
+            throw SearchException.invalid("[grok] has failed: " + failure.getMessage());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.diagon.sql.run;
 
+import io.diagon.error.SearchException;
 import io.diagon.sql.function.Lambda;
 import io.diagon.sql.function.Scalar;
 import io.diagon.sql.value.RelTypes;
@@ -75,7 +76,8 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
                         .findFirst()
                         .orElse(null);
             default ->
-                throw Values.invalid("the plan needs an operator that is not supported [" + call.getOperator() + "]");
+                throw SearchException.invalid(
+                        "the plan needs an operator that is not supported [" + call.getOperator() + "]");
         };
     }
 

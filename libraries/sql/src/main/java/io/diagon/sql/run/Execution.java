@@ -81,7 +81,8 @@ public final class Execution {
     void countText(long length) {
         textOfRow += length;
         if (textOfRow > MAX_TEXT_OF_A_ROW) {
-            throw Values.invalid("the functions of one row make at most [" + MAX_TEXT_OF_A_ROW + "] characters");
+            throw SearchException.invalid(
+                    "the functions of one row make at most [" + MAX_TEXT_OF_A_ROW + "] characters");
         }
     }
 

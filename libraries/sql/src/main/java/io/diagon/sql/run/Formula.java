@@ -1,7 +1,7 @@
 package io.diagon.sql.run;
 
+import io.diagon.error.SearchException;
 import io.diagon.sql.value.RelTypes;
-import io.diagon.sql.value.Values;
 import java.util.List;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
@@ -33,7 +33,7 @@ public interface Formula {
             case RexCall call
             when call.isA(SqlKind.SEARCH) -> of(RexUtil.expandSearch(RelTypes.REX, null, call), execution);
             case RexCall call -> new Calls(call, all(call.getOperands(), execution), execution).compile();
-            default -> throw Values.invalid("this use of a column of an outer query is not supported");
+            default -> throw SearchException.invalid("this use of a column of an outer query is not supported");
         };
     }
 

@@ -1,5 +1,6 @@
 package io.diagon.sql.run;
 
+import io.diagon.error.SearchException;
 import io.diagon.sql.function.Accumulator;
 import io.diagon.sql.function.Aggregate;
 import io.diagon.sql.function.WindowFunction;
@@ -111,7 +112,7 @@ public record Window(Operator input, RexOver call) implements Operator {
     /** The first tiles have one row more. */
     private static long tile(int position, int rows, @Nullable Object count) {
         if (!(count instanceof Long tiles) || tiles < 1) {
-            throw Values.invalid("[ntile] needs a whole number above 0");
+            throw SearchException.invalid("[ntile] needs a whole number above 0");
         }
         long size = rows / tiles;
         long inLarger = rows % tiles * (size + 1);

@@ -1,9 +1,10 @@
 package io.diagon.sql.search;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.HighlightParser;
 import io.diagon.protocol.search.Highlight;
-import io.diagon.sql.value.Values;
 import java.util.Collection;
 
 /** The options with which the engine fills the column {@code _highlight}. */
@@ -33,7 +34,7 @@ public final class Highlights {
         }
         Collection<String> names = fields.isObject() ? fields.members().keySet() : fields.asTexts();
         if (names.size() > MAX_FIELDS) {
-            throw Values.invalid("[highlight] has at most [" + MAX_FIELDS + "] fields");
+            throw invalid("[highlight] has at most [" + MAX_FIELDS + "] fields");
         }
         Highlight.Builder highlight = Highlight.newBuilder();
         names.forEach(name -> highlight.addFields(
@@ -48,7 +49,7 @@ public final class Highlights {
         options.find("fragment_size").map(Json::asInt).ifPresent(field::setFragmentSize);
         options.find("number_of_fragments").map(Json::asInt).ifPresent(field::setNumberOfFragments);
         if (field.getFragmentSize() < 0 || field.getNumberOfFragments() < 0) {
-            throw Values.invalid("the numbers of [highlight] must not be negative");
+            throw invalid("the numbers of [highlight] must not be negative");
         }
         return field;
     }
@@ -58,6 +59,6 @@ public final class Highlights {
         return tags.asTexts().stream()
                 .findFirst()
                 .filter(tag -> tag.length() <= MAX_TAG)
-                .orElseThrow(() -> Values.invalid("[highlight] needs a tag of at most [" + MAX_TAG + "] characters"));
+                .orElseThrow(() -> invalid("[highlight] needs a tag of at most [" + MAX_TAG + "] characters"));
     }
 }

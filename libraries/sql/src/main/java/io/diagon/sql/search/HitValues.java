@@ -1,5 +1,6 @@
 package io.diagon.sql.search;
 
+import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.search.FieldValues;
@@ -39,7 +40,7 @@ final class HitValues {
                 case DOC_VALUES, FIELDS -> fetched(field);
                 case SOURCE -> fromSource(field);
                 case EXCLUDED ->
-                    throw Values.invalid(
+                    throw SearchException.invalid(
                             "the mapping excludes a field from _source, and the query cannot use doc values for it ["
                                     + field.name() + "]");
                 case HIT -> ofHit(field.name());

@@ -1,5 +1,7 @@
 package io.diagon.sql.search;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
 import io.diagon.index.Wildcards;
@@ -21,7 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class Relevance {
     /** Its arguments are a column of the table, the type of the query, and its options as JSON. */
     static final Scalar FUNCTION = new Scalar("relevance", 3, 3, _ -> Type.BOOLEAN, true, _ -> {
-        throw Values.invalid("a relevance function must be in WHERE, and only beside conditions that a search can do");
+        throw invalid("a relevance function must be in WHERE, and only beside conditions that a search can do");
     });
 
     /** The engine puts these around a highlighted word, and {@code highlight} replaces them by its tags. */
@@ -82,7 +84,7 @@ public final class Relevance {
      */
     public static RexNode highlight(RexNode highlights, String field, String before, String after) {
         if (before.length() + after.length() > MAX_TAGS) {
-            throw Values.invalid("the tags of [highlight] have at most [" + MAX_TAGS + "] characters");
+            throw invalid("the tags of [highlight] have at most [" + MAX_TAGS + "] characters");
         }
         Scalar function =
                 new Scalar("highlight" + List.of(field, before, after), 1, 1, _ -> Type.STRUCT, false, call -> {

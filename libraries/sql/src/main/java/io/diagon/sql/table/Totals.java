@@ -1,5 +1,6 @@
 package io.diagon.sql.table;
 
+import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Table;
 import io.diagon.sql.function.Aggregate;
@@ -149,7 +150,7 @@ public abstract class Totals implements GroupColumn {
                 return counts[group] == 0 ? null : (lows[group] + carries[group] * 0x1p64) / counts[group];
             }
             if (carries[group] != 0) {
-                throw Values.invalid("a sum is out of the range of a long");
+                throw SearchException.invalid("a sum is out of the range of a long");
             }
             return lows[group];
         }

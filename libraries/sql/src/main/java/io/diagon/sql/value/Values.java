@@ -1,6 +1,5 @@
 package io.diagon.sql.value;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -19,14 +18,9 @@ public final class Values {
 
     private Values() {}
 
-    /** Creates an ILLEGAL_ARGUMENT error without a position in the query. */
-    public static SearchException invalid(String reason) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
-    }
-
     static SearchException notA(Object value, Type type) {
         String text = String.valueOf(value);
-        return invalid((value instanceof List
+        return SearchException.invalid((value instanceof List
                         ? "a field has several values, but one is needed ["
                         : "the value is no " + type + " [")
                 + (text.length() > MAX_QUOTED ? text.substring(0, MAX_QUOTED) + "…" : text) + "]");

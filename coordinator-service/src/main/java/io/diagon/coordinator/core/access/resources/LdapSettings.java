@@ -1,5 +1,7 @@
 package io.diagon.coordinator.core.access.resources;
 
+import static io.diagon.error.SearchException.invalid;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -59,13 +61,13 @@ public record LdapSettings(
         ResourceRules.refuseIf(settings.enableSslClientAuth, "enable_ssl_client_auth");
         ResourceRules.refuseIf(settings.followReferrals, "follow_referrals");
         if (settings.hosts.isEmpty() || settings.connectTimeout <= 0 || settings.responseTimeout <= 0) {
-            throw ResourceRules.invalid("an ldap backend needs [hosts], and timeouts above 0");
+            throw invalid("an ldap backend needs [hosts], and timeouts above 0");
         }
         if (settings.enableSsl && settings.enableStartTls) {
-            throw ResourceRules.invalid("an ldap backend has either [enable_ssl] or [enable_start_tls]");
+            throw invalid("an ldap backend has either [enable_ssl] or [enable_start_tls]");
         }
         if (settings.bindDn.isEmpty() != settings.password.isEmpty()) {
-            throw ResourceRules.invalid("an ldap backend has both [bind_dn] and [password], or neither");
+            throw invalid("an ldap backend has both [bind_dn] and [password], or neither");
         }
         return settings;
     }

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.access.resources;
 
+import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import java.util.Collection;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class NamePatterns {
             return name ->
                     name.length() <= MAX_NAME_LENGTH && regex.matcher(name).matches();
         } catch (PatternSyntaxException malformed) {
-            throw ResourceRules.invalid("regular expression is not valid [" + pattern + "]");
+            throw SearchException.invalid("regular expression is not valid [" + pattern + "]");
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.core.access.resources;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.diagon.protocol.security.SecurityResource;
@@ -60,14 +62,14 @@ public record ResourceKind<T extends Resource>(String path, Class<T> type, Map<S
      */
     public static <R> R read(JsonNode json, Class<R> type) {
         if (!json.isObject()) {
-            throw ResourceRules.invalid("the definition must be a JSON object");
+            throw invalid("the definition must be a JSON object");
         }
         try {
             return JSON.treeToValue(json, type);
         } catch (UnrecognizedPropertyException unknown) {
-            throw ResourceRules.invalid("unknown field [" + unknown.getPropertyName() + "]");
+            throw invalid("unknown field [" + unknown.getPropertyName() + "]");
         } catch (JacksonException wrong) {
-            throw ResourceRules.invalid("wrong datatype of field "
+            throw invalid("wrong datatype of field "
                     + wrong.getPath().stream()
                             .map(JacksonException.Reference::getPropertyName)
                             .filter(Objects::nonNull)

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.core.access.resources;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
@@ -117,10 +119,5 @@ public final class ResourceRules {
         if (isUsed) {
             throw new SearchException(ErrorCode.UNSUPPORTED_OPERATION, "[" + feature + "] is not supported");
         }
-    }
-
-    /** Returns an {@code ILLEGAL_ARGUMENT} error for the caller to throw. */
-    public static SearchException invalid(String reason) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
     }
 }

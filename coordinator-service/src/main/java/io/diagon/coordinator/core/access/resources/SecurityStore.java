@@ -1,5 +1,7 @@
 package io.diagon.coordinator.core.access.resources;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.MasterClient;
@@ -128,14 +130,14 @@ public final class SecurityStore {
                     .addAllResources(resources)
                     .build());
         } catch (JacksonException malformed) {
-            throw ResourceRules.invalid("the snapshot has a malformed resource");
+            throw invalid("the snapshot has a malformed resource");
         }
         ResourceKind.ALL.forEach(kind -> resources.stream()
                 .filter(resource -> resource.getKind().equals(kind.path()))
                 .map(SecurityResource::getName)
                 .forEach(name -> {
                     if (kind.builtIn().containsKey(name)) {
-                        throw ResourceRules.invalid("Resource '" + name + "' is read-only.");
+                        throw invalid("Resource '" + name + "' is read-only.");
                     }
                     ResourceRules.check(name, after.require(kind, name), after);
                 }));

@@ -1,8 +1,9 @@
 package io.diagon.coordinator.core.search.model;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.Message;
 import io.diagon.dsl.RequestParts;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.TermsAggregation;
@@ -45,18 +46,15 @@ public final class SearchLimits {
         boolean hasSource =
                 !index.getMapping().hasSourceEnabled() || index.getMapping().getSourceEnabled();
         if (body.getFetch().getFieldsCount() > 0 && !hasSource) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw invalid(
                     "Unable to retrieve the requested [fields] since _source is disabled in the mappings for index ["
                             + index.getName() + "]");
         }
         Map<String, String> settings = index.getSettingsMap();
         DerivedFields derived = body.getShard().getDerived();
         if (derived.getByNameCount() > 0 && (derived.getAreDisabled() || !IndexSettings.DERIVED_FIELDS.in(settings))) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[derived field] queries cannot be executed when '" + IndexSettings.DERIVED_FIELDS.name() + "' or '"
-                            + ClusterSettings.DERIVED_FIELDS.name() + "' is set to false.");
+            throw invalid("[derived field] queries cannot be executed when '" + IndexSettings.DERIVED_FIELDS.name()
+                    + "' or '" + ClusterSettings.DERIVED_FIELDS.name() + "' is set to false.");
         }
         long window = (long) body.getFrom() + body.getShard().getSize();
         check(
@@ -132,8 +130,7 @@ public final class SearchLimits {
     public static void checkScroll(int size, IndexMetadata index) {
         int limit = IndexSettings.MAX_RESULT_WINDOW.in(index.getSettingsMap());
         if (size > limit) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+            throw invalid(
                     "Batch size is too large, size must be less than or equal to: [" + limit + "] but was [" + size
                             + "]. Scroll batch sizes cost as much memory as result windows so they are "
                             + "controlled by the ["
@@ -170,10 +167,8 @@ public final class SearchLimits {
         long limit =
                 requested == 0 ? 0 : setting.in(settings); // most are 0, and a search may have thousands of indices
         if (requested > limit) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    refusal.formatted(requested, limit) + " can be set by changing the [" + setting.name()
-                            + "] index level setting.");
+            throw invalid(refusal.formatted(requested, limit) + " can be set by changing the [" + setting.name()
+                    + "] index level setting.");
         }
     }
 

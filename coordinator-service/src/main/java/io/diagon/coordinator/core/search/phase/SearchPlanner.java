@@ -1,5 +1,7 @@
 package io.diagon.coordinator.core.search.phase;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
@@ -11,8 +13,6 @@ import io.diagon.coordinator.core.search.model.SearchLimits;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchSlice;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.common.ShardId;
@@ -91,10 +91,8 @@ public final class SearchPlanner {
             for (int number : numbers) {
                 List<Node> copies = selection.copies(target.index().getUuid(), number);
                 if (copies.isEmpty() && preference.namesNodes()) {
-                    throw new SearchException(
-                            ErrorCode.ILLEGAL_ARGUMENT,
-                            "no data nodes with criteria " + preference.nodes() + " found for shard: ["
-                                    + target.index().getName() + "][" + number + "]");
+                    throw invalid("no data nodes with criteria " + preference.nodes() + " found for shard: ["
+                            + target.index().getName() + "][" + number + "]");
                 }
                 boolean awaitsFailover = selection.awaitsFailover(target.index().getUuid(), number);
                 shards.add(
@@ -108,10 +106,8 @@ public final class SearchPlanner {
         }
         long limit = ClusterSettings.MAX_SEARCHED_SHARDS.in(state.settings());
         if (shards.size() > limit) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Trying to query " + shards.size() + " shards, which is over the limit of " + limit + " in ["
-                            + ClusterSettings.MAX_SEARCHED_SHARDS.name() + "]");
+            throw invalid("Trying to query " + shards.size() + " shards, which is over the limit of " + limit + " in ["
+                    + ClusterSettings.MAX_SEARCHED_SHARDS.name() + "]");
         }
         return plan(request, shards, variants.keySet());
     }

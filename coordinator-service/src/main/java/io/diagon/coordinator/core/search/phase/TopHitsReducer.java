@@ -6,7 +6,6 @@ import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.dsl.SortKeyComparator;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.search.SortField;
@@ -66,8 +65,7 @@ public final class TopHitsReducer {
                 if (cursor.isUnsigned(field) != cursors.get(0).isUnsigned(field)) {
                     throw new SearchPhaseException(
                             "fetch",
-                            new SearchException(
-                                    ErrorCode.ILLEGAL_ARGUMENT,
+                            SearchException.invalid(
                                     "Can't do sort across indices, as a field has [unsigned_long] type in one index, "
                                             + "and different type " + "in another index!"));
                 }

@@ -8,7 +8,6 @@ import io.diagon.dsl.VectorContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.dsl.search.SearchBodyParser;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.pipeline.ProcessorOptions;
 import io.diagon.memory.MemoryAccount;
@@ -94,8 +93,7 @@ final class RequestSteps {
                     Map.of("_source", new HashMap<>(before), "request_context", PlainValues.copy(search.attributes())));
             member(ctx, "_source").forEach((name, value) -> {
                 if (!before.containsKey(name)) {
-                    throw new SearchException(
-                            ErrorCode.ILLEGAL_ARGUMENT, "Unsupported SearchRequest source property: " + name);
+                    throw SearchException.invalid("Unsupported SearchRequest source property: " + name);
                 }
                 if (value != null && !value.equals(before.get(name))) {
                     SearchBodyParser.readMember(name, json(value), search.body(), search.context());

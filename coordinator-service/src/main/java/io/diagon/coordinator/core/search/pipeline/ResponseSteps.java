@@ -1,7 +1,7 @@
 package io.diagon.coordinator.core.search.pipeline;
 
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.ingest.pipeline.ProcessorOptions;
 import io.diagon.ingest.processors.Regex;
 import io.diagon.script.sandbox.Sandbox;
@@ -133,9 +133,5 @@ final class ResponseSteps {
                 hit.put(hit.source(), target, List.of(separator.split(text, limit)));
             }
         });
-    }
-
-    private static SearchException invalid(String reason) {
-        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
     }
 }

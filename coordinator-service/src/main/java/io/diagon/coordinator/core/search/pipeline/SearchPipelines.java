@@ -1,5 +1,7 @@
 package io.diagon.coordinator.core.search.pipeline;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.index.ResolvedIndex;
@@ -10,7 +12,6 @@ import io.diagon.coordinator.core.search.model.SearchSteps;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.Attempt;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.pipeline.ProcessorOptions;
 import io.diagon.memory.MemoryAccount;
@@ -74,8 +75,7 @@ public final class SearchPipelines implements PipelineRunner {
             ClusterState state, @Nullable String parameter, @Nullable Json member, List<ResolvedIndex> indices) {
         if (member != null && member.isObject()) {
             if (parameter != null) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
+                throw invalid(
                         "Both named and inline search pipeline were specified. Please only specify one or the other.");
             }
             return member.toBytes();
@@ -86,7 +86,7 @@ public final class SearchPipelines implements PipelineRunner {
         }
         StoredCode stored = state.code(StoredCode.Kind.SEARCH_PIPELINE, id);
         if (stored == null) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Pipeline " + id + " is not defined");
+            throw invalid("Pipeline " + id + " is not defined");
         }
         return stored.getDefinition();
     }
@@ -171,7 +171,7 @@ public final class SearchPipelines implements PipelineRunner {
             for (String type : JsonMaps.cast(byType).keySet()) {
                 Function<ProcessorOptions, T> factory = types.get(type);
                 if (factory == null) {
-                    throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Invalid processor type " + type);
+                    throw invalid("Invalid processor type " + type);
                 }
                 ProcessorOptions general = new ProcessorOptions(
                         type, null, new ProcessorOptions(type, null, JsonMaps.cast(byType)).map(type));

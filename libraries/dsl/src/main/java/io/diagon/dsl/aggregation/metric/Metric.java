@@ -3,7 +3,6 @@ package io.diagon.dsl.aggregation.metric;
 import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.format.ValueFormatter;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
@@ -161,7 +160,6 @@ public final class Metric {
     }
 
     static SearchException unknown(String property) {
-        return new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT, "The aggregation has no value [" + property + "], or several");
+        return SearchException.invalid("The aggregation has no value [" + property + "], or several");
     }
 }

@@ -1,7 +1,6 @@
 package io.diagon.dsl.aggregation.metric;
 
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.MovingAverageModel;
 import io.diagon.protocol.aggregation.MovingAverageModel.Name;
@@ -30,7 +29,7 @@ final class MovingAverageParser {
                         .setBeta(0.1)
                         .setGamma(0.3)
                         .setPeriod(1);
-            default -> throw body.error(ErrorCode.PARSING, "no [moving_avg_model] registered for [" + name + "]");
+            default -> throw body.malformed("no [moving_avg_model] registered for [" + name + "]");
         }
         Json settings = body.members().get("settings");
         if (settings != null) {
@@ -57,8 +56,7 @@ final class MovingAverageParser {
                     default -> false;
                 };
         if (!known) {
-            throw value.error(
-                    ErrorCode.PARSING, "Could not parse settings for model [" + model + "]: unknown [" + key + "]");
+            throw value.malformed("Could not parse settings for model [" + model + "]: unknown [" + key + "]");
         }
         switch (key) {
             case "alpha" -> function.setAlpha(share(key, value));
@@ -70,9 +68,7 @@ final class MovingAverageParser {
                         switch (value.asText()) {
                             case "mult" -> true;
                             case "add" -> false;
-                            default ->
-                                throw value.error(
-                                        ErrorCode.PARSING, "Unknown seasonality type [" + value.asText() + "]");
+                            default -> throw value.malformed("Unknown seasonality type [" + value.asText() + "]");
                         });
             default -> {} // pad
         }
@@ -81,14 +77,14 @@ final class MovingAverageParser {
     private static double share(String key, Json value) {
         double share = value.asDouble();
         if (!(share >= 0 && share <= 1)) {
-            throw value.error(ErrorCode.PARSING, "Parameter [" + key + "] must be between 0-1 inclusive");
+            throw value.malformed("Parameter [" + key + "] must be between 0-1 inclusive");
         }
         return share;
     }
 
     private static int period(double period, Json at) {
         if (!(period >= 1 && period <= Integer.MAX_VALUE)) {
-            throw at.error(ErrorCode.ILLEGAL_ARGUMENT, "[period] must be a positive integer, got [" + period + "]");
+            throw at.invalid("[period] must be a positive integer, got [" + period + "]");
         }
         return (int) period;
     }

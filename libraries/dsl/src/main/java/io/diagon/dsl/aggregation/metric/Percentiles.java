@@ -54,8 +54,7 @@ final class Percentiles {
             .then((request, body, place) -> {
                 int digits = request.hasHdrDigits() ? request.getHdrDigits() : HDR_DIGITS;
                 if (digits < 0 || digits > MAX_HDR_DIGITS) {
-                    throw body.error(
-                            ErrorCode.ILLEGAL_ARGUMENT,
+                    throw body.invalid(
                             "[numberOfSignificantValueDigits] must be between 0 and 5: [" + place.name() + "]");
                 }
                 request.setHdrDigits(digits);
@@ -136,13 +135,11 @@ final class Percentiles {
 
     private static void checkPercents(PercentilesAggregation.Builder request, Json body, Place place) {
         if (request.getPercentsCount() == 0) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[percents] must not be empty: [" + place.name() + "]");
+            throw body.invalid("[percents] must not be empty: [" + place.name() + "]");
         }
         for (double percent : request.getPercentsList()) {
             if (!(percent >= 0 && percent <= 100)) {
-                throw body.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "percent must be in [0,100], got [" + percent + "]: [" + place.name() + "]");
+                throw body.invalid("percent must be in [0,100], got [" + percent + "]: [" + place.name() + "]");
             }
         }
     }

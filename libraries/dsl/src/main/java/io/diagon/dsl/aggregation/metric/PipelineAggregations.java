@@ -46,10 +46,8 @@ final class PipelineAggregations {
             })
             .then((_, body, place) -> {
                 if (!body.members().containsKey("buckets_path")) {
-                    throw body.error(
-                            ErrorCode.PARSING,
-                            "Missing required field [buckets_path] for " + place.key() + " aggregation [" + place.name()
-                                    + "]");
+                    throw body.malformed("Missing required field [buckets_path] for " + place.key() + " aggregation ["
+                            + place.name() + "]");
                 }
             });
     private static final Members<PipelineAggregation.Builder> VARIABLES = ONE_PATH.optional(
@@ -219,8 +217,7 @@ final class PipelineAggregations {
             case "insert_zeros" -> true;
             case "skip" -> false;
             default ->
-                throw value.error(
-                        ErrorCode.PARSING,
+                throw value.malformed(
                         "Invalid gap policy: [" + value.asText() + "], accepted values: [insert_zeros, skip]");
         };
     }
@@ -243,7 +240,7 @@ final class PipelineAggregations {
     private static int positive(String key, Json value) {
         int number = value.asInt();
         if (number <= 0) {
-            throw value.error(ErrorCode.PARSING, "[" + key + "] must be a positive, non-zero integer.");
+            throw value.malformed("[" + key + "] must be a positive, non-zero integer.");
         }
         return number;
     }
@@ -253,7 +250,7 @@ final class PipelineAggregations {
             return BucketOrders.order(sort.asText(), true);
         }
         if (sort.members().size() != 1) {
-            throw sort.error(ErrorCode.PARSING, "[bucket_sort] expects one field in each element of [sort]");
+            throw sort.malformed("[bucket_sort] expects one field in each element of [sort]");
         }
         Map.Entry<String, Json> member = sort.members().entrySet().iterator().next();
         Json direction = member.getValue();
@@ -267,8 +264,7 @@ final class PipelineAggregations {
     private static double percent(Json value) {
         double percent = value.asDouble();
         if (!(percent >= 0 && percent <= 100)) {
-            throw value.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "percents must only contain non-null doubles from 0.0-100.0 inclusive");
+            throw value.invalid("percents must only contain non-null doubles from 0.0-100.0 inclusive");
         }
         return percent;
     }

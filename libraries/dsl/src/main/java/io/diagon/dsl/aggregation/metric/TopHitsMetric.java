@@ -43,16 +43,14 @@ public final class TopHitsMetric {
                     var _ = COUNT.reader().apply(value, place.enter(key));
                 }
                 case "name", "ignore_unmapped", "collapse" ->
-                    throw value.error(
-                            ErrorCode.PARSING,
-                            "Unknown key for a " + value.kind().token() + " in [" + key + "].");
+                    throw value.malformed("Unknown key for a " + value.kind().token() + " in [" + key + "].");
                 default -> {}
             }
         });
         InnerHits hits =
                 place.context().innerHits().parseTopHits(body).setName(name).build();
         if (hits.getFrom() + hits.getSize() == 0) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[size] must be greater than 0 in [" + name + "]");
+            throw body.invalid("[size] must be greater than 0 in [" + name + "]");
         }
         place.aggregation().setTopHits(hits.toByteString());
     }

@@ -2,7 +2,6 @@ package io.diagon.dsl.aggregation.type;
 
 import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.BucketOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +24,7 @@ public final class BucketOrders {
         List<BucketOrder> orders = new ArrayList<>();
         for (Json element : value.asList()) {
             if (!element.isObject() || element.members().size() != 1) {
-                throw element.error(
-                        ErrorCode.PARSING, "Must specify at least one field for [order], and only one an object");
+                throw element.malformed("Must specify at least one field for [order], and only one an object");
             }
             Map.Entry<String, Json> member =
                     element.members().entrySet().iterator().next();
@@ -45,7 +43,7 @@ public final class BucketOrders {
         return switch (direction.asText().toLowerCase(Locale.ROOT)) {
             case "asc" -> true;
             case "desc" -> false;
-            default -> throw direction.error(ErrorCode.PARSING, "Unknown order direction [" + direction.asText() + "]");
+            default -> throw direction.malformed("Unknown order direction [" + direction.asText() + "]");
         };
     }
 }

@@ -7,7 +7,6 @@ import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.ValueSource;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.mapping.FieldType;
@@ -80,15 +79,12 @@ public enum Input {
         if (!source.getField().isEmpty()) {
             body.find("format").ifPresent(pattern -> fields.checkFormat(source.getField(), pattern, unmapped));
         } else if (!hasScript) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "Required one of fields [field, script], but none were specified. ");
+            throw body.invalid("Required one of fields [field, script], but none were specified. ");
         }
         if (this != PRESENCE && fields.isDerived(source.getField())) {
             if (hasScript || this == INDEXED_KEYS) {
-                throw body.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "the derived field [" + source.getField()
-                                + "] does not support a [script] or significance aggregations");
+                throw body.invalid("the derived field [" + source.getField()
+                        + "] does not support a [script] or significance aggregations");
             }
             place.aggregation().addScriptFieldsBuilder().setName(source.getField());
         } else if (hasScript) {
@@ -98,7 +94,7 @@ public enum Input {
 
     private void addScript(ValueSource.Builder source, Json body, Place place) {
         if (script.isEmpty()) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "this aggregation does not support [script]");
+            throw body.invalid("this aggregation does not support [script]");
         }
         FieldCatalog fields = place.context().fields();
         Script.Builder computed = place.context().script(body.required("script"), Script.Context.AGGS).toBuilder()

@@ -1,11 +1,12 @@
 package io.diagon.dsl.reduce.pipeline;
 
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.dsl.aggregation.metric.Metric;
 import io.diagon.dsl.aggregation.metric.Metrics;
 import io.diagon.dsl.reduce.AggregationWriter;
 import io.diagon.dsl.reduce.BucketKeys;
 import io.diagon.dsl.reduce.pipeline.Buckets.Bucket;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
@@ -91,8 +92,7 @@ record BucketValues(Buckets buckets, List<String> names, boolean insertZeros) {
 
     private static double metric(Aggregation aggregation, PartialAggregation result, List<String> path) {
         if (path.size() > 1) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "path not supported for [" + aggregation.getName() + "]: " + path);
+            throw invalid("path not supported for [" + aggregation.getName() + "]: " + path);
         }
         Metric metric = Objects.requireNonNull(Metrics.find(aggregation));
         if (path.isEmpty() && !metric.valueNames().contains(Metric.VALUE)) {
@@ -103,8 +103,7 @@ record BucketValues(Buckets buckets, List<String> names, boolean insertZeros) {
     }
 
     private static SearchException noNumber(String reason) {
-        return new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT,
+        return invalid(
                 "buckets_path must reference either a number value or a single value numeric metric aggregation, "
                         + reason);
     }

@@ -1,6 +1,5 @@
 package io.diagon.dsl.reduce.pipeline;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,8 +43,7 @@ public record BucketsPath(String text, List<Element> elements) {
     }
 
     private static SearchException invalid(String part, String path) {
-        return new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT, "Invalid path element [" + part + "] in path [" + path + "]");
+        return SearchException.invalid("Invalid path element [" + part + "] in path [" + path + "]");
     }
 
     /** Returns the names, keys and properties in their order. */

@@ -1,7 +1,7 @@
 package io.diagon.dsl.reduce.pipeline;
 
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
+import static io.diagon.error.SearchException.invalid;
+
 import io.diagon.protocol.aggregation.MovingAverageModel;
 import io.diagon.protocol.aggregation.MovingAverageModel.Name;
 import java.util.Arrays;
@@ -79,10 +79,8 @@ final class MovingAverages {
         double[] window = Arrays.copyOfRange(series, Math.clamp(from, 0, end), end);
         valuesRead += window.length;
         if (valuesRead > MAX_VALUES) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "the windows of a moving function have more than [" + MAX_VALUES
-                            + "] values together. Use a smaller [window]");
+            throw invalid("the windows of a moving function have more than [" + MAX_VALUES
+                    + "] values together. Use a smaller [window]");
         }
         return window;
     }
@@ -108,10 +106,8 @@ final class MovingAverages {
     private static double[] holtWinters(MovingAverageModel model, double[] window, int count) {
         int period = model.getPeriod();
         if (window.length < 2L * period) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Holt-Winters aggregation requires at least (2 * period == 2 * " + period + " == " + 2L * period
-                            + ") data-points to model.  Only [" + window.length + "] were provided.");
+            throw invalid("Holt-Winters aggregation requires at least (2 * period == 2 * " + period + " == "
+                    + 2L * period + ") data-points to model.  Only [" + window.length + "] were provided.");
         }
         return MovingFunctions.holtWintersForecast(
                 window,
