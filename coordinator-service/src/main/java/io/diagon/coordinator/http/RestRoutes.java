@@ -46,6 +46,32 @@ public final class RestRoutes {
         add(new RestRoute(method, path, action, handler, byName(parameters), null, false, RestApi.of(method, path)));
     }
 
+    /** See {@link #on}. */
+    public void get(String path, Action action, RestHandler handler, ParameterSet... parameters) {
+        on(RestMethod.GET, path, action, handler, parameters);
+    }
+
+    /** See {@link #on}. */
+    public void post(String path, Action action, RestHandler handler, ParameterSet... parameters) {
+        on(RestMethod.POST, path, action, handler, parameters);
+    }
+
+    /** See {@link #on}. */
+    public void put(String path, Action action, RestHandler handler, ParameterSet... parameters) {
+        on(RestMethod.PUT, path, action, handler, parameters);
+    }
+
+    /** See {@link #on}. */
+    public void delete(String path, Action action, RestHandler handler, ParameterSet... parameters) {
+        on(RestMethod.DELETE, path, action, handler, parameters);
+    }
+
+    /** For a read with a body, which some clients cannot send by GET. */
+    public void getOrPost(String path, Action action, RestHandler handler, ParameterSet... parameters) {
+        get(path, action, handler, parameters);
+        post(path, action, handler, parameters);
+    }
+
     /** Registers a handler that never blocks. */
     public void onNonBlocking(
             RestMethod method, String path, Action action, RestHandler handler, ParameterSet... parameters) {

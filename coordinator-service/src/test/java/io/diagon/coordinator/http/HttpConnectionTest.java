@@ -72,12 +72,11 @@ class HttpConnectionTest {
                 Action.MAIN,
                 request -> RestResponse.text("now " + request.get(NUMBER, "")),
                 NUMBER);
-        routes.on(
-                RestMethod.POST,
+        routes.post(
                 "/echo",
                 Action.MAIN,
                 request -> RestResponse.text(request.body().toStringUtf8()));
-        routes.on(RestMethod.GET, "/long", Action.MAIN, request -> RestResponse.text("x".repeat(1 << 20)));
+        routes.get("/long", Action.MAIN, request -> RestResponse.text("x".repeat(1 << 20)));
         routes.onNonBlocking(
                 RestMethod.GET,
                 "/buckets",
@@ -87,7 +86,7 @@ class HttpConnectionTest {
                     json.writeBooleanProperty(
                             "may_block", Thread.currentThread().isVirtual());
                 }));
-        routes.on(RestMethod.GET, "/broken", Action.MAIN, request -> {
+        routes.get("/broken", Action.MAIN, request -> {
             throw new NoClassDefFoundError("missing");
         });
         routes.onNonBlocking(RestMethod.GET, "/later", Action.MAIN, request -> later(true));
@@ -95,7 +94,7 @@ class HttpConnectionTest {
             request.memory().onAbandon(abandoned::countDown);
             return later(true);
         });
-        routes.on(RestMethod.GET, "/page", Action.MAIN, request -> {
+        routes.get("/page", Action.MAIN, request -> {
             request.memory().add(MEMORY_BYTES * 3 / 4, "<hits>");
             request.memory().onClose(abandoned::countDown);
             return RestResponse.text("x".repeat(32 << 20));

@@ -57,9 +57,8 @@ class ParameterDeclarationsTest {
     @Test
     void aParameterThatOnlyAnotherRouteReadsIsFound() throws Exception {
         RestRoutes routes = new RestRoutes();
-        routes.on(
-                RestMethod.GET, "/a", Action.MAIN, request -> RestResponse.exists(request.has(READ)), READ, FORGOTTEN);
-        routes.on(RestMethod.GET, "/b", Action.MAIN, request -> RestResponse.exists(request.has(FORGOTTEN)), FORGOTTEN);
+        routes.get("/a", Action.MAIN, request -> RestResponse.exists(request.has(READ)), READ, FORGOTTEN);
+        routes.get("/b", Action.MAIN, request -> RestResponse.exists(request.has(FORGOTTEN)), FORGOTTEN);
 
         assertThat(unread(routes)).containsExactly("GET /a?forgotten");
     }

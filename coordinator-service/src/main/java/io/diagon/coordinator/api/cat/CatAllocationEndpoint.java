@@ -8,7 +8,6 @@ import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.NodeResolver;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -50,13 +49,8 @@ final class CatAllocationEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cat/allocation", Action.NODES_STATS, this::allocation, CatResponse.PARAMETERS);
-        routes.on(
-                RestMethod.GET,
-                "/_cat/allocation/{nodes}",
-                Action.NODES_STATS,
-                this::allocation,
-                CatResponse.PARAMETERS);
+        routes.get("/_cat/allocation", Action.NODES_STATS, this::allocation, CatResponse.PARAMETERS);
+        routes.get("/_cat/allocation/{nodes}", Action.NODES_STATS, this::allocation, CatResponse.PARAMETERS);
     }
 
     private RestResponse allocation(RestRequest request) {

@@ -11,7 +11,6 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -98,25 +97,23 @@ final class CatClusterEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cat", Action.MAIN, request -> RestResponse.text(root()));
-        routes.on(RestMethod.GET, "/_cat/health", Action.HEALTH, this::health, CatResponse.PARAMETERS, TIMESTAMP);
-        routes.on(RestMethod.GET, "/_cat/master", Action.STATE, this::master, CatResponse.PARAMETERS);
-        routes.on(RestMethod.GET, "/_cat/cluster_manager", Action.STATE, this::master, CatResponse.PARAMETERS);
+        routes.get("/_cat", Action.MAIN, request -> RestResponse.text(root()));
+        routes.get("/_cat/health", Action.HEALTH, this::health, CatResponse.PARAMETERS, TIMESTAMP);
+        routes.get("/_cat/master", Action.STATE, this::master, CatResponse.PARAMETERS);
+        routes.get("/_cat/cluster_manager", Action.STATE, this::master, CatResponse.PARAMETERS);
         ParameterSet aliases = ParameterSet.of(CatResponse.PARAMETERS, IndexParameters.OPTIONS);
-        routes.on(RestMethod.GET, "/_cat/aliases", Action.GET_ALIASES, this::aliases, aliases);
-        routes.on(RestMethod.GET, "/_cat/aliases/{alias}", Action.GET_ALIASES, this::aliases, aliases);
-        routes.on(RestMethod.GET, "/_cat/plugins", Action.STATE, this::plugins, CatResponse.PARAMETERS);
-        routes.on(
-                RestMethod.GET,
+        routes.get("/_cat/aliases", Action.GET_ALIASES, this::aliases, aliases);
+        routes.get("/_cat/aliases/{alias}", Action.GET_ALIASES, this::aliases, aliases);
+        routes.get("/_cat/plugins", Action.STATE, this::plugins, CatResponse.PARAMETERS);
+        routes.get(
                 "/_cat/pending_tasks",
                 Action.STATE,
                 this::pendingTasks,
                 CatResponse.TABLE,
                 TimeoutParameters.LOCAL,
                 TimeoutParameters.MASTER);
-        routes.on(RestMethod.GET, "/_cat/templates", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
-        routes.on(
-                RestMethod.GET, "/_cat/templates/{name}", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
+        routes.get("/_cat/templates", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
+        routes.get("/_cat/templates/{name}", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
     }
 
     private static String root() {

@@ -15,7 +15,6 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -74,10 +73,10 @@ final class CatIndicesEndpoint implements RestEndpoint {
                 HEALTH,
                 PRIMARIES,
                 Parameter.withoutEffect("include_unloaded_segments", "All segments are loaded."));
-        routes.on(RestMethod.GET, "/_cat/indices", Action.INDEX_STATS, this::indices, indices);
-        routes.on(RestMethod.GET, "/_cat/indices/{index}", Action.INDEX_STATS, this::indices, indices);
-        routes.on(RestMethod.GET, "/_cat/count", Action.SEARCH, this::count, parameters);
-        routes.on(RestMethod.GET, "/_cat/count/{index}", Action.SEARCH, this::count, parameters);
+        routes.get("/_cat/indices", Action.INDEX_STATS, this::indices, indices);
+        routes.get("/_cat/indices/{index}", Action.INDEX_STATS, this::indices, indices);
+        routes.get("/_cat/count", Action.SEARCH, this::count, parameters);
+        routes.get("/_cat/count/{index}", Action.SEARCH, this::count, parameters);
     }
 
     private static List<IndexMetadata> resolve(ClusterState state, RestRequest request) {

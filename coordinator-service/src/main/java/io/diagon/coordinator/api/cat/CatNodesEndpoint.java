@@ -10,7 +10,6 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -119,19 +118,12 @@ final class CatNodesEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cat/nodes", Action.NODES_STATS, this::nodes, CatResponse.PARAMETERS, FULL_ID);
-        routes.on(RestMethod.GET, "/_cat/nodeattrs", Action.NODES_INFO, this::attributes, CatResponse.PARAMETERS);
-        routes.on(
-                RestMethod.GET, "/_cat/fielddata", Action.NODES_STATS, this::fielddata, CatResponse.PARAMETERS, FIELDS);
-        routes.on(
-                RestMethod.GET,
-                "/_cat/fielddata/{fields}",
-                Action.NODES_STATS,
-                this::fielddata,
-                CatResponse.PARAMETERS);
-        routes.on(RestMethod.GET, "/_cat/thread_pool", Action.NODES_STATS, this::threadPools, CatResponse.PARAMETERS);
-        routes.on(
-                RestMethod.GET,
+        routes.get("/_cat/nodes", Action.NODES_STATS, this::nodes, CatResponse.PARAMETERS, FULL_ID);
+        routes.get("/_cat/nodeattrs", Action.NODES_INFO, this::attributes, CatResponse.PARAMETERS);
+        routes.get("/_cat/fielddata", Action.NODES_STATS, this::fielddata, CatResponse.PARAMETERS, FIELDS);
+        routes.get("/_cat/fielddata/{fields}", Action.NODES_STATS, this::fielddata, CatResponse.PARAMETERS);
+        routes.get("/_cat/thread_pool", Action.NODES_STATS, this::threadPools, CatResponse.PARAMETERS);
+        routes.get(
                 "/_cat/thread_pool/{thread_pool_patterns}",
                 Action.NODES_STATS,
                 this::threadPools,

@@ -11,7 +11,6 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -74,8 +73,8 @@ final class CatRecoveryEndpoint implements RestEndpoint {
                 IndexParameters.OPTIONS,
                 ACTIVE_ONLY,
                 Parameter.withoutEffect("detailed", "The table has no rows for single files, as in OpenSearch."));
-        routes.on(RestMethod.GET, "/_cat/recovery", Action.RECOVERY, this::recovery, parameters);
-        routes.on(RestMethod.GET, "/_cat/recovery/{index}", Action.RECOVERY, this::recovery, parameters);
+        routes.get("/_cat/recovery", Action.RECOVERY, this::recovery, parameters);
+        routes.get("/_cat/recovery/{index}", Action.RECOVERY, this::recovery, parameters);
     }
 
     private RestResponse recovery(RestRequest request) {

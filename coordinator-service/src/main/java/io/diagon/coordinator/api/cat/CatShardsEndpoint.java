@@ -11,7 +11,6 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -60,10 +59,10 @@ final class CatShardsEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         ParameterSet parameters = ParameterSet.of(CatResponse.PARAMETERS, IndexParameters.OPTIONS);
-        routes.on(RestMethod.GET, "/_cat/shards", Action.INDEX_STATS, this::shards, parameters);
-        routes.on(RestMethod.GET, "/_cat/shards/{index}", Action.INDEX_STATS, this::shards, parameters);
-        routes.on(RestMethod.GET, "/_cat/segments", Action.SEGMENTS, this::segments, parameters);
-        routes.on(RestMethod.GET, "/_cat/segments/{index}", Action.SEGMENTS, this::segments, parameters);
+        routes.get("/_cat/shards", Action.INDEX_STATS, this::shards, parameters);
+        routes.get("/_cat/shards/{index}", Action.INDEX_STATS, this::shards, parameters);
+        routes.get("/_cat/segments", Action.SEGMENTS, this::segments, parameters);
+        routes.get("/_cat/segments/{index}", Action.SEGMENTS, this::segments, parameters);
     }
 
     private RestResponse segments(RestRequest request) {

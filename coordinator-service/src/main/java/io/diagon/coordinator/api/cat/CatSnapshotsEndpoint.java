@@ -7,7 +7,6 @@ import io.diagon.coordinator.api.snapshot.RepositoryClient;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -43,15 +42,9 @@ final class CatSnapshotsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(
-                RestMethod.GET,
-                "/_cat/repositories",
-                Action.GET_REPOSITORY,
-                this::repositories,
-                CatResponse.PARAMETERS);
+        routes.get("/_cat/repositories", Action.GET_REPOSITORY, this::repositories, CatResponse.PARAMETERS);
         for (String path : List.of("/_cat/snapshots", "/_cat/snapshots/{repository}")) {
-            routes.on(
-                    RestMethod.GET,
+            routes.get(
                     path,
                     Action.GET_SNAPSHOT,
                     this::snapshots,

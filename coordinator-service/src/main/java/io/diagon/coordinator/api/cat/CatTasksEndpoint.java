@@ -6,7 +6,6 @@ import io.diagon.coordinator.api.tasks.ClusterTasks;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -50,8 +49,7 @@ final class CatTasksEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(
-                RestMethod.GET,
+        routes.get(
                 "/_cat/tasks",
                 Action.LIST_TASKS,
                 request -> registry.call("cluster:monitor/tasks/lists", "", json -> {}, task -> list(request)),

@@ -7,7 +7,6 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -48,16 +47,13 @@ final class AllocationExplainEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(
-                    method,
-                    "/_cluster/allocation/explain",
-                    Action.EXPLAIN_ALLOCATION,
-                    this::explain,
-                    INCLUDE_YES_DECISIONS,
-                    INCLUDE_DISK_INFO,
-                    TimeoutParameters.MASTER);
-        }
+        routes.getOrPost(
+                "/_cluster/allocation/explain",
+                Action.EXPLAIN_ALLOCATION,
+                this::explain,
+                INCLUDE_YES_DECISIONS,
+                INCLUDE_DISK_INFO,
+                TimeoutParameters.MASTER);
     }
 
     private RestResponse explain(RestRequest request) {

@@ -9,7 +9,6 @@ import io.diagon.coordinator.core.index.SettingsParser;
 import io.diagon.coordinator.core.index.SettingsWriter;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -47,8 +46,7 @@ final class ClusterSettingsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(
-                RestMethod.GET,
+        routes.get(
                 "/_cluster/settings",
                 Action.STATE,
                 this::get,
@@ -56,13 +54,8 @@ final class ClusterSettingsEndpoint implements RestEndpoint {
                 INCLUDE_DEFAULTS,
                 TimeoutParameters.LOCAL,
                 TimeoutParameters.UNUSED);
-        routes.on(
-                RestMethod.PUT,
-                "/_cluster/settings",
-                Action.PUT_CLUSTER_SETTINGS,
-                this::put,
-                FLAT_SETTINGS,
-                TimeoutParameters.CHANGE);
+        routes.put(
+                "/_cluster/settings", Action.PUT_CLUSTER_SETTINGS, this::put, FLAT_SETTINGS, TimeoutParameters.CHANGE);
     }
 
     private RestResponse get(RestRequest request) {

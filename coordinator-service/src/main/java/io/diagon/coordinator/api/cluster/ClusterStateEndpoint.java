@@ -9,7 +9,6 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -67,9 +66,9 @@ final class ClusterStateEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cluster/state", Action.STATE, this::state, PARAMETERS);
-        routes.on(RestMethod.GET, "/_cluster/state/{metric}", Action.STATE, this::state, PARAMETERS);
-        routes.on(RestMethod.GET, "/_cluster/state/{metric}/{index}", Action.STATE, this::state, PARAMETERS);
+        routes.get("/_cluster/state", Action.STATE, this::state, PARAMETERS);
+        routes.get("/_cluster/state/{metric}", Action.STATE, this::state, PARAMETERS);
+        routes.get("/_cluster/state/{metric}/{index}", Action.STATE, this::state, PARAMETERS);
     }
 
     private RestResponse state(RestRequest request) {

@@ -7,7 +7,6 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -39,8 +38,8 @@ final class ConsoleEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_console/api", Action.CONSOLE, request -> api(routes, request));
-        routes.on(RestMethod.GET, "/_console/samples", Action.NODES_STATS, this::samples, AFTER);
+        routes.get("/_console/api", Action.CONSOLE, request -> api(routes, request));
+        routes.get("/_console/samples", Action.NODES_STATS, this::samples, AFTER);
     }
 
     /** The routes that the user may use, and the words that the editor completes. */

@@ -3,7 +3,6 @@ package io.diagon.coordinator.api.cluster;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -28,8 +27,8 @@ final class FeatureLevelEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cluster/feature_level", Action.NODES_INFO, _ -> get());
-        routes.on(RestMethod.PUT, "/_cluster/feature_level", Action.RAISE_FEATURE_LEVEL, this::raise);
+        routes.get("/_cluster/feature_level", Action.NODES_INFO, _ -> get());
+        routes.put("/_cluster/feature_level", Action.RAISE_FEATURE_LEVEL, this::raise);
     }
 
     private RestResponse get() {

@@ -17,7 +17,6 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -85,16 +84,15 @@ final class HealthEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cluster/health", Action.HEALTH, this::health, PARAMETERS);
-        routes.on(RestMethod.GET, "/_cluster/health/{index}", Action.HEALTH, this::health, PARAMETERS);
-        routes.on(
-                RestMethod.GET,
+        routes.get("/_cluster/health", Action.HEALTH, this::health, PARAMETERS);
+        routes.get("/_cluster/health/{index}", Action.HEALTH, this::health, PARAMETERS);
+        routes.get(
                 "/_cluster/pending_tasks",
                 Action.PENDING_TASKS,
                 this::pendingTasks,
                 TimeoutParameters.LOCAL,
                 TimeoutParameters.MASTER);
-        routes.on(RestMethod.GET, "/_remote/info", Action.REMOTE_INFO, request -> RestResponse.object(json -> {}));
+        routes.get("/_remote/info", Action.REMOTE_INFO, request -> RestResponse.object(json -> {}));
     }
 
     /** The master executes its commands in order, so all have the same priority. */

@@ -29,7 +29,7 @@ final class MainEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/", Action.MAIN, this::main);
+        routes.get("/", Action.MAIN, this::main);
         routes.on(RestMethod.HEAD, "/", Action.MAIN, this::main);
     }
 

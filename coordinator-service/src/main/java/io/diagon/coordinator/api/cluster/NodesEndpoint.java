@@ -13,7 +13,6 @@ import io.diagon.coordinator.http.ConnectionStats;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -86,17 +85,11 @@ final class NodesEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String prefix : List.of("/_nodes", "/_nodes/{node}")) {
-            routes.on(RestMethod.GET, prefix + "/stats", Action.NODES_STATS, this::nodeStats, STATS);
-            routes.on(RestMethod.GET, prefix + "/stats/{metric}", Action.NODES_STATS, this::nodeStats, STATS);
-            routes.on(
-                    RestMethod.GET,
-                    prefix + "/stats/{metric}/{index_metric}",
-                    Action.NODES_STATS,
-                    this::nodeStats,
-                    STATS);
+            routes.get(prefix + "/stats", Action.NODES_STATS, this::nodeStats, STATS);
+            routes.get(prefix + "/stats/{metric}", Action.NODES_STATS, this::nodeStats, STATS);
+            routes.get(prefix + "/stats/{metric}/{index_metric}", Action.NODES_STATS, this::nodeStats, STATS);
         }
-        routes.on(
-                RestMethod.GET,
+        routes.get(
                 "/_cluster/stats",
                 Action.CLUSTER_STATS,
                 this::clusterStats,

@@ -9,7 +9,6 @@ import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.core.index.SettingsWriter;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -87,17 +86,10 @@ final class NodesInfoEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String path : List.of("/_nodes", "/_nodes/{node}", "/_nodes/{node}/{metric}")) {
-            routes.on(
-                    RestMethod.GET,
-                    path,
-                    Action.NODES_INFO,
-                    this::nodes,
-                    FLAT_SETTINGS,
-                    TimeoutParameters.UNUSED_TIMEOUT);
+            routes.get(path, Action.NODES_INFO, this::nodes, FLAT_SETTINGS, TimeoutParameters.UNUSED_TIMEOUT);
         }
         for (String path : List.of("/_nodes/hot_threads", "/_nodes/{node}/hot_threads")) {
-            routes.on(
-                    RestMethod.GET,
+            routes.get(
                     path,
                     Action.HOT_THREADS,
                     this::hotThreads,

@@ -3,7 +3,6 @@ package io.diagon.coordinator.api.cluster;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ClusterMetrics;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.metrics.Exposition;
@@ -27,7 +26,7 @@ final class PrometheusEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_prometheus/metrics", Action.PROMETHEUS, request -> RestResponse.text(text()));
+        routes.get("/_prometheus/metrics", Action.PROMETHEUS, request -> RestResponse.text(text()));
     }
 
     @ReadOperation(produces = Exposition.CONTENT_TYPE)

@@ -12,7 +12,6 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -53,10 +52,8 @@ final class SearchShardsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_search_shards", Action.SEARCH_SHARDS, this::searchShards, PARAMETERS);
-            routes.on(method, "/{index}/_search_shards", Action.SEARCH_SHARDS, this::searchShards, PARAMETERS);
-        }
+        routes.getOrPost("/_search_shards", Action.SEARCH_SHARDS, this::searchShards, PARAMETERS);
+        routes.getOrPost("/{index}/_search_shards", Action.SEARCH_SHARDS, this::searchShards, PARAMETERS);
     }
 
     private RestResponse searchShards(RestRequest request) {

@@ -10,7 +10,6 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -38,8 +37,8 @@ final class ShardStoresEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_shard_stores", Action.SHARD_STORES, this::stores, PARAMETERS);
-        routes.on(RestMethod.GET, "/{index}/_shard_stores", Action.SHARD_STORES, this::stores, PARAMETERS);
+        routes.get("/_shard_stores", Action.SHARD_STORES, this::stores, PARAMETERS);
+        routes.get("/{index}/_shard_stores", Action.SHARD_STORES, this::stores, PARAMETERS);
     }
 
     private RestResponse stores(RestRequest request) {

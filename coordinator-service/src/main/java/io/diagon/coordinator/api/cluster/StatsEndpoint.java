@@ -9,7 +9,6 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -51,10 +50,9 @@ final class StatsEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String prefix : List.of("", "/{index}")) {
-            routes.on(RestMethod.GET, prefix + "/_stats", Action.INDEX_STATS, this::stats, PARAMETERS);
-            routes.on(RestMethod.GET, prefix + "/_stats/{metric}", Action.INDEX_STATS, this::stats, PARAMETERS);
-            routes.on(
-                    RestMethod.GET,
+            routes.get(prefix + "/_stats", Action.INDEX_STATS, this::stats, PARAMETERS);
+            routes.get(prefix + "/_stats/{metric}", Action.INDEX_STATS, this::stats, PARAMETERS);
+            routes.get(
                     prefix + "/_segments",
                     Action.SEGMENTS,
                     this::segments,

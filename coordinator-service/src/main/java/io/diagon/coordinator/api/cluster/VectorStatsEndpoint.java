@@ -7,7 +7,6 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.NodeResolver;
 import io.diagon.coordinator.core.embedding.Embeddings;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -57,9 +56,9 @@ final class VectorStatsEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String path : List.of("/stats", "/stats/{stats}", "/{nodes}/stats", "/{nodes}/stats/{stats}")) {
-            routes.on(RestMethod.GET, "/_plugins/_knn" + path, Action.KNN_STATS, this::vectors);
+            routes.get("/_plugins/_knn" + path, Action.KNN_STATS, this::vectors);
         }
-        routes.on(RestMethod.GET, "/_plugins/_ml/stats", Action.EMBEDDING_STATS, _ -> embeddings());
+        routes.get("/_plugins/_ml/stats", Action.EMBEDDING_STATS, _ -> embeddings());
     }
 
     private RestResponse vectors(RestRequest request) {

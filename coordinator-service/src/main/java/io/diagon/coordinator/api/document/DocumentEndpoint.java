@@ -10,7 +10,6 @@ import io.diagon.coordinator.core.write.WriteValidation;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -44,13 +43,13 @@ final class DocumentEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.PUT, "/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
-        routes.on(RestMethod.POST, "/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
-        routes.on(RestMethod.POST, "/{index}/_doc", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
-        routes.on(RestMethod.PUT, "/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE, OP_TYPE);
-        routes.on(RestMethod.POST, "/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE, OP_TYPE);
-        routes.on(RestMethod.POST, "/{index}/_update/{id}", Action.UPDATE, this::update, UPDATE);
-        routes.on(RestMethod.DELETE, "/{index}/_doc/{id}", Action.DELETE, this::delete, WriteParameters.ONE);
+        routes.put("/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
+        routes.post("/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
+        routes.post("/{index}/_doc", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
+        routes.put("/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE, OP_TYPE);
+        routes.post("/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE, OP_TYPE);
+        routes.post("/{index}/_update/{id}", Action.UPDATE, this::update, UPDATE);
+        routes.delete("/{index}/_doc/{id}", Action.DELETE, this::delete, WriteParameters.ONE);
     }
 
     private RestResponse index(RestRequest request) {

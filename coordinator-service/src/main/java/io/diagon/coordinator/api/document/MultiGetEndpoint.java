@@ -10,7 +10,6 @@ import io.diagon.coordinator.core.write.WriteValidation;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestErrors;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -42,10 +41,8 @@ final class MultiGetEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_mget", Action.MULTI_GET, this::get, PARAMETERS);
-            routes.on(method, "/{index}/_mget", Action.MULTI_GET, this::get, PARAMETERS);
-        }
+        routes.getOrPost("/_mget", Action.MULTI_GET, this::get, PARAMETERS);
+        routes.getOrPost("/{index}/_mget", Action.MULTI_GET, this::get, PARAMETERS);
     }
 
     private RestResponse get(RestRequest request) {

@@ -7,7 +7,6 @@ import io.diagon.coordinator.core.search.fanout.DocumentReader.GetResult;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -43,12 +42,10 @@ final class TermVectorsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/{index}/_termvectors", Action.TERM_VECTORS, this::one, PARAMETERS);
-            routes.on(method, "/{index}/_termvectors/{id}", Action.TERM_VECTORS, this::one, PARAMETERS);
-            routes.on(method, "/_mtermvectors", Action.MULTI_TERM_VECTORS, this::many, PARAMETERS, IDS);
-            routes.on(method, "/{index}/_mtermvectors", Action.MULTI_TERM_VECTORS, this::many, PARAMETERS, IDS);
-        }
+        routes.getOrPost("/{index}/_termvectors", Action.TERM_VECTORS, this::one, PARAMETERS);
+        routes.getOrPost("/{index}/_termvectors/{id}", Action.TERM_VECTORS, this::one, PARAMETERS);
+        routes.getOrPost("/_mtermvectors", Action.MULTI_TERM_VECTORS, this::many, PARAMETERS, IDS);
+        routes.getOrPost("/{index}/_mtermvectors", Action.MULTI_TERM_VECTORS, this::many, PARAMETERS, IDS);
     }
 
     /**

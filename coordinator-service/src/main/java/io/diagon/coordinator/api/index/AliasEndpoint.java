@@ -49,25 +49,25 @@ final class AliasEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.POST, "/_aliases", Action.CHANGE_ALIASES, this::update, TimeoutParameters.CHANGE);
-        routes.on(RestMethod.GET, "/_aliases", Action.GET_ALIASES, this::get, GET);
-        routes.on(RestMethod.GET, "/{index}/_aliases", Action.GET_ALIASES, this::get, GET);
-        routes.on(RestMethod.GET, "/_alias", Action.GET_ALIASES, this::get, GET);
-        routes.on(RestMethod.GET, "/{index}/_alias", Action.GET_ALIASES, this::get, GET);
+        routes.post("/_aliases", Action.CHANGE_ALIASES, this::update, TimeoutParameters.CHANGE);
+        routes.get("/_aliases", Action.GET_ALIASES, this::get, GET);
+        routes.get("/{index}/_aliases", Action.GET_ALIASES, this::get, GET);
+        routes.get("/_alias", Action.GET_ALIASES, this::get, GET);
+        routes.get("/{index}/_alias", Action.GET_ALIASES, this::get, GET);
         for (String path : List.of("/_alias/{name}", "/{index}/_alias/{name}")) {
-            routes.on(RestMethod.GET, path, Action.GET_ALIASES, this::get, GET);
+            routes.get(path, Action.GET_ALIASES, this::get, GET);
             routes.on(RestMethod.HEAD, path, Action.GET_ALIASES, this::exists, GET);
         }
         for (String plural : List.of("/{index}/_alias/{name}", "/{index}/_aliases/{name}")) {
-            routes.on(RestMethod.PUT, plural, Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
-            routes.on(RestMethod.POST, plural, Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
-            routes.on(RestMethod.DELETE, plural, Action.CHANGE_ALIASES, this::delete, TimeoutParameters.CHANGE);
+            routes.put(plural, Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
+            routes.post(plural, Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
+            routes.delete(plural, Action.CHANGE_ALIASES, this::delete, TimeoutParameters.CHANGE);
         }
         for (String path : List.of("/_alias", "/_aliases", "/{index}/_alias", "/{index}/_aliases")) {
-            routes.on(RestMethod.PUT, path, Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
+            routes.put(path, Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
         }
-        routes.on(RestMethod.PUT, "/_alias/{name}", Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
-        routes.on(RestMethod.POST, "/_alias/{name}", Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
+        routes.put("/_alias/{name}", Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
+        routes.post("/_alias/{name}", Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
     }
 
     /** Waits for the shards too, because a query on {@code _index} matches aliases. */

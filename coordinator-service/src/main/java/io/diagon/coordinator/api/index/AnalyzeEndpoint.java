@@ -8,7 +8,6 @@ import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -39,10 +38,8 @@ final class AnalyzeEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_analyze", Action.ANALYZE, this::analyze);
-            routes.on(method, "/{index}/_analyze", Action.ANALYZE, this::analyze);
-        }
+        routes.getOrPost("/_analyze", Action.ANALYZE, this::analyze);
+        routes.getOrPost("/{index}/_analyze", Action.ANALYZE, this::analyze);
     }
 
     private RestResponse analyze(RestRequest request) {

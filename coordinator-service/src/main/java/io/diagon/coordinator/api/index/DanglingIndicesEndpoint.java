@@ -10,7 +10,6 @@ import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -64,17 +63,15 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_dangling", Action.LIST_DANGLING, this::list, ParameterSet.of(REPOSITORY));
-        routes.on(
-                RestMethod.POST,
+        routes.get("/_dangling", Action.LIST_DANGLING, this::list, ParameterSet.of(REPOSITORY));
+        routes.post(
                 "/_dangling/{index_uuid}",
                 Action.IMPORT_DANGLING,
                 this::importIndex,
                 ParameterSet.of(REPOSITORY, IGNORE_DISKS),
                 CHANGE,
                 TimeoutParameters.MASTER);
-        routes.on(
-                RestMethod.DELETE,
+        routes.delete(
                 "/_dangling/{index_uuid}",
                 Action.DELETE_DANGLING,
                 this::delete,

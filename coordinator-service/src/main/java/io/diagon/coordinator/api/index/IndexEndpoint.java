@@ -74,14 +74,9 @@ final class IndexEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.PUT, "/{index}", Action.CREATE_INDEX, this::create, TimeoutParameters.CHANGE_OF_SHARDS);
-        routes.on(
-                RestMethod.GET,
-                "/_resolve/index/{index}",
-                Action.RESOLVE_INDEX,
-                this::resolveNames,
-                IndexParameters.OPTIONS);
-        routes.on(RestMethod.GET, "/{index}", Action.GET_INDEX, this::get, FIND, SETTINGS);
+        routes.put("/{index}", Action.CREATE_INDEX, this::create, TimeoutParameters.CHANGE_OF_SHARDS);
+        routes.get("/_resolve/index/{index}", Action.RESOLVE_INDEX, this::resolveNames, IndexParameters.OPTIONS);
+        routes.get("/{index}", Action.GET_INDEX, this::get, FIND, SETTINGS);
         routes.on(
                 RestMethod.HEAD,
                 "/{index}",
@@ -89,29 +84,21 @@ final class IndexEndpoint implements RestEndpoint {
                 this::exists,
                 FIND,
                 ParameterSet.withoutEffect("A response to `HEAD` has no body.", SETTINGS));
-        routes.on(
-                RestMethod.POST,
+        routes.post(
                 "/{index}/_open",
                 Action.OPEN_INDEX,
                 this::open,
                 OPEN_CLOSE,
                 TaskRunner.WAIT_FOR_COMPLETION,
                 TaskRunner.EXECUTION_TIMEOUT);
-        routes.on(RestMethod.POST, "/{index}/_close", Action.CLOSE_INDEX, this::close, OPEN_CLOSE);
-        routes.on(
-                RestMethod.PUT,
+        routes.post("/{index}/_close", Action.CLOSE_INDEX, this::close, OPEN_CLOSE);
+        routes.put(
                 "/{index}/_block/{block}",
                 Action.ADD_BLOCK,
                 this::block,
                 TimeoutParameters.CHANGE,
                 IndexParameters.OPTIONS);
-        routes.on(
-                RestMethod.DELETE,
-                "/{index}",
-                Action.DELETE_INDEX,
-                this::delete,
-                TimeoutParameters.CHANGE,
-                IndexParameters.OPTIONS);
+        routes.delete("/{index}", Action.DELETE_INDEX, this::delete, TimeoutParameters.CHANGE, IndexParameters.OPTIONS);
     }
 
     private RestResponse create(RestRequest request) {

@@ -12,7 +12,6 @@ import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestErrors;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -70,34 +69,28 @@ final class MaintenanceEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         ParameterSet indices = IndexParameters.OPTIONS;
-        routes.on(
-                RestMethod.GET,
+        routes.get(
                 "/_plugins/_knn/warmup/{index}",
                 Action.KNN_WARMUP,
                 request ->
                         run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getWarmUpVectorsMethod(), TIMEOUT),
                 indices);
-        routes.on(
-                RestMethod.POST,
+        routes.post(
                 "/_plugins/_knn/clear_cache/{index}",
                 Action.KNN_CLEAR_CACHE,
                 request ->
                         run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getEvictVectorsMethod(), TIMEOUT),
                 indices);
-        routes.on(
-                RestMethod.POST,
+        routes.post(
                 "/_plugins/_refresh_search_analyzers/{index}",
                 Action.REFRESH_SEARCH_ANALYZERS,
                 this::reloadAnalyzers,
                 indices);
         for (String prefix : List.of("", "/{index}")) {
-            for (RestMethod method : List.of(RestMethod.POST, RestMethod.GET)) {
-                routes.on(method, prefix + "/_refresh", Action.REFRESH, this::refresh, indices);
-                routes.on(method, prefix + "/_flush", Action.FLUSH, this::flush, indices, FORCE, WAIT_IF_ONGOING);
-                routes.on(method, prefix + "/_flush/synced", Action.FLUSH, this::flush, indices);
-            }
-            routes.on(
-                    RestMethod.POST,
+            routes.getOrPost(prefix + "/_refresh", Action.REFRESH, this::refresh, indices);
+            routes.getOrPost(prefix + "/_flush", Action.FLUSH, this::flush, indices, FORCE, WAIT_IF_ONGOING);
+            routes.getOrPost(prefix + "/_flush/synced", Action.FLUSH, this::flush, indices);
+            routes.post(
                     prefix + "/_forcemerge",
                     Action.FORCE_MERGE,
                     this::forceMerge,
@@ -107,9 +100,8 @@ final class MaintenanceEndpoint implements RestEndpoint {
                     FLUSH,
                     PRIMARY_ONLY,
                     TaskRunner.WAIT_FOR_COMPLETION);
-            routes.on(RestMethod.POST, prefix + "/_upgrade", Action.UPGRADE, this::upgrade, indices, UPGRADE);
-            routes.on(
-                    RestMethod.POST,
+            routes.post(prefix + "/_upgrade", Action.UPGRADE, this::upgrade, indices, UPGRADE);
+            routes.post(
                     prefix + "/_cache/clear",
                     Action.CLEAR_CACHE,
                     this::clearCache,

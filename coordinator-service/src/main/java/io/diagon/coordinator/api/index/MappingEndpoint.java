@@ -14,7 +14,6 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -60,19 +59,12 @@ final class MappingEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String name : List.of("_mapping", "_mappings")) {
-            routes.on(RestMethod.GET, "/" + name, Action.GET_MAPPING, this::get, GET);
-            routes.on(RestMethod.GET, "/{index}/" + name, Action.GET_MAPPING, this::get, GET);
-            routes.on(RestMethod.PUT, "/{index}/" + name, Action.PUT_MAPPING, this::put, PUT);
-            routes.on(RestMethod.POST, "/{index}/" + name, Action.PUT_MAPPING, this::put, PUT);
-            routes.on(
-                    RestMethod.GET,
-                    "/" + name + "/field/{fields}",
-                    Action.GET_FIELD_MAPPING,
-                    this::fields,
-                    GET,
-                    INCLUDE_DEFAULTS);
-            routes.on(
-                    RestMethod.GET,
+            routes.get("/" + name, Action.GET_MAPPING, this::get, GET);
+            routes.get("/{index}/" + name, Action.GET_MAPPING, this::get, GET);
+            routes.put("/{index}/" + name, Action.PUT_MAPPING, this::put, PUT);
+            routes.post("/{index}/" + name, Action.PUT_MAPPING, this::put, PUT);
+            routes.get("/" + name + "/field/{fields}", Action.GET_FIELD_MAPPING, this::fields, GET, INCLUDE_DEFAULTS);
+            routes.get(
                     "/{index}/" + name + "/field/{fields}",
                     Action.GET_FIELD_MAPPING,
                     this::fields,

@@ -9,7 +9,6 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -44,8 +43,8 @@ final class RecoveryEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_recovery", Action.RECOVERY, this::recovery, PARAMETERS);
-        routes.on(RestMethod.GET, "/{index}/_recovery", Action.RECOVERY, this::recovery, PARAMETERS);
+        routes.get("/_recovery", Action.RECOVERY, this::recovery, PARAMETERS);
+        routes.get("/{index}/_recovery", Action.RECOVERY, this::recovery, PARAMETERS);
     }
 
     private RestResponse recovery(RestRequest request) {

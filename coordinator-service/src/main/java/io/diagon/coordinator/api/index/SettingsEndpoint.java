@@ -11,7 +11,6 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -55,12 +54,12 @@ final class SettingsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_settings", Action.GET_SETTINGS, this::get, GET);
-        routes.on(RestMethod.GET, "/_settings/{name}", Action.GET_SETTINGS, this::get, GET);
-        routes.on(RestMethod.GET, "/{index}/_settings", Action.GET_SETTINGS, this::get, GET);
-        routes.on(RestMethod.GET, "/{index}/_settings/{name}", Action.GET_SETTINGS, this::get, GET);
-        routes.on(RestMethod.PUT, "/_settings", Action.PUT_SETTINGS, this::put, PUT);
-        routes.on(RestMethod.PUT, "/{index}/_settings", Action.PUT_SETTINGS, this::put, PUT);
+        routes.get("/_settings", Action.GET_SETTINGS, this::get, GET);
+        routes.get("/_settings/{name}", Action.GET_SETTINGS, this::get, GET);
+        routes.get("/{index}/_settings", Action.GET_SETTINGS, this::get, GET);
+        routes.get("/{index}/_settings/{name}", Action.GET_SETTINGS, this::get, GET);
+        routes.put("/_settings", Action.PUT_SETTINGS, this::put, PUT);
+        routes.put("/{index}/_settings", Action.PUT_SETTINGS, this::put, PUT);
     }
 
     private List<IndexMetadata> resolve(RestRequest request, IndexOptions defaults) {

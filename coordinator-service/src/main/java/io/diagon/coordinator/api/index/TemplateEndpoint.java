@@ -71,30 +71,20 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
                 Action.GET_COMPONENT_TEMPLATE,
                 Action.DELETE_COMPONENT_TEMPLATE);
         register(routes, "/_template", Kind.LEGACY, Action.PUT_TEMPLATE, Action.GET_TEMPLATE, Action.DELETE_TEMPLATE);
-        routes.on(
-                RestMethod.POST,
-                "/_index_template/_simulate_index/{name}",
-                Action.SIMULATE_INDEX,
-                this::simulateIndex,
-                SIMULATE);
-        routes.on(RestMethod.POST, "/_index_template/_simulate", Action.SIMULATE_TEMPLATE, this::simulate, SIMULATE);
-        routes.on(
-                RestMethod.POST,
-                "/_index_template/_simulate/{name}",
-                Action.SIMULATE_TEMPLATE,
-                this::simulate,
-                SIMULATE);
+        routes.post("/_index_template/_simulate_index/{name}", Action.SIMULATE_INDEX, this::simulateIndex, SIMULATE);
+        routes.post("/_index_template/_simulate", Action.SIMULATE_TEMPLATE, this::simulate, SIMULATE);
+        routes.post("/_index_template/_simulate/{name}", Action.SIMULATE_TEMPLATE, this::simulate, SIMULATE);
     }
 
     private void register(RestRoutes routes, String path, Kind kind, Action put, Action get, Action delete) {
         String named = path + "/{name}";
-        routes.on(RestMethod.PUT, named, put, request -> put(kind, request), PUT);
-        routes.on(RestMethod.POST, named, put, request -> put(kind, request), PUT);
+        routes.put(named, put, request -> put(kind, request), PUT);
+        routes.post(named, put, request -> put(kind, request), PUT);
         ParameterSet flat = kind == Kind.LEGACY
                 ? ParameterSet.of(FLAT_SETTINGS)
                 : ParameterSet.withoutEffect("The settings of these templates are always nested.", FLAT_SETTINGS);
-        routes.on(RestMethod.GET, path, get, request -> get(kind, request), FIND, flat);
-        routes.on(RestMethod.GET, named, get, request -> get(kind, request), FIND, flat);
+        routes.get(path, get, request -> get(kind, request), FIND, flat);
+        routes.get(named, get, request -> get(kind, request), FIND, flat);
         routes.on(
                 RestMethod.HEAD,
                 named,
@@ -102,8 +92,7 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
                 request -> RestResponse.exists(!select(kind, request).isEmpty()),
                 FIND,
                 ParameterSet.withoutEffect("A response to `HEAD` has no body.", FLAT_SETTINGS));
-        routes.on(
-                RestMethod.DELETE,
+        routes.delete(
                 named,
                 delete,
                 request -> {

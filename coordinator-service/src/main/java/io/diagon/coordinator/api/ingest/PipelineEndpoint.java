@@ -6,7 +6,6 @@ import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.search.pipeline.SearchPipelines;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -61,7 +60,7 @@ final class PipelineEndpoint implements RestEndpoint, ResourceType.Owner {
                 Action.PUT_SEARCH_PIPELINE,
                 Action.GET_SEARCH_PIPELINE,
                 Action.DELETE_SEARCH_PIPELINE);
-        routes.on(RestMethod.GET, "/_ingest/processor/grok", Action.GROK_PATTERNS, PipelineEndpoint::patterns, SORTED);
+        routes.get("/_ingest/processor/grok", Action.GROK_PATTERNS, PipelineEndpoint::patterns, SORTED);
     }
 
     private void register(
@@ -72,11 +71,10 @@ final class PipelineEndpoint implements RestEndpoint, ResourceType.Owner {
             Action put,
             Action get,
             Action delete) {
-        routes.on(RestMethod.PUT, path + "/{id}", put, request -> put(request, kind, check), TimeoutParameters.CHANGE);
-        routes.on(RestMethod.GET, path + "/{id}", get, request -> get(request, kind), TimeoutParameters.UNUSED);
-        routes.on(RestMethod.GET, path, get, request -> get(request, kind), TimeoutParameters.UNUSED);
-        routes.on(
-                RestMethod.DELETE, path + "/{id}", delete, request -> delete(request, kind), TimeoutParameters.CHANGE);
+        routes.put(path + "/{id}", put, request -> put(request, kind, check), TimeoutParameters.CHANGE);
+        routes.get(path + "/{id}", get, request -> get(request, kind), TimeoutParameters.UNUSED);
+        routes.get(path, get, request -> get(request, kind), TimeoutParameters.UNUSED);
+        routes.delete(path + "/{id}", delete, request -> delete(request, kind), TimeoutParameters.CHANGE);
     }
 
     private RestResponse put(RestRequest request, StoredCode.Kind kind, Consumer<StoredCode> check) {

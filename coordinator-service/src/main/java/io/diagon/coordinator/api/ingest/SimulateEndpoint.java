@@ -4,7 +4,6 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestErrors;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -34,10 +33,8 @@ final class SimulateEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_ingest/pipeline/_simulate", Action.SIMULATE_PIPELINE, this::simulate, VERBOSE);
-            routes.on(method, "/_ingest/pipeline/{id}/_simulate", Action.SIMULATE_PIPELINE, this::simulate, VERBOSE);
-        }
+        routes.getOrPost("/_ingest/pipeline/_simulate", Action.SIMULATE_PIPELINE, this::simulate, VERBOSE);
+        routes.getOrPost("/_ingest/pipeline/{id}/_simulate", Action.SIMULATE_PIPELINE, this::simulate, VERBOSE);
     }
 
     private RestResponse simulate(RestRequest request) {

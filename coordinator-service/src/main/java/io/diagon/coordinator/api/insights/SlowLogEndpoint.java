@@ -5,7 +5,6 @@ import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.protocol.cluster.Node;
@@ -27,7 +26,7 @@ final class SlowLogEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_console/slow_log", Action.TOP_QUERIES, _ -> get());
+        routes.get("/_console/slow_log", Action.TOP_QUERIES, _ -> get());
     }
 
     private RestResponse get() {

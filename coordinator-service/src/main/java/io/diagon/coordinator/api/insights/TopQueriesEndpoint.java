@@ -10,7 +10,6 @@ import io.diagon.coordinator.core.cluster.NodeResolver;
 import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -57,7 +56,7 @@ final class TopQueriesEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String path : List.of(PATH, PATH + "/{node}")) {
-            routes.on(RestMethod.GET, path, Action.TOP_QUERIES, this::get, TYPE, FROM, TO, ID, VERBOSE);
+            routes.get(path, Action.TOP_QUERIES, this::get, TYPE, FROM, TO, ID, VERBOSE);
         }
     }
 

@@ -14,7 +14,6 @@ import io.diagon.coordinator.core.index.IndexResolver.Names;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -51,22 +50,16 @@ final class DataStreamEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(
-                RestMethod.PUT,
+        routes.put(
                 "/_data_stream/{index}",
                 Action.CREATE_DATA_STREAM,
                 this::create,
                 TimeoutParameters.MASTER,
                 TimeoutParameters.TIMEOUT);
-        routes.on(
-                RestMethod.DELETE,
-                "/_data_stream/{index}",
-                Action.DELETE_DATA_STREAM,
-                this::delete,
-                TimeoutParameters.CHANGE);
+        routes.delete("/_data_stream/{index}", Action.DELETE_DATA_STREAM, this::delete, TimeoutParameters.CHANGE);
         for (String path : List.of("/_data_stream", "/_data_stream/{index}")) {
-            routes.on(RestMethod.GET, path, Action.GET_DATA_STREAM, this::get, TimeoutParameters.UNUSED);
-            routes.on(RestMethod.GET, path + "/_stats", Action.DATA_STREAM_STATS, this::stats);
+            routes.get(path, Action.GET_DATA_STREAM, this::get, TimeoutParameters.UNUSED);
+            routes.get(path + "/_stats", Action.DATA_STREAM_STATS, this::stats);
         }
     }
 

@@ -6,7 +6,6 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestHandler;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -48,15 +47,10 @@ final class ManagedIndexEndpoint implements RestEndpoint {
     public void register(RestRoutes routes) {
         Map.<String, RestHandler>of(
                         "add", this::add, "remove", this::remove, "change_policy", this::change, "retry", this::retry)
-                .forEach((name, handler) -> routes.on(
-                        RestMethod.POST,
-                        PATH + name + "/{index}",
-                        Action.MANAGE_INDEX,
-                        handler,
-                        TimeoutParameters.UNUSED));
+                .forEach((name, handler) ->
+                        routes.post(PATH + name + "/{index}", Action.MANAGE_INDEX, handler, TimeoutParameters.UNUSED));
         for (String path : List.of("explain", "explain/{index}")) {
-            routes.on(
-                    RestMethod.GET,
+            routes.get(
                     PATH + path,
                     Action.EXPLAIN_MANAGED_INDEX,
                     this::explain,

@@ -5,7 +5,6 @@ import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -53,24 +52,23 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.PUT, ISM + "/{name}", Action.PUT_INDEX_POLICY, this::putIndexPolicy, WRITE);
+        routes.put(ISM + "/{name}", Action.PUT_INDEX_POLICY, this::putIndexPolicy, WRITE);
         register(routes, ISM, Policy.Kind.INDEX, Action.GET_INDEX_POLICY, Action.DELETE_INDEX_POLICY);
-        routes.on(RestMethod.POST, SM + "/{name}", Action.PUT_SNAPSHOT_POLICY, this::putSnapshotPolicy, WRITE);
-        routes.on(RestMethod.PUT, SM + "/{name}", Action.PUT_SNAPSHOT_POLICY, this::putSnapshotPolicy, WRITE);
-        routes.on(RestMethod.POST, SM + "/{name}/_start", Action.PUT_SNAPSHOT_POLICY, request -> enable(request, true));
-        routes.on(RestMethod.POST, SM + "/{name}/_stop", Action.PUT_SNAPSHOT_POLICY, request -> enable(request, false));
-        routes.on(RestMethod.GET, SM + "/{name}/_explain", Action.GET_SNAPSHOT_POLICY, this::explain);
+        routes.post(SM + "/{name}", Action.PUT_SNAPSHOT_POLICY, this::putSnapshotPolicy, WRITE);
+        routes.put(SM + "/{name}", Action.PUT_SNAPSHOT_POLICY, this::putSnapshotPolicy, WRITE);
+        routes.post(SM + "/{name}/_start", Action.PUT_SNAPSHOT_POLICY, request -> enable(request, true));
+        routes.post(SM + "/{name}/_stop", Action.PUT_SNAPSHOT_POLICY, request -> enable(request, false));
+        routes.get(SM + "/{name}/_explain", Action.GET_SNAPSHOT_POLICY, this::explain);
         register(routes, SM, Policy.Kind.SNAPSHOT, Action.GET_SNAPSHOT_POLICY, Action.DELETE_SNAPSHOT_POLICY);
     }
 
     private void register(RestRoutes routes, String path, Policy.Kind kind, Action get, Action delete) {
-        routes.on(RestMethod.GET, path, get, request -> list(kind, request), ListParameters.ALL);
-        routes.on(RestMethod.GET, path + "/{name}", get, request -> {
+        routes.get(path, get, request -> list(kind, request), ListParameters.ALL);
+        routes.get(path + "/{name}", get, request -> {
             Policy policy = policies.get(kind, request.variable("name"));
             return RestResponse.object(json -> write(policy, false, json));
         });
-        routes.on(
-                RestMethod.DELETE,
+        routes.delete(
                 path + "/{name}",
                 delete,
                 request -> {

@@ -79,14 +79,13 @@ final class ResizeEndpoint implements RestEndpoint {
                         parameters);
             }
         }
-        routes.on(
-                RestMethod.POST,
+        routes.post(
                 "/{index}/_split",
                 Action.RESIZE,
                 this::splitInPlace,
                 TimeoutParameters.CHANGE,
                 TaskRunner.WAIT_FOR_COMPLETION);
-        routes.on(RestMethod.DELETE, "/{index}/_split", Action.RESIZE, this::cancelSplit, TimeoutParameters.CHANGE);
+        routes.delete("/{index}/_split", Action.RESIZE, this::cancelSplit, TimeoutParameters.CHANGE);
     }
 
     private static String verb(ResizeCommand.Type type) {

@@ -5,7 +5,6 @@ import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -34,13 +33,7 @@ final class RolloverEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String path : List.of("/{index}/_rollover", "/{index}/_rollover/{new_index}")) {
-            routes.on(
-                    RestMethod.POST,
-                    path,
-                    Action.ROLLOVER,
-                    this::rollOver,
-                    TimeoutParameters.CHANGE_OF_SHARDS,
-                    DRY_RUN);
+            routes.post(path, Action.ROLLOVER, this::rollOver, TimeoutParameters.CHANGE_OF_SHARDS, DRY_RUN);
         }
     }
 

@@ -22,7 +22,6 @@ import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.QueryStringParameters;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -121,15 +120,9 @@ final class ByQueryEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.POST, "/{index}/_delete_by_query", Action.DELETE_BY_QUERY, this::delete, PARAMETERS);
-        routes.on(
-                RestMethod.POST,
-                "/{index}/_update_by_query",
-                Action.UPDATE_BY_QUERY,
-                this::update,
-                PARAMETERS,
-                PIPELINE);
-        routes.on(RestMethod.POST, "/_reindex", Action.REINDEX, this::reindex, RUN);
+        routes.post("/{index}/_delete_by_query", Action.DELETE_BY_QUERY, this::delete, PARAMETERS);
+        routes.post("/{index}/_update_by_query", Action.UPDATE_BY_QUERY, this::update, PARAMETERS, PIPELINE);
+        routes.post("/_reindex", Action.REINDEX, this::reindex, RUN);
     }
 
     private RestResponse delete(RestRequest request) {

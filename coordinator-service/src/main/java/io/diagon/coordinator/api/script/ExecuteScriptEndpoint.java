@@ -10,7 +10,6 @@ import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.search.model.SearchSource;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -51,8 +50,7 @@ final class ExecuteScriptEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_scripts/painless/_execute", Action.EXECUTE_SCRIPT, this::execute);
-        routes.on(RestMethod.POST, "/_scripts/painless/_execute", Action.EXECUTE_SCRIPT, this::execute);
+        routes.getOrPost("/_scripts/painless/_execute", Action.EXECUTE_SCRIPT, this::execute);
     }
 
     private RestResponse execute(RestRequest request) {

@@ -65,10 +65,10 @@ final class ScriptEndpoint implements RestEndpoint, ResourceType.Owner {
             routes.on(method, "/_scripts/{id}", Action.PUT_SCRIPT, this::put, TimeoutParameters.CHANGE, CONTEXT);
             routes.on(method, "/_scripts/{id}/{context}", Action.PUT_SCRIPT, this::put, TimeoutParameters.CHANGE);
         }
-        routes.on(RestMethod.GET, "/_scripts/{id}", Action.GET_SCRIPT, this::get, TimeoutParameters.UNUSED);
-        routes.on(RestMethod.DELETE, "/_scripts/{id}", Action.DELETE_SCRIPT, this::delete, TimeoutParameters.CHANGE);
-        routes.on(RestMethod.GET, "/_script_context", Action.SCRIPT_CONTEXTS, _ -> contexts());
-        routes.on(RestMethod.GET, "/_script_language", Action.SCRIPT_LANGUAGES, _ -> languages());
+        routes.get("/_scripts/{id}", Action.GET_SCRIPT, this::get, TimeoutParameters.UNUSED);
+        routes.delete("/_scripts/{id}", Action.DELETE_SCRIPT, this::delete, TimeoutParameters.CHANGE);
+        routes.get("/_script_context", Action.SCRIPT_CONTEXTS, _ -> contexts());
+        routes.get("/_script_language", Action.SCRIPT_LANGUAGES, _ -> languages());
     }
 
     private RestResponse put(RestRequest request) {

@@ -67,10 +67,10 @@ final class UdfEndpoint implements RestEndpoint, ResourceType.Owner {
                 RETURNS,
                 PARAMETERS,
                 DESCRIPTION);
-        routes.on(RestMethod.GET, "/_udf", Action.GET_UDF, this::get, INCLUDE_WASM);
-        routes.on(RestMethod.GET, "/_udf/{name}", Action.GET_UDF, this::get, INCLUDE_WASM);
-        routes.on(RestMethod.DELETE, "/_udf/{name}", Action.DELETE_UDF, this::delete, TimeoutParameters.CHANGE);
-        routes.on(RestMethod.POST, "/_udf/{name}/_test", Action.TEST_UDF, this::test);
+        routes.get("/_udf", Action.GET_UDF, this::get, INCLUDE_WASM);
+        routes.get("/_udf/{name}", Action.GET_UDF, this::get, INCLUDE_WASM);
+        routes.delete("/_udf/{name}", Action.DELETE_UDF, this::delete, TimeoutParameters.CHANGE);
+        routes.post("/_udf/{name}/_test", Action.TEST_UDF, this::test);
     }
 
     private RestResponse put(RestRequest request) {

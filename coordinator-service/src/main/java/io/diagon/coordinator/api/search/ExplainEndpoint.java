@@ -12,7 +12,6 @@ import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.QueryStringParameters;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -45,9 +44,7 @@ final class ExplainEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/{index}/_explain/{id}", Action.EXPLAIN, this::explain, PARAMETERS);
-        }
+        routes.getOrPost("/{index}/_explain/{id}", Action.EXPLAIN, this::explain, PARAMETERS);
     }
 
     private RestResponse explain(RestRequest request) {

@@ -12,7 +12,6 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -94,10 +93,8 @@ final class FieldCapsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_field_caps", Action.FIELD_CAPS, this::get, PARAMETERS);
-            routes.on(method, "/{index}/_field_caps", Action.FIELD_CAPS, this::get, PARAMETERS);
-        }
+        routes.getOrPost("/_field_caps", Action.FIELD_CAPS, this::get, PARAMETERS);
+        routes.getOrPost("/{index}/_field_caps", Action.FIELD_CAPS, this::get, PARAMETERS);
     }
 
     private RestResponse get(RestRequest request) {

@@ -9,7 +9,6 @@ import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -42,17 +41,16 @@ class PointInTimeEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(
-                RestMethod.POST,
+        routes.post(
                 "/{index}/_search/point_in_time",
                 Action.CREATE_PIT,
                 this::open,
                 SearchParameters.SHARDS,
                 KEEP_ALIVE,
                 ALLOW_PARTIAL_PIT_CREATION);
-        routes.on(RestMethod.DELETE, "/_search/point_in_time", Action.DELETE_PIT, this::close);
-        routes.on(RestMethod.DELETE, "/_search/point_in_time/_all", Action.DELETE_PIT, this::closeAll);
-        routes.on(RestMethod.GET, "/_search/point_in_time/_all", Action.LIST_PITS, this::list);
+        routes.delete("/_search/point_in_time", Action.DELETE_PIT, this::close);
+        routes.delete("/_search/point_in_time/_all", Action.DELETE_PIT, this::closeAll);
+        routes.get("/_search/point_in_time/_all", Action.LIST_PITS, this::list);
     }
 
     private RestResponse open(RestRequest request) {

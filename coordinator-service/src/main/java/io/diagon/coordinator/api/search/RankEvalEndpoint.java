@@ -9,7 +9,6 @@ import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestErrors;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -54,16 +53,9 @@ final class RankEvalEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            for (String path : List.of("/_rank_eval", "/{index}/_rank_eval")) {
-                routes.on(
-                        method,
-                        path,
-                        Action.RANK_EVAL,
-                        this::evaluate,
-                        IndexParameters.OPTIONS,
-                        SearchParameters.SEARCH_TYPE);
-            }
+        for (String path : List.of("/_rank_eval", "/{index}/_rank_eval")) {
+            routes.getOrPost(
+                    path, Action.RANK_EVAL, this::evaluate, IndexParameters.OPTIONS, SearchParameters.SEARCH_TYPE);
         }
     }
 

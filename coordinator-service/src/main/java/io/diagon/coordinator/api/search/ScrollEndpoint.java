@@ -49,8 +49,8 @@ class ScrollEndpoint implements RestEndpoint {
             routes.on(method, "/_search/scroll", Action.SCROLL, this::next, parameters);
             routes.on(method, "/_search/scroll/{scroll_id}", Action.SCROLL, this::next, parameters);
         }
-        routes.on(RestMethod.DELETE, "/_search/scroll", Action.CLEAR_SCROLL, this::clear, SCROLL_IDS);
-        routes.on(RestMethod.DELETE, "/_search/scroll/{scroll_id}", Action.CLEAR_SCROLL, this::clear);
+        routes.delete("/_search/scroll", Action.CLEAR_SCROLL, this::clear, SCROLL_IDS);
+        routes.delete("/_search/scroll/{scroll_id}", Action.CLEAR_SCROLL, this::clear);
     }
 
     private RestResponse next(RestRequest request) {

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -32,10 +31,8 @@ final class SearchTemplates implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_render/template", Action.RENDER_TEMPLATE, this::show);
-            routes.on(method, "/_render/template/{id}", Action.RENDER_TEMPLATE, this::show);
-        }
+        routes.getOrPost("/_render/template", Action.RENDER_TEMPLATE, this::show);
+        routes.getOrPost("/_render/template/{id}", Action.RENDER_TEMPLATE, this::show);
     }
 
     private RestResponse show(RestRequest request) {

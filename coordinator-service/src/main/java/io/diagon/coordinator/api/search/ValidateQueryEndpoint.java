@@ -14,7 +14,6 @@ import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.QueryStringParameters;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -47,10 +46,8 @@ final class ValidateQueryEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_validate/query", Action.VALIDATE_QUERY, this::validate, PARAMETERS);
-            routes.on(method, "/{index}/_validate/query", Action.VALIDATE_QUERY, this::validate, PARAMETERS);
-        }
+        routes.getOrPost("/_validate/query", Action.VALIDATE_QUERY, this::validate, PARAMETERS);
+        routes.getOrPost("/{index}/_validate/query", Action.VALIDATE_QUERY, this::validate, PARAMETERS);
     }
 
     private RestResponse validate(RestRequest request) {

@@ -4,7 +4,6 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -39,35 +38,21 @@ final class RepositoryEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.PUT, PATH, Action.PUT_REPOSITORY, this::put, TimeoutParameters.CHANGE, VERIFY);
-        routes.on(RestMethod.POST, PATH, Action.PUT_REPOSITORY, this::put, TimeoutParameters.CHANGE, VERIFY);
-        routes.on(
-                RestMethod.GET,
-                "/_snapshot",
-                Action.GET_REPOSITORY,
-                this::get,
-                TimeoutParameters.UNUSED,
-                TimeoutParameters.LOCAL);
-        routes.on(
-                RestMethod.GET,
-                PATH,
-                Action.GET_REPOSITORY,
-                this::get,
-                TimeoutParameters.UNUSED,
-                TimeoutParameters.LOCAL);
-        routes.on(RestMethod.DELETE, PATH, Action.DELETE_REPOSITORY, this::delete, TimeoutParameters.CHANGE);
-        routes.on(RestMethod.POST, PATH + "/_verify", Action.VERIFY_REPOSITORY, this::verify, TimeoutParameters.UNUSED);
-        routes.on(RestMethod.POST, PATH + "/_verify_integrity", Action.VERIFY_REPOSITORY, this::verifyIntegrity);
-        routes.on(RestMethod.GET, PATH + "/_owner", Action.GET_REPOSITORY, this::owner);
-        routes.on(
-                RestMethod.POST,
+        routes.put(PATH, Action.PUT_REPOSITORY, this::put, TimeoutParameters.CHANGE, VERIFY);
+        routes.post(PATH, Action.PUT_REPOSITORY, this::put, TimeoutParameters.CHANGE, VERIFY);
+        routes.get("/_snapshot", Action.GET_REPOSITORY, this::get, TimeoutParameters.UNUSED, TimeoutParameters.LOCAL);
+        routes.get(PATH, Action.GET_REPOSITORY, this::get, TimeoutParameters.UNUSED, TimeoutParameters.LOCAL);
+        routes.delete(PATH, Action.DELETE_REPOSITORY, this::delete, TimeoutParameters.CHANGE);
+        routes.post(PATH + "/_verify", Action.VERIFY_REPOSITORY, this::verify, TimeoutParameters.UNUSED);
+        routes.post(PATH + "/_verify_integrity", Action.VERIFY_REPOSITORY, this::verifyIntegrity);
+        routes.get(PATH + "/_owner", Action.GET_REPOSITORY, this::owner);
+        routes.post(
                 PATH + "/_take_over",
                 Action.PUT_REPOSITORY,
                 this::takeOver,
                 TimeoutParameters.MASTER,
                 ACCEPT_DATA_LOSS);
-        routes.on(
-                RestMethod.POST, PATH + "/_cleanup", Action.CLEAN_REPOSITORY, this::cleanUp, TimeoutParameters.CHANGE);
+        routes.post(PATH + "/_cleanup", Action.CLEAN_REPOSITORY, this::cleanUp, TimeoutParameters.CHANGE);
     }
 
     private RestResponse put(RestRequest request) {

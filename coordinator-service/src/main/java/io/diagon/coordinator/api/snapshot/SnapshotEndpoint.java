@@ -8,7 +8,6 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -47,19 +46,14 @@ final class SnapshotEndpoint implements RestEndpoint {
     public void register(RestRoutes routes) {
         ParameterSet waiting = ParameterSet.of(TimeoutParameters.CHANGE, WAIT_FOR_COMPLETION);
         ParameterSet reading = ParameterSet.of(TimeoutParameters.UNUSED, IndexParameters.IGNORE_UNAVAILABLE);
-        routes.on(RestMethod.PUT, PATH, Action.CREATE_SNAPSHOT, this::create, waiting);
-        routes.on(RestMethod.POST, PATH, Action.CREATE_SNAPSHOT, this::create, waiting);
-        routes.on(RestMethod.GET, PATH, Action.GET_SNAPSHOT, this::get, reading, VERBOSE);
-        routes.on(RestMethod.DELETE, PATH, Action.DELETE_SNAPSHOT, this::delete, TimeoutParameters.CHANGE);
-        routes.on(
-                RestMethod.PUT,
-                PATH + "/_clone/{target}",
-                Action.CLONE_SNAPSHOT,
-                this::clone,
-                TimeoutParameters.CHANGE);
-        routes.on(RestMethod.POST, PATH + "/_restore", Action.RESTORE_SNAPSHOT, this::restore, waiting);
+        routes.put(PATH, Action.CREATE_SNAPSHOT, this::create, waiting);
+        routes.post(PATH, Action.CREATE_SNAPSHOT, this::create, waiting);
+        routes.get(PATH, Action.GET_SNAPSHOT, this::get, reading, VERBOSE);
+        routes.delete(PATH, Action.DELETE_SNAPSHOT, this::delete, TimeoutParameters.CHANGE);
+        routes.put(PATH + "/_clone/{target}", Action.CLONE_SNAPSHOT, this::clone, TimeoutParameters.CHANGE);
+        routes.post(PATH + "/_restore", Action.RESTORE_SNAPSHOT, this::restore, waiting);
         for (String path : List.of("/_snapshot", "/_snapshot/{repository}", PATH)) {
-            routes.on(RestMethod.GET, path + "/_status", Action.SNAPSHOT_STATUS, this::status, reading);
+            routes.get(path + "/_status", Action.SNAPSHOT_STATUS, this::status, reading);
         }
     }
 

@@ -12,7 +12,6 @@ import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.http.GlobalParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -51,13 +50,9 @@ final class SqlEndpoint implements RestEndpoint {
     public void register(RestRoutes routes) {
         for (Language language : Language.values()) {
             String path = "/_plugins/_" + language.name().toLowerCase(Locale.ROOT);
-            routes.on(RestMethod.POST, path, action(language), request -> query(request, language), SANITIZE);
-            routes.on(
-                    RestMethod.POST,
-                    path + "/_explain",
-                    action(language),
-                    request -> run(request, language, SqlEndpoint::explain));
-            routes.on(RestMethod.POST, path + "/close", action(language), request -> close(request, language));
+            routes.post(path, action(language), request -> query(request, language), SANITIZE);
+            routes.post(path + "/_explain", action(language), request -> run(request, language, SqlEndpoint::explain));
+            routes.post(path + "/close", action(language), request -> close(request, language));
         }
     }
 

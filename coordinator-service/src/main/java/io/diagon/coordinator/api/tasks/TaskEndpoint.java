@@ -9,7 +9,6 @@ import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -51,8 +50,7 @@ final class TaskEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(
-                RestMethod.GET,
+        routes.get(
                 "/_tasks",
                 Action.LIST_TASKS,
                 request -> registry.call(LIST_ACTION, "", json -> {}, task -> {
@@ -62,17 +60,15 @@ final class TaskEndpoint implements RestEndpoint {
                 ClusterTasks.SELECTION,
                 GROUP_BY,
                 WAIT);
-        routes.on(
-                RestMethod.POST,
+        routes.post(
                 "/_tasks/_cancel",
                 Action.CANCEL_TASKS,
                 request -> list(request, true),
                 ClusterTasks.SELECTION,
                 GROUP_BY,
                 WAIT);
-        routes.on(RestMethod.GET, "/_tasks/{task_id}", Action.GET_TASK, this::get, WAIT);
-        routes.on(
-                RestMethod.POST,
+        routes.get("/_tasks/{task_id}", Action.GET_TASK, this::get, WAIT);
+        routes.post(
                 "/_tasks/{task_id}/_cancel",
                 Action.CANCEL_TASKS,
                 this::cancel,
