@@ -4,6 +4,7 @@ import static io.diagon.error.SearchException.invalid;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.http.BodyDecoder.NotAcceptableException;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
@@ -106,22 +107,16 @@ public final class RestErrors {
         writeMembers(exception, exception.toFailure(), json);
         SearchException cause = cause(exception);
         if (cause != null) {
-            json.writeObjectPropertyStart("caused_by");
-            writeWithCauses(cause, json);
-            json.writeEndObject();
+            JsonMembers.writeObject(json, "caused_by", () -> writeWithCauses(cause, json));
         }
         writeSuppressed(exception.toFailure(), json);
     }
 
     private static void writeSuppressed(Failure failure, JsonGenerator json) {
         if (failure.getSuppressedCount() > 0) {
-            json.writeArrayPropertyStart("suppressed");
-            for (Failure suppressed : failure.getSuppressedList()) {
-                json.writeStartObject();
+            JsonMembers.writeObjects(json, "suppressed", failure.getSuppressedList(), suppressed -> {
                 writeFailure(suppressed, json);
-                json.writeEndObject();
-            }
-            json.writeEndArray();
+            });
         }
     }
 

@@ -12,6 +12,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ExplainAllocationRequest;
@@ -183,9 +184,8 @@ final class AllocationExplainEndpoint implements RestEndpoint {
         }
         writeDecision(answer, json);
         if (answer.getNodesCount() > 0) {
-            json.writeArrayPropertyStart("node_allocation_decisions");
-            answer.getNodesList().forEach(decision -> node(state, decision, json));
-            json.writeEndArray();
+            JsonMembers.writeArray(
+                    json, "node_allocation_decisions", answer.getNodesList(), decision -> node(state, decision, json));
         }
     }
 
@@ -196,9 +196,7 @@ final class AllocationExplainEndpoint implements RestEndpoint {
         if (copy.getFailedAllocations() > 0) {
             json.writeNumberProperty("failed_allocation_attempts", copy.getFailedAllocations());
         }
-        if (!copy.getUnassignedDetails().isEmpty()) {
-            json.writeStringProperty("details", copy.getUnassignedDetails());
-        }
+        JsonMembers.writeIfAny(json, "details", copy.getUnassignedDetails());
         json.writeStringProperty("last_allocation_status", next.isEmpty() ? "no_attempt" : next);
         json.writeEndObject();
     }
@@ -246,9 +244,8 @@ final class AllocationExplainEndpoint implements RestEndpoint {
             json.writeStringProperty("allocation_id", decision.getAllocationId());
             json.writeEndObject();
         }
-        json.writeArrayPropertyStart("deciders");
-        decision.getDecidersList().forEach(decider -> RerouteEndpoint.decision(decider, json));
-        json.writeEndArray();
+        JsonMembers.writeArray(
+                json, "deciders", decision.getDecidersList(), decider -> RerouteEndpoint.decision(decider, json));
         json.writeEndObject();
     }
 }

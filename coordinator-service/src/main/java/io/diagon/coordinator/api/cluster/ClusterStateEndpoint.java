@@ -14,6 +14,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.coordinator.http.UnrecognizedNames;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.mapping.MappingWriter;
 import io.diagon.error.SearchException;
@@ -123,23 +124,17 @@ final class ClusterStateEndpoint implements RestEndpoint {
             json.writeStringProperty("cluster_manager_node", state.masterNodeId());
         }
         if (isRequested(metrics, "blocks")) {
-            json.writeObjectPropertyStart("blocks");
-            blocks(indices, json);
-            json.writeEndObject();
+            JsonMembers.writeObject(json, "blocks", () -> blocks(indices, json));
         }
         if (isRequested(metrics, "nodes")) {
-            json.writeObjectPropertyStart("nodes");
-            state.nodes().values().forEach(node -> node(node, json));
-            json.writeEndObject();
+            JsonMembers.writeObject(json, "nodes", () -> state.nodes().values().forEach(node -> node(node, json)));
         }
         if (isRequested(metrics, "metadata")) {
             json.writeObjectPropertyStart("metadata");
             json.writeStringProperty("cluster_uuid", state.clusterUuid());
             writeCoordination(state, json);
             writePipelines(state, json);
-            json.writeObjectPropertyStart("indices");
-            indices.forEach(index -> metadata(index, flat, json));
-            json.writeEndObject();
+            JsonMembers.writeObject(json, "indices", () -> indices.forEach(index -> metadata(index, flat, json)));
             json.writeEndObject();
         }
         if (isRequested(metrics, "routing_table")) {
@@ -248,9 +243,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
                 json.writeObjectPropertyStart(Integer.toString(block.id));
                 json.writeStringProperty("description", block.description);
                 json.writeBooleanProperty("retryable", false);
-                json.writeArrayPropertyStart("levels");
-                block.levels.forEach(json::writeString);
-                json.writeEndArray();
+                JsonMembers.writeTexts(json, "levels", block.levels);
                 json.writeEndObject();
             }
             json.writeEndObject();
@@ -263,9 +256,8 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeStringProperty("name", node.getName());
         json.writeStringProperty("ephemeral_id", node.getEphemeralId());
         json.writeStringProperty("transport_address", node.getHost() + ":" + node.getGrpcPort());
-        json.writeObjectPropertyStart("attributes");
-        node.getAttributesMap().forEach(json::writeStringProperty);
-        json.writeEndObject();
+        JsonMembers.writeObject(
+                json, "attributes", () -> node.getAttributesMap().forEach(json::writeStringProperty));
         json.writeEndObject();
     }
 
@@ -294,9 +286,8 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeEndObject();
         json.writeObjectPropertyStart("in_sync_allocations");
         for (int shard = 0; shard < index.getInSyncCount(); shard++) {
-            json.writeArrayPropertyStart(Integer.toString(shard));
-            index.getInSync(shard).getAllocationIdsList().forEach(json::writeString);
-            json.writeEndArray();
+            JsonMembers.writeTexts(
+                    json, Integer.toString(shard), index.getInSync(shard).getAllocationIdsList());
         }
         json.writeEndObject();
         json.writeEndObject();
@@ -330,9 +321,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
         if (copy.getPrimary() && upload.hasCheck()) {
             json.writeObjectPropertyStart("blob_check");
             json.writeBooleanProperty("pending", upload.getCheck().getPending());
-            json.writeArrayPropertyStart("damaged");
-            upload.getCheck().getDamagedList().forEach(json::writeString);
-            json.writeEndArray();
+            JsonMembers.writeTexts(json, "damaged", upload.getCheck().getDamagedList());
             json.writeEndObject();
         }
         nullable("node", copy.getNodeId(), json);

@@ -12,6 +12,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.aggregation.AggregationParser;
 import io.diagon.dsl.declaration.Declaration;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.NodeSample;
@@ -91,9 +92,7 @@ final class ConsoleEndpoint implements RestEndpoint {
     }
 
     private static void writeNames(String property, Collection<String> names, JsonGenerator json) {
-        json.writeArrayPropertyStart(property);
-        names.forEach(json::writeString);
-        json.writeEndArray();
+        JsonMembers.writeTexts(json, property, names);
     }
 
     /** The load of each data node in the last minutes. A node that does not respond has null. */

@@ -7,9 +7,9 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.ClusterVersions;
-import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.VersionRequest;
 import java.time.Duration;
 import org.springframework.stereotype.Component;
@@ -35,18 +35,14 @@ final class FeatureLevelEndpoint implements RestEndpoint {
         ClusterVersions versions = master.call(stub -> stub.listVersions(VersionRequest.getDefaultInstance()), TIMEOUT);
         return RestResponse.object(json -> {
             json.writeNumberProperty("level", versions.getFeatureLevel());
-            json.writeArrayPropertyStart("nodes");
-            for (Node node : versions.getNodesList()) {
-                json.writeStartObject();
+            JsonMembers.writeObjects(json, "nodes", versions.getNodesList(), node -> {
                 json.writeStringProperty("name", node.getName());
                 if (!node.getVersion().isEmpty()) {
                     json.writeStringProperty("version", node.getVersion());
                     json.writeNumberProperty("oldest_level", node.getOldestFeatureLevel());
                     json.writeNumberProperty("newest_level", node.getNewestFeatureLevel());
                 }
-                json.writeEndObject();
-            }
-            json.writeEndArray();
+            });
         });
     }
 

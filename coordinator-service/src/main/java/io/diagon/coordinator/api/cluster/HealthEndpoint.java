@@ -21,6 +21,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
@@ -99,16 +100,18 @@ final class HealthEndpoint implements RestEndpoint {
     private RestResponse pendingTasks(RestRequest request) {
         List<PendingTask> tasks = master.pendingTasks(TimeoutParameters.master(request));
         return RestResponse.object(json -> {
-            json.writeArrayPropertyStart("tasks");
-            tasks.forEach(task -> json.writeStartObject()
-                    .writeNumberProperty("insert_order", task.getInsertOrder())
-                    .writeStringProperty("priority", "NORMAL")
-                    .writeStringProperty("source", task.getSource())
-                    .writeBooleanProperty("executing", task.getExecuting())
-                    .writeNumberProperty("time_in_queue_millis", task.getTimeInQueueMillis())
-                    .writeStringProperty("time_in_queue", HumanReadable.duration(task.getTimeInQueueMillis()))
-                    .writeEndObject());
-            json.writeEndArray();
+            JsonMembers.writeArray(
+                    json,
+                    "tasks",
+                    tasks,
+                    task -> json.writeStartObject()
+                            .writeNumberProperty("insert_order", task.getInsertOrder())
+                            .writeStringProperty("priority", "NORMAL")
+                            .writeStringProperty("source", task.getSource())
+                            .writeBooleanProperty("executing", task.getExecuting())
+                            .writeNumberProperty("time_in_queue_millis", task.getTimeInQueueMillis())
+                            .writeStringProperty("time_in_queue", HumanReadable.duration(task.getTimeInQueueMillis()))
+                            .writeEndObject());
         });
     }
 
@@ -233,9 +236,7 @@ final class HealthEndpoint implements RestEndpoint {
                 "active_shards_percent_as_number", health.counts().activePercent());
         if (!queue.failingDuties().isEmpty()) {
             // The reasons may name indices that the user may not see. They are in the log of the leader.
-            json.writeArrayPropertyStart("failing_cluster_manager_duties");
-            queue.failingDuties().forEach(json::writeString);
-            json.writeEndArray();
+            JsonMembers.writeTexts(json, "failing_cluster_manager_duties", queue.failingDuties());
         }
         if (!level.equals("cluster")) {
             json.writeObjectPropertyStart("indices");

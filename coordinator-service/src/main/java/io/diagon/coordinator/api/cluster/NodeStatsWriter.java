@@ -2,8 +2,8 @@ package io.diagon.coordinator.api.cluster;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.admin.ThreadPoolStats;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeStats;
 import io.diagon.protocol.shard.UncleanShutdown;
@@ -85,9 +85,7 @@ final class NodeStatsWriter {
         json.writeNumberProperty("free_percent", freePercent);
         json.writeNumberProperty("used_percent", 100 - freePercent);
         json.writeEndObject();
-        json.writeObjectPropertyStart("swap");
-        writeUse(host.getSwapTotalBytes(), host.getSwapFreeBytes(), json);
-        json.writeEndObject();
+        JsonMembers.writeObject(json, "swap", () -> writeUse(host.getSwapTotalBytes(), host.getSwapFreeBytes(), json));
         json.writeEndObject();
     }
 
@@ -201,9 +199,7 @@ final class NodeStatsWriter {
 
     private static void writeDisk(JvmAndHost host, JsonGenerator json) {
         json.writeObjectPropertyStart("fs");
-        json.writeObjectPropertyStart("total");
-        writeSpace(host, json);
-        json.writeEndObject();
+        JsonMembers.writeObject(json, "total", () -> writeSpace(host, json));
         json.writeArrayPropertyStart("data");
         json.writeStartObject();
         json.writeStringProperty("path", host.getDataPath());
@@ -240,9 +236,7 @@ final class NodeStatsWriter {
     private static void writeIndexingPressure(JvmAndHost host, JsonGenerator json) {
         json.writeObjectPropertyStart("indexing_pressure");
         json.writeObjectPropertyStart("memory");
-        json.writeObjectPropertyStart("current");
-        writePressure(host.getWriteRequestBytes(), json);
-        json.writeEndObject();
+        JsonMembers.writeObject(json, "current", () -> writePressure(host.getWriteRequestBytes(), json));
         json.writeObjectPropertyStart("total");
         writePressure(host.getWriteRequestTotalBytes(), json);
         json.writeNumberProperty("coordinating_rejections", 0);
@@ -264,9 +258,7 @@ final class NodeStatsWriter {
 
     /** Writes the copies that the node does not open because they are corrupt or quarantined. */
     static void writeCorruptedCopies(NodeStats stats, ClusterState state, JsonGenerator json) {
-        json.writeArrayPropertyStart("corrupted");
-        for (CorruptionMarker copy : stats.getCorruptionMarkersList()) {
-            json.writeStartObject();
+        JsonMembers.writeObjects(json, "corrupted", stats.getCorruptionMarkersList(), copy -> {
             json.writeStringProperty("index", indexName(copy.getShard().getIndexUuid(), state));
             json.writeNumberProperty("shard", copy.getShard().getNumber());
             json.writeStringProperty("allocation_id", copy.getAllocationId());
@@ -274,21 +266,15 @@ final class NodeStatsWriter {
             json.writeStringProperty("reason", copy.getReason());
             json.writeNumberProperty("timestamp", copy.getMillis());
             json.writeStringProperty("path", copy.getPath());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+        });
     }
 
     /** Writes the engine calls that were running when the previous process of the node died. */
     static void writeUncleanShutdown(UncleanShutdown shutdown, ClusterState state, JsonGenerator json) {
         json.writeObjectPropertyStart("unclean_shutdown");
         json.writeNumberProperty("timestamp", shutdown.getFoundMillis());
-        if (!shutdown.getCrashReport().isEmpty()) {
-            json.writeStringProperty("crash_report", shutdown.getCrashReport());
-        }
-        json.writeArrayPropertyStart("calls");
-        for (UncleanShutdown.Call call : shutdown.getCallsList()) {
-            json.writeStartObject();
+        JsonMembers.writeIfAny(json, "crash_report", shutdown.getCrashReport());
+        JsonMembers.writeObjects(json, "calls", shutdown.getCallsList(), call -> {
             String uuid = call.getShard().getIndexUuid();
             if (!uuid.isEmpty()) {
                 json.writeStringProperty("index", indexName(uuid, state));
@@ -296,9 +282,7 @@ final class NodeStatsWriter {
             }
             json.writeStringProperty("phase", call.getPhase().toLowerCase(Locale.ROOT));
             json.writeStringProperty("request", call.getRequest());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+        });
         json.writeEndObject();
     }
 

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.cluster;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.cluster.NodeResolver;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.settings.ClusterSettings;
@@ -31,9 +32,8 @@ public final class NodeWriter {
             }
         }
         json.writeEndArray();
-        json.writeObjectPropertyStart("attributes");
-        node.getAttributesMap().forEach(json::writeStringProperty);
-        json.writeEndObject();
+        JsonMembers.writeObject(
+                json, "attributes", () -> node.getAttributesMap().forEach(json::writeStringProperty));
     }
 
     /** The nodes that the expressions name. The data nodes come first, then the others, each by name. */

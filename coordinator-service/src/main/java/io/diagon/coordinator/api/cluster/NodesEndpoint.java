@@ -18,6 +18,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.protocol.cluster.Node;
@@ -176,9 +177,7 @@ final class NodesEndpoint implements RestEndpoint {
                 .collect(Collectors.groupingBy(
                         shard -> shard.getShard().getIndexName(), TreeMap::new, Collectors.toList()))
                 .forEach((index, copies) -> {
-                    json.writeObjectPropertyStart(index);
-                    ShardStatsWriter.write(copies, selection, json);
-                    json.writeEndObject();
+                    JsonMembers.writeObject(json, index, () -> ShardStatsWriter.write(copies, selection, json));
                 });
         json.writeEndObject();
     }

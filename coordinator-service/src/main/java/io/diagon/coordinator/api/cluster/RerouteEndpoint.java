@@ -11,6 +11,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
@@ -87,11 +88,11 @@ final class RerouteEndpoint implements RestEndpoint {
                 json.writeEndObject();
             }
             if (command.getExplain()) {
-                json.writeArrayPropertyStart("explanations");
-                rerouteAnswer
-                        .getExplanationsList()
-                        .forEach(explanation -> explanation(command, commands, explanation, json));
-                json.writeEndArray();
+                JsonMembers.writeArray(
+                        json,
+                        "explanations",
+                        rerouteAnswer.getExplanationsList(),
+                        explanation -> explanation(command, commands, explanation, json));
             }
         });
     }
@@ -134,9 +135,7 @@ final class RerouteEndpoint implements RestEndpoint {
             }
             json.writeEndObject();
         }
-        json.writeArrayPropertyStart("decisions");
-        explanation.getDecisionsList().forEach(decision -> decision(decision, json));
-        json.writeEndArray();
+        JsonMembers.writeArray(json, "decisions", explanation.getDecisionsList(), decision -> decision(decision, json));
         json.writeEndObject();
     }
 

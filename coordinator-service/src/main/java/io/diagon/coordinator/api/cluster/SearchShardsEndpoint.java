@@ -19,6 +19,7 @@ import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.index.DocumentRouter;
@@ -91,9 +92,7 @@ final class SearchShardsEndpoint implements RestEndpoint {
                     .distinct()
                     .forEach(node -> ClusterStateEndpoint.node(node, json));
             json.writeEndObject();
-            json.writeObjectPropertyStart("indices");
-            indices.forEach(index -> write(index, json));
-            json.writeEndObject();
+            JsonMembers.writeObject(json, "indices", () -> indices.forEach(index -> write(index, json)));
             json.writeArrayPropertyStart("shards");
             for (Shard shard : shards) {
                 json.writeStartArray();
@@ -117,9 +116,7 @@ final class SearchShardsEndpoint implements RestEndpoint {
         json.writeObjectPropertyStart(index.index().getName());
         List<String> aliases = index.aliases();
         if (!aliases.isEmpty()) {
-            json.writeArrayPropertyStart("aliases");
-            aliases.forEach(json::writeString);
-            json.writeEndArray();
+            JsonMembers.writeTexts(json, "aliases", aliases);
         }
         if (!index.aliasFilters().isEmpty()) {
             List<Json> filters = index.aliasFilters().stream()

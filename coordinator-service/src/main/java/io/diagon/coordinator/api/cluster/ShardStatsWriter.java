@@ -6,6 +6,7 @@ import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.UnrecognizedNames;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.FieldBytes;
@@ -124,12 +125,8 @@ final class ShardStatsWriter {
 
     /** Writes the sums of the primaries, and those of all copies. */
     static void writePrimariesAndTotal(List<ShardStats> shards, Selection selection, JsonGenerator json) {
-        json.writeObjectPropertyStart("primaries");
-        write(StatsCollector.primaries(shards), selection, json);
-        json.writeEndObject();
-        json.writeObjectPropertyStart("total");
-        write(shards, selection, json);
-        json.writeEndObject();
+        JsonMembers.writeObject(json, "primaries", () -> write(StatsCollector.primaries(shards), selection, json));
+        JsonMembers.writeObject(json, "total", () -> write(shards, selection, json));
     }
 
     private void writeMetric(String metric) {
@@ -312,9 +309,7 @@ final class ShardStatsWriter {
         json.writeObjectPropertyStart("fields");
         sizes.forEach((field, bytes) -> {
             if (selected.stream().anyMatch(pattern -> Wildcards.matches(pattern, field))) {
-                json.writeObjectPropertyStart(field);
-                json.writeNumberProperty(name, bytes);
-                json.writeEndObject();
+                JsonMembers.writeObject(json, field, () -> json.writeNumberProperty(name, bytes));
             }
         });
         json.writeEndObject();

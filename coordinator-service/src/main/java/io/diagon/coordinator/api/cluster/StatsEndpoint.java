@@ -12,6 +12,7 @@ import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -72,9 +73,7 @@ final class StatsEndpoint implements RestEndpoint {
         String level = request.get(LEVEL, "indices");
         return RestResponse.object(json -> {
             writeShardCounts(state, indices, collected, json);
-            json.writeObjectPropertyStart("_all");
-            ShardStatsWriter.writePrimariesAndTotal(all, selection, json);
-            json.writeEndObject();
+            JsonMembers.writeObject(json, "_all", () -> ShardStatsWriter.writePrimariesAndTotal(all, selection, json));
             if (level.equals("cluster")) {
                 return;
             }
@@ -152,9 +151,7 @@ final class StatsEndpoint implements RestEndpoint {
                         .map(ShardRouting::getRelocatingNodeId)
                         .findFirst()
                         .orElse("");
-                if (!target.isEmpty()) {
-                    json.writeStringProperty("relocating_node", target);
-                }
+                JsonMembers.writeIfAny(json, "relocating_node", target);
                 json.writeEndObject();
                 content.accept(copy);
                 json.writeEndObject();

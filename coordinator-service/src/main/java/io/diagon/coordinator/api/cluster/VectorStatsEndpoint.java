@@ -10,6 +10,7 @@ import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -99,9 +100,7 @@ final class VectorStatsEndpoint implements RestEndpoint {
                             && view.indices().containsKey(shard.getShard().getIndexName()))
                     .collect(Collectors.groupingBy(shard -> shard.getShard().getIndexName()))
                     .forEach((index, own) -> {
-                        json.writeObjectPropertyStart(index);
-                        writeSums(own, _ -> true, json);
-                        json.writeEndObject();
+                        JsonMembers.writeObject(json, index, () -> writeSums(own, _ -> true, json));
                     });
             json.writeEndObject();
         }

@@ -15,6 +15,7 @@ import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
@@ -127,9 +128,7 @@ final class GetEndpoint implements RestEndpoint {
         json.writeNumberProperty("_version", document.getVersion());
         json.writeNumberProperty("_seq_no", document.getSeqNo());
         json.writeNumberProperty("_primary_term", document.getPrimaryTerm());
-        if (!document.getRouting().isEmpty()) {
-            json.writeStringProperty("_routing", document.getRouting());
-        }
+        JsonMembers.writeIfAny(json, "_routing", document.getRouting());
         json.writeBooleanProperty("found", true);
         if (source.isRequested() && !document.getSource().isEmpty()) {
             json.writeName("_source");

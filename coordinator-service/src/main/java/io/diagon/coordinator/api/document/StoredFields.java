@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.document;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -30,9 +31,7 @@ final class StoredFields {
         }
         json.writeObjectPropertyStart("fields");
         fields.forEach((name, values) -> {
-            json.writeArrayPropertyStart(name);
-            values.forEach(value -> RawJson.write(json, value.toBytes()));
-            json.writeEndArray();
+            JsonMembers.writeArray(json, name, values, value -> RawJson.write(json, value.toBytes()));
         });
         json.writeEndObject();
     }

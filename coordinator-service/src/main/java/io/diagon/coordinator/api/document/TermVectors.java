@@ -12,6 +12,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.Queries;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.memory.MemoryAccount;
@@ -125,9 +126,7 @@ final class TermVectors {
             }
             json.writeNumberProperty("term_freq", tokens.size());
             if (options.positions() || options.offsets()) {
-                json.writeArrayPropertyStart("tokens");
-                for (AnalyzeResponse.Token token : tokens) {
-                    json.writeStartObject();
+                JsonMembers.writeObjects(json, "tokens", tokens, token -> {
                     if (options.positions()) {
                         json.writeNumberProperty("position", token.getPosition());
                     }
@@ -135,9 +134,7 @@ final class TermVectors {
                         json.writeNumberProperty("start_offset", token.getStartOffset());
                         json.writeNumberProperty("end_offset", token.getEndOffset());
                     }
-                    json.writeEndObject();
-                }
-                json.writeEndArray();
+                });
             }
             if (options.filter() != null) {
                 json.writeNumberProperty("score", (float) score(term));

@@ -11,6 +11,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
@@ -107,13 +108,9 @@ final class TermVectorsEndpoint implements RestEndpoint {
             responses.add(response);
         }
         return RestResponse.object(json -> {
-            json.writeArrayPropertyStart("docs");
-            for (Response response : responses) {
-                json.writeStartObject();
+            JsonMembers.writeObjects(json, "docs", responses, response -> {
                 response.write(json);
-                json.writeEndObject();
-            }
-            json.writeEndArray();
+            });
         });
     }
 
@@ -152,9 +149,7 @@ final class TermVectorsEndpoint implements RestEndpoint {
 
         void write(JsonGenerator json) {
             json.writeStringProperty("_index", index);
-            if (!item.id.isEmpty()) {
-                json.writeStringProperty("_id", item.id);
-            }
+            JsonMembers.writeIfAny(json, "_id", item.id);
             if (failure != null) {
                 MultiGetEndpoint.writeError(failure, json);
                 return;

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.document;
 
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.http.RestErrors;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.write.WriteResult;
@@ -66,9 +67,7 @@ final class WriteResponseWriter {
                 json.writeStringProperty("_id", response.id());
             }
             json.writeNumberProperty("status", status(response));
-            json.writeObjectPropertyStart("error");
-            RestErrors.writeFailure(failure, json);
-            json.writeEndObject();
+            JsonMembers.writeObject(json, "error", () -> RestErrors.writeFailure(failure, json));
         } else {
             writeMembers(response, json);
             json.writeNumberProperty("status", status(response));

@@ -12,6 +12,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -82,9 +83,7 @@ final class AnalyzeEndpoint implements RestEndpoint {
     }
 
     private static void writeTokens(AnalyzeResponse response, JsonGenerator json) {
-        json.writeArrayPropertyStart("tokens");
-        for (AnalyzeResponse.Token token : response.getTokensList()) {
-            json.writeStartObject();
+        JsonMembers.writeObjects(json, "tokens", response.getTokensList(), token -> {
             json.writeStringProperty("token", token.getText());
             json.writeNumberProperty("start_offset", token.getStartOffset());
             json.writeNumberProperty("end_offset", token.getEndOffset());
@@ -93,9 +92,7 @@ final class AnalyzeEndpoint implements RestEndpoint {
             if (token.getPositionLength() > 1) {
                 json.writeNumberProperty("positionLength", token.getPositionLength());
             }
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+        });
     }
 
     /** @param settings the settings of the index */

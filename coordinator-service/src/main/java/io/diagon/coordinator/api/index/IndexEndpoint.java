@@ -25,6 +25,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.mapping.MappingWriter;
 import io.diagon.error.ErrorCode;
@@ -160,14 +161,10 @@ final class IndexEndpoint implements RestEndpoint {
         return RestResponse.object(json -> {
             json.writeBooleanProperty("acknowledged", true);
             json.writeBooleanProperty("shards_acknowledged", isApplied);
-            json.writeArrayPropertyStart("indices");
-            for (IndexMetadata index : indices) {
-                json.writeStartObject();
+            JsonMembers.writeObjects(json, "indices", indices, index -> {
                 json.writeStringProperty("name", index.getName());
                 json.writeBooleanProperty("blocked", true);
-                json.writeEndObject();
-            }
-            json.writeEndArray();
+            });
         });
     }
 
@@ -207,25 +204,22 @@ final class IndexEndpoint implements RestEndpoint {
                         .forEach(alias -> aliases.computeIfAbsent(alias, key -> new ArrayList<>())
                                 .add(index.getName())));
         return RestResponse.object(json -> {
-            json.writeArrayPropertyStart("indices");
-            for (IndexMetadata index : indices) {
-                json.writeStartObject();
+            JsonMembers.writeObjects(json, "indices", indices, index -> {
                 json.writeStringProperty("name", index.getName());
                 if (index.getAliasesCount() > 0) {
-                    texts(
+                    JsonMembers.writeTexts(
+                            json,
                             "aliases",
-                            index.getAliasesMap().keySet().stream().sorted().toList(),
-                            json);
+                            index.getAliasesMap().keySet().stream().sorted().toList());
                 }
-                texts("attributes", List.of(index.getState() == IndexMetadata.State.OPEN ? "open" : "closed"), json);
-                json.writeEndObject();
-            }
-            json.writeEndArray();
+                JsonMembers.writeTexts(
+                        json, "attributes", List.of(index.getState() == IndexMetadata.State.OPEN ? "open" : "closed"));
+            });
             json.writeArrayPropertyStart("aliases");
             aliases.forEach((alias, names) -> {
                 json.writeStartObject();
                 json.writeStringProperty("name", alias);
-                texts("indices", names, json);
+                JsonMembers.writeTexts(json, "indices", names);
                 json.writeEndObject();
             });
             json.writeEndArray();
@@ -236,10 +230,10 @@ final class IndexEndpoint implements RestEndpoint {
                     .toList()) {
                 List<IndexMetadata> backing = DataStreams.backingIndices(state, name);
                 json.writeStartObject().writeStringProperty("name", name);
-                texts(
+                JsonMembers.writeTexts(
+                        json,
                         "backing_indices",
-                        backing.stream().map(IndexMetadata::getName).toList(),
-                        json);
+                        backing.stream().map(IndexMetadata::getName).toList());
                 json.writeStringProperty(
                                 "timestamp_field",
                                 backing.getLast().getBacking().getTimestampField())
@@ -247,12 +241,6 @@ final class IndexEndpoint implements RestEndpoint {
             }
             json.writeEndArray();
         });
-    }
-
-    private static void texts(String name, List<String> texts, JsonGenerator json) {
-        json.writeArrayPropertyStart(name);
-        texts.forEach(json::writeString);
-        json.writeEndArray();
     }
 
     private RestResponse get(RestRequest request) {
@@ -359,9 +347,7 @@ final class IndexEndpoint implements RestEndpoint {
             json.writeBooleanProperty("shards_acknowledged", active);
             json.writeObjectPropertyStart("indices");
             for (IndexMetadata index : closed) {
-                json.writeObjectPropertyStart(index.getName());
-                json.writeBooleanProperty("closed", true);
-                json.writeEndObject();
+                JsonMembers.writeObject(json, index.getName(), () -> json.writeBooleanProperty("closed", true));
             }
             json.writeEndObject();
         });

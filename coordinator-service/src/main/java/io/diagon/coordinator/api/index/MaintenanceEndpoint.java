@@ -15,6 +15,7 @@ import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
@@ -239,19 +240,13 @@ final class MaintenanceEndpoint implements RestEndpoint {
         json.writeNumberProperty("successful", result.successful());
         json.writeNumberProperty("failed", result.failures().size());
         if (!result.failures().isEmpty()) {
-            json.writeArrayPropertyStart("failures");
-            for (ShardBroadcast.ShardFailure failure : result.failures()) {
-                json.writeStartObject();
+            JsonMembers.writeObjects(json, "failures", result.failures(), failure -> {
                 json.writeNumberProperty("shard", failure.shard().getNumber());
                 json.writeStringProperty("index", failure.shard().getIndexName());
                 json.writeStringProperty("node", failure.nodeId());
                 json.writeStringProperty("status", "INTERNAL_SERVER_ERROR");
-                json.writeObjectPropertyStart("reason");
-                RestErrors.writeFailure(failure.failure(), json);
-                json.writeEndObject();
-                json.writeEndObject();
-            }
-            json.writeEndArray();
+                JsonMembers.writeObject(json, "reason", () -> RestErrors.writeFailure(failure.failure(), json));
+            });
         }
         json.writeEndObject();
     }

@@ -12,6 +12,7 @@ import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.ShardRecovery;
@@ -55,9 +56,8 @@ final class RecoveryEndpoint implements RestEndpoint {
                         recovery -> recovery.index().getName(), LinkedHashMap::new, Collectors.toList()));
         return RestResponse.object(json -> byIndex.forEach((name, ofIndex) -> {
             json.writeObjectPropertyStart(name);
-            json.writeArrayPropertyStart("shards");
-            ofIndex.forEach(recovery -> write(recovery, request.get(DETAILED, false), json));
-            json.writeEndArray();
+            JsonMembers.writeArray(
+                    json, "shards", ofIndex, recovery -> write(recovery, request.get(DETAILED, false), json));
             json.writeEndObject();
         }));
     }
@@ -92,9 +92,7 @@ final class RecoveryEndpoint implements RestEndpoint {
         json.writeNumberProperty("total_time_in_millis", TimeUnit.NANOSECONDS.toMillis(progress.getTranslogNanos()));
         json.writeEndObject();
         if (progress.getLossesCount() > 0) {
-            json.writeArrayPropertyStart("lost");
-            progress.getLossesList().forEach(json::writeString);
-            json.writeEndArray();
+            JsonMembers.writeTexts(json, "lost", progress.getLossesList());
         }
         json.writeObjectPropertyStart("verify_index");
         json.writeNumberProperty("check_index_time_in_millis", 0);

@@ -14,6 +14,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -138,15 +139,11 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
                     ErrorCode.RESOURCE_NOT_FOUND, member.replace('_', ' ') + " matching [" + name + "] not found");
         }
         return RestResponse.object(json -> {
-            json.writeArrayPropertyStart(member + "s");
-            for (IndexTemplate template : templates) {
-                json.writeStartObject();
+            JsonMembers.writeObjects(json, member + "s", templates, template -> {
                 json.writeStringProperty("name", template.getName());
                 json.writeName(member);
                 TemplateJson.write(template, flat, json, RawJson::write);
-                json.writeEndObject();
-            }
-            json.writeEndArray();
+            });
         });
     }
 
@@ -191,9 +188,7 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
                 .forEach(other -> {
                     json.writeStartObject();
                     json.writeStringProperty("name", other.getName());
-                    json.writeArrayPropertyStart("index_patterns");
-                    other.getIndexPatternsList().forEach(json::writeString);
-                    json.writeEndArray();
+                    JsonMembers.writeTexts(json, "index_patterns", other.getIndexPatternsList());
                     json.writeEndObject();
                 });
         json.writeEndArray();

@@ -5,6 +5,7 @@ import io.diagon.coordinator.core.index.AliasJson;
 import io.diagon.coordinator.core.index.DefinitionParser;
 import io.diagon.coordinator.core.index.SettingsWriter;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.mapping.MappingWriter;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexDefinition;
@@ -133,7 +134,7 @@ public final class TemplateJson {
             version(template, json);
         }
         if (template.getKind() != Kind.COMPONENT) {
-            texts("index_patterns", template.getIndexPatternsList(), json);
+            JsonMembers.writeTexts(json, "index_patterns", template.getIndexPatternsList());
         }
         if (isLegacy) {
             ByteString mappings = template.getMappingsJson();
@@ -151,7 +152,7 @@ public final class TemplateJson {
         }
         if (template.getKind() == Kind.COMPOSABLE) {
             if (template.hasDefinition() || template.getComposedOfCount() > 0) {
-                texts("composed_of", template.getComposedOfList(), json);
+                JsonMembers.writeTexts(json, "composed_of", template.getComposedOfList());
             }
             if (template.hasPriority()) {
                 json.writeNumberProperty("priority", template.getPriority());
@@ -178,12 +179,6 @@ public final class TemplateJson {
         if (template.hasVersion()) {
             json.writeNumberProperty("version", template.getVersion());
         }
-    }
-
-    private static void texts(String name, List<String> texts, JsonGenerator json) {
-        json.writeArrayPropertyStart(name);
-        texts.forEach(json::writeString);
-        json.writeEndArray();
     }
 
     /**

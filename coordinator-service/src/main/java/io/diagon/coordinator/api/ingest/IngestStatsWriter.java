@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.ingest;
 
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.ingest.pipeline.OperationStats;
 import io.diagon.ingest.pipeline.Pipeline;
@@ -26,16 +27,12 @@ public final class IngestStatsWriter {
     /** Writes the {@code ingest} member of the node stats: the total, then each used pipeline with its processors. */
     public static void writeStats(IngestPipelines pipelines, JsonGenerator json) {
         json.writeObjectPropertyStart("ingest");
-        json.writeObjectPropertyStart("total");
-        write(pipelines.total(), json);
-        json.writeEndObject();
+        JsonMembers.writeObject(json, "total", () -> write(pipelines.total(), json));
         json.writeObjectPropertyStart("pipelines");
         for (Pipeline pipeline : pipelines.used()) {
             json.writeObjectPropertyStart(pipeline.id());
             write(pipeline.stats(), json);
-            json.writeArrayPropertyStart("processors");
-            pipeline.steps().forEach(step -> write(step, json));
-            json.writeEndArray();
+            JsonMembers.writeArray(json, "processors", pipeline.steps(), step -> write(step, json));
             json.writeEndObject();
         }
         json.writeEndObject();
@@ -46,9 +43,7 @@ public final class IngestStatsWriter {
         json.writeStartObject();
         json.writeObjectPropertyStart(step.type() + (step.tag() == null ? "" : ":" + step.tag()));
         json.writeStringProperty("type", step.type());
-        json.writeObjectPropertyStart("stats");
-        write(step.stats(), json);
-        json.writeEndObject();
+        JsonMembers.writeObject(json, "stats", () -> write(step.stats(), json));
         json.writeEndObject();
         json.writeEndObject();
     }

@@ -10,6 +10,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.ingest.processors.Patterns;
@@ -108,9 +109,7 @@ final class PipelineEndpoint implements RestEndpoint, ResourceType.Owner {
         Map<String, String> patterns =
                 request.get(SORTED, false) ? new TreeMap<>(Patterns.builtIn()) : Patterns.builtIn();
         return RestResponse.object(json -> {
-            json.writeObjectPropertyStart("patterns");
-            patterns.forEach(json::writeStringProperty);
-            json.writeEndObject();
+            JsonMembers.writeObject(json, "patterns", () -> patterns.forEach(json::writeStringProperty));
         });
     }
 }

@@ -7,6 +7,7 @@ import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.ingest.Simulation;
@@ -97,9 +98,7 @@ final class SimulateEndpoint implements RestEndpoint {
 
     private static void writeProcessors(List<ProcessorTrace.Result> results, JsonGenerator json) {
         json.writeStartObject();
-        json.writeArrayPropertyStart("processor_results");
-        for (ProcessorTrace.Result result : results) {
-            json.writeStartObject();
+        JsonMembers.writeObjects(json, "processor_results", results, result -> {
             json.writeStringProperty("processor_type", result.step().type());
             json.writeStringProperty("status", result.status().name().toLowerCase(Locale.ROOT));
             if (result.step().description() != null) {
@@ -115,16 +114,12 @@ final class SimulateEndpoint implements RestEndpoint {
                 json.writeEndObject();
             }
             if (result.status() == ProcessorTrace.Status.ERROR_IGNORED) {
-                json.writeObjectPropertyStart("ignored_error");
-                writeOutcome(null, result.error(), json);
-                json.writeEndObject();
+                JsonMembers.writeObject(json, "ignored_error", () -> writeOutcome(null, result.error(), json));
                 writeOutcome(result.document(), null, json);
             } else {
                 writeOutcome(result.document(), result.error(), json);
             }
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+        });
         json.writeEndObject();
     }
 }

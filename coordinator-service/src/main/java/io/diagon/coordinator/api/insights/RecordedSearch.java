@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.cluster.RequestCost;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.RequestShape;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.tracing.Trace;
@@ -78,9 +79,7 @@ record RecordedSearch(
     /** Writes members of an object. */
     void write(boolean isVerbose, JsonGenerator json) {
         json.writeStringProperty("id", id);
-        json.writeArrayPropertyStart("indices");
-        indices.forEach(json::writeString);
-        json.writeEndArray();
+        JsonMembers.writeTexts(json, "indices", indices);
         json.writeStringProperty("search_type", hasStatistics ? "dfs_query_then_fetch" : "query_then_fetch");
         json.writeNumberProperty("total_shards", shards);
         json.writeBooleanProperty("failed", hasFailed);

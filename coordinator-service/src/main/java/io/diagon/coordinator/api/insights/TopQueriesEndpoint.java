@@ -14,6 +14,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -105,13 +106,9 @@ final class TopQueriesEndpoint implements RestEndpoint {
         found.sort(Comparator.comparingDouble(
                 query -> -average(query.required("measurements").required(metric.jsonName()))));
         return RestResponse.object(json -> {
-            json.writeArrayPropertyStart("top_queries");
-            found.forEach(query -> RawJson.write(json, query.toBytes()));
-            json.writeEndArray();
+            JsonMembers.writeArray(json, "top_queries", found, query -> RawJson.write(json, query.toBytes()));
             if (!silent.isEmpty()) {
-                json.writeArrayPropertyStart("failed_nodes");
-                silent.forEach(json::writeString);
-                json.writeEndArray();
+                JsonMembers.writeTexts(json, "failed_nodes", silent);
             }
         });
     }

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.reindex;
 
 import io.diagon.coordinator.http.RestErrors;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.write.WriteResult.Outcome;
 import java.util.List;
@@ -85,17 +86,11 @@ final class ByQueryWriter {
     }
 
     private static void writeFailures(ByQueryRun run, JsonGenerator json) {
-        json.writeArrayPropertyStart("failures");
-        for (ByQueryRun.FailedWrite failed : run.failures()) {
-            json.writeStartObject();
+        JsonMembers.writeObjects(json, "failures", run.failures(), failed -> {
             json.writeStringProperty("index", failed.index());
             json.writeStringProperty("id", failed.id());
-            json.writeObjectPropertyStart("cause");
-            RestErrors.writeFailure(failed.cause(), json);
-            json.writeEndObject();
+            JsonMembers.writeObject(json, "cause", () -> RestErrors.writeFailure(failed.cause(), json));
             json.writeNumberProperty("status", status(failed));
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+        });
     }
 }

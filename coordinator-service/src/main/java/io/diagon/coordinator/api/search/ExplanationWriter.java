@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.search;
 
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.search.Explanation;
 import tools.jackson.core.JsonGenerator;
 
@@ -15,9 +16,7 @@ final class ExplanationWriter {
             json.writeNumberProperty("value", explanation.getValue());
         }
         json.writeStringProperty("description", explanation.getDescription());
-        json.writeArrayPropertyStart("details");
-        explanation.getDetailsList().forEach(detail -> write(detail, json));
-        json.writeEndArray();
+        JsonMembers.writeArray(json, "details", explanation.getDetailsList(), detail -> write(detail, json));
         json.writeEndObject();
     }
 }

@@ -17,6 +17,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldDeclaration;
@@ -127,9 +128,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
             fields.values().forEach(types -> addUnmapped(types, names));
         }
         return RestResponse.object(json -> {
-            json.writeArrayPropertyStart("indices");
-            names.forEach(json::writeString);
-            json.writeEndArray();
+            JsonMembers.writeTexts(json, "indices", names);
             json.writeObjectPropertyStart("fields");
             fields.forEach((name, types) -> {
                 json.writeObjectPropertyStart(name);
@@ -241,9 +240,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
         }
         json.writeObjectPropertyStart("meta");
         values.forEach((name, all) -> {
-            json.writeArrayPropertyStart(name);
-            all.forEach(json::writeString);
-            json.writeEndArray();
+            JsonMembers.writeTexts(json, name, all);
         });
         json.writeEndObject();
     }
@@ -251,9 +248,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
     private static void indices(String name, List<Field> fields, Predicate<Field> filter, JsonGenerator json) {
         List<Field> selected = fields.stream().filter(filter).toList();
         if (!selected.isEmpty()) {
-            json.writeArrayPropertyStart(name);
-            selected.forEach(field -> json.writeString(field.index()));
-            json.writeEndArray();
+            JsonMembers.writeArray(json, name, selected, field -> json.writeString(field.index()));
         }
     }
 }

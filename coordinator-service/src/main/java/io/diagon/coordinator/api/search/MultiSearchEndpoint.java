@@ -21,6 +21,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
@@ -101,9 +102,7 @@ class MultiSearchEndpoint implements RestEndpoint {
         List<Item> items = run(lines, (int) concurrent, request.access(), task, request.memory());
         return RestResponse.object(json -> {
             json.writeNumberProperty("took", (System.nanoTime() - start) / 1_000_000);
-            json.writeArrayPropertyStart("responses");
-            items.forEach(item -> write(item, json));
-            json.writeEndArray();
+            JsonMembers.writeArray(json, "responses", items, item -> write(item, json));
         });
     }
 

@@ -13,6 +13,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchContext;
@@ -121,15 +122,11 @@ class PointInTimeEndpoint implements RestEndpoint {
     private RestResponse list(RestRequest request) {
         List<PointsInTime.Listed> listed = manageable(request);
         return RestResponse.object(json -> {
-            json.writeArrayPropertyStart("pits");
-            for (PointsInTime.Listed each : listed) {
-                json.writeStartObject();
+            JsonMembers.writeObjects(json, "pits", listed, each -> {
                 json.writeStringProperty("pit_id", contexts.encode(each.context(), Kind.POINT_IN_TIME));
                 json.writeNumberProperty("creation_time", each.context().getCreatedMillis());
                 json.writeNumberProperty("keep_alive", each.keepAliveMillis());
-                json.writeEndObject();
-            }
-            json.writeEndArray();
+            });
         });
     }
 

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.search.model.ShardProfile;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.query.Query;
@@ -21,11 +22,7 @@ final class ProfileWriter {
     }
 
     void write(List<ShardProfile> shards) {
-        json.writeObjectPropertyStart("profile");
-        json.writeArrayPropertyStart("shards");
-        shards.forEach(this::write);
-        json.writeEndArray();
-        json.writeEndObject();
+        JsonMembers.writeObject(json, "profile", () -> JsonMembers.writeArray(json, "shards", shards, this::write));
     }
 
     private void write(ShardProfile shard) {

@@ -4,6 +4,7 @@ import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestResponse;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ShardId;
@@ -38,12 +39,8 @@ final class ShardFailureWriter {
         json.writeStartObject();
         json.writeNumberProperty("shard", failure.shard().getNumber());
         json.writeStringProperty("index", failure.shard().getIndexName());
-        if (!failure.nodeId().isEmpty()) {
-            json.writeStringProperty("node", failure.nodeId());
-        }
-        json.writeObjectPropertyStart("reason");
-        writeReason(failure, json);
-        json.writeEndObject();
+        JsonMembers.writeIfAny(json, "node", failure.nodeId());
+        JsonMembers.writeObject(json, "reason", () -> writeReason(failure, json));
         json.writeEndObject();
     }
 
@@ -80,24 +77,16 @@ final class ShardFailureWriter {
     static void writeMembers(SearchPhaseException exception, JsonGenerator json) {
         List<ShardFailure> failures = distinct(exception.failures());
         json.writeObjectPropertyStart("error");
-        json.writeArrayPropertyStart("root_cause");
-        for (ShardFailure failure : failures) {
-            json.writeStartObject();
+        JsonMembers.writeObjects(json, "root_cause", failures, failure -> {
             writeReason(failure, json);
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+        });
         json.writeStringProperty("type", "search_phase_execution_exception");
         json.writeStringProperty("reason", String.valueOf(exception.getMessage()));
         json.writeStringProperty("phase", exception.phase());
         json.writeBooleanProperty("grouped", true);
-        json.writeArrayPropertyStart("failed_shards");
-        failures.forEach(failure -> write(failure, json));
-        json.writeEndArray();
+        JsonMembers.writeArray(json, "failed_shards", failures, failure -> write(failure, json));
         if (exception.getCause() instanceof SearchException cause) {
-            json.writeObjectPropertyStart("caused_by");
-            RestErrors.writeFailure(cause.toFailure(), json);
-            json.writeEndObject();
+            JsonMembers.writeObject(json, "caused_by", () -> RestErrors.writeFailure(cause.toFailure(), json));
         }
         json.writeEndObject();
         json.writeNumberProperty("status", exception.status());

@@ -17,6 +17,7 @@ import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.Failure;
@@ -97,16 +98,12 @@ final class ValidateQueryEndpoint implements RestEndpoint {
                     response.plan().totalShards(), response.successfulShards(), List.of(), json);
             json.writeBooleanProperty("valid", true);
             if (explains) {
-                json.writeArrayPropertyStart("explanations");
-                for (SearchRequest.Target target : search.targets()) {
-                    json.writeStartObject();
+                JsonMembers.writeObjects(json, "explanations", search.targets(), target -> {
                     json.writeStringProperty("index", target.index().getName());
                     json.writeBooleanProperty("valid", true);
                     json.writeStringProperty(
                             "explanation", explanation(search.body().getShard().getQuery()));
-                    json.writeEndObject();
-                }
-                json.writeEndArray();
+                });
             }
         });
     }

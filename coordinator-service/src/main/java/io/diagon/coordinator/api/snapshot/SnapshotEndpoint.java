@@ -13,6 +13,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.format.DateMathNames;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.snapshot.Repository;
 import io.diagon.protocol.snapshot.Snapshot;
 import java.util.List;
@@ -83,9 +84,8 @@ final class SnapshotEndpoint implements RestEndpoint {
                 request.get(IndexParameters.IGNORE_UNAVAILABLE, false));
         boolean isVerbose = request.get(VERBOSE, true);
         return RestResponse.object(json -> {
-            json.writeArrayPropertyStart("snapshots");
-            found.forEach(snapshot -> SnapshotWriter.write(snapshot, isVerbose, json));
-            json.writeEndArray();
+            JsonMembers.writeArray(
+                    json, "snapshots", found, snapshot -> SnapshotWriter.write(snapshot, isVerbose, json));
         });
     }
 

@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
 import io.diagon.coordinator.core.index.SettingsWriter;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -31,9 +32,7 @@ final class SnapshotWriter {
                         .distinct(),
                 json);
         json.writeStringProperty("state", snapshot.getState().name());
-        if (!snapshot.getReason().isEmpty()) {
-            json.writeStringProperty("reason", snapshot.getReason());
-        }
+        JsonMembers.writeIfAny(json, "reason", snapshot.getReason());
         if (isVerbose) {
             writeDetails(snapshot, json);
         }
@@ -146,12 +145,8 @@ final class SnapshotWriter {
                 ShardSnapshot shard = shards.get(number);
                 json.writeObjectPropertyStart(Integer.toString(number)).writeStringProperty("stage", stage(shard));
                 stats(List.of(shard), shard.getStartMillis(), shard.getEndMillis(), json);
-                if (!shard.getNodeId().isEmpty()) {
-                    json.writeStringProperty("node", shard.getNodeId());
-                }
-                if (!shard.getFailure().isEmpty()) {
-                    json.writeStringProperty("reason", shard.getFailure());
-                }
+                JsonMembers.writeIfAny(json, "node", shard.getNodeId());
+                JsonMembers.writeIfAny(json, "reason", shard.getFailure());
                 json.writeEndObject();
             }
             json.writeEndObject().writeEndObject();
@@ -203,8 +198,6 @@ final class SnapshotWriter {
     }
 
     private static void texts(String name, Stream<String> texts, JsonGenerator json) {
-        json.writeArrayPropertyStart(name);
-        texts.forEach(json::writeString);
-        json.writeEndArray();
+        JsonMembers.writeTexts(json, name, texts.toList());
     }
 }

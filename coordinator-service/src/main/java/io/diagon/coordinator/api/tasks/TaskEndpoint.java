@@ -14,6 +14,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -97,9 +98,7 @@ final class TaskEndpoint implements RestEndpoint {
                 byNode.forEach((node, own) -> {
                     json.writeObjectPropertyStart(node.getId());
                     NodeWriter.write(state, node, json);
-                    json.writeObjectPropertyStart("tasks");
-                    own.forEach((id, task) -> write(id, task, json));
-                    json.writeEndObject();
+                    JsonMembers.writeObject(json, "tasks", () -> own.forEach((id, task) -> write(id, task, json)));
                     json.writeEndObject();
                 });
                 json.writeEndObject();
@@ -114,9 +113,11 @@ final class TaskEndpoint implements RestEndpoint {
                 json.writeEndObject();
             }
             case "none" -> {
-                json.writeArrayPropertyStart("tasks");
-                byNode.values().forEach(own -> own.values().forEach(task -> RawJson.copy(json, task.toBytes())));
-                json.writeEndArray();
+                JsonMembers.writeArray(
+                        json,
+                        "tasks",
+                        byNode.values(),
+                        own -> own.values().forEach(task -> RawJson.copy(json, task.toBytes())));
             }
             default ->
                 throw SearchException.invalid("[group_by] must be [nodes, parents, none], got [" + grouping + "]");

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
@@ -86,12 +87,8 @@ public final class AliasJson {
             json.writeName("filter");
             raw.accept(json, alias.getFilter());
         }
-        if (!alias.getIndexRouting().isEmpty()) {
-            json.writeStringProperty("index_routing", alias.getIndexRouting());
-        }
-        if (!alias.getSearchRouting().isEmpty()) {
-            json.writeStringProperty("search_routing", alias.getSearchRouting());
-        }
+        JsonMembers.writeIfAny(json, "index_routing", alias.getIndexRouting());
+        JsonMembers.writeIfAny(json, "search_routing", alias.getSearchRouting());
         if (alias.hasIsWriteIndex()) {
             json.writeBooleanProperty("is_write_index", alias.getIsWriteIndex());
         }

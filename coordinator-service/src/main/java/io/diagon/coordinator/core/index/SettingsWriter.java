@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.index;
 
 import io.diagon.cluster.Snapshots;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -152,9 +153,7 @@ public final class SettingsWriter {
                     value(values, json);
                 });
             } else {
-                json.writeObjectPropertyStart(head);
-                nested(below, path + '.', json);
-                json.writeEndObject();
+                JsonMembers.writeObject(json, head, () -> nested(below, path + '.', json));
             }
             written = head;
         }

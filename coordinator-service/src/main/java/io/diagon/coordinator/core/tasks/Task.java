@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.tasks;
 
 import io.diagon.backpressure.RunningSearch;
 import io.diagon.coordinator.core.cluster.Cancellation;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.memory.RequestMemory;
 import java.util.Objects;
 import java.util.Set;
@@ -154,19 +155,13 @@ public final class Task implements RunningSearch {
         json.writeNumberProperty("id", number);
         json.writeStringProperty("type", "transport");
         json.writeStringProperty("action", action);
-        json.writeObjectPropertyStart("status");
-        status.write(json);
-        json.writeEndObject();
+        JsonMembers.writeObject(json, "status", () -> status.write(json));
         if (detailed) {
             json.writeStringProperty("description", description.get());
             // There is no CPU time, because Java does not measure that of virtual threads.
             json.writeObjectPropertyStart("resource_stats");
-            json.writeObjectPropertyStart("total");
-            json.writeNumberProperty("memory_in_bytes", heapBytes());
-            json.writeEndObject();
-            json.writeObjectPropertyStart("thread_info");
-            json.writeNumberProperty("active_threads", threads);
-            json.writeEndObject();
+            JsonMembers.writeObject(json, "total", () -> json.writeNumberProperty("memory_in_bytes", heapBytes()));
+            JsonMembers.writeObject(json, "thread_info", () -> json.writeNumberProperty("active_threads", threads));
             json.writeEndObject();
         }
         json.writeNumberProperty("start_time_in_millis", startMillis);

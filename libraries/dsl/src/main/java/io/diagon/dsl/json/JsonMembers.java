@@ -1,0 +1,44 @@
+package io.diagon.dsl.json;
+
+import java.util.function.Consumer;
+import tools.jackson.core.JsonGenerator;
+
+/** Each method writes one whole member of the current object of a response. */
+public final class JsonMembers {
+    private JsonMembers() {}
+
+    /** @param members writes those of the new object */
+    public static void writeObject(JsonGenerator json, String name, Runnable members) {
+        json.writeObjectPropertyStart(name);
+        members.run();
+        json.writeEndObject();
+    }
+
+    /** @param element writes one value */
+    public static <T> void writeArray(JsonGenerator json, String name, Iterable<T> items, Consumer<T> element) {
+        json.writeArrayPropertyStart(name);
+        items.forEach(element);
+        json.writeEndArray();
+    }
+
+    /** An array with an object for each item. */
+    public static <T> void writeObjects(JsonGenerator json, String name, Iterable<T> items, Consumer<T> members) {
+        writeArray(json, name, items, item -> {
+            json.writeStartObject();
+            members.accept(item);
+            json.writeEndObject();
+        });
+    }
+
+    /** An array of strings. */
+    public static void writeTexts(JsonGenerator json, String name, Iterable<String> texts) {
+        writeArray(json, name, texts, json::writeString);
+    }
+
+    /** Writes nothing for an empty text. */
+    public static void writeIfAny(JsonGenerator json, String name, String text) {
+        if (!text.isEmpty()) {
+            json.writeStringProperty(name, text);
+        }
+    }
+}
