@@ -30,12 +30,13 @@ import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.grpc.client.GrpcChannelFactory;
+import org.springframework.context.annotation.Import;
 import org.springframework.http.client.ReactorResourceFactory;
 import reactor.netty.resources.LoopResources;
 
 /** Discovery, registration with the master, and the connections to data nodes. */
 @Configuration(proxyBeanMethods = false)
+@Import(GrpcChannels.class)
 @EnableConfigurationProperties(ClusterConfiguration.DiscoveryProperties.class)
 class ClusterConfiguration {
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
@@ -61,11 +62,6 @@ class ClusterConfiguration {
         resources.setLoopResources(loops);
         resources.setShutdownQuietPeriod(Duration.ZERO);
         return resources;
-    }
-
-    @Bean
-    GrpcChannels channels(GrpcChannelFactory factory, LoopResources resources) {
-        return new GrpcChannels(factory, resources);
     }
 
     @Bean

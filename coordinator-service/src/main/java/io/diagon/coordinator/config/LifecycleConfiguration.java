@@ -12,9 +12,6 @@ import io.diagon.coordinator.api.snapshot.Restores;
 import io.diagon.coordinator.api.snapshot.SnapshotCommands;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.admin.ResourceType;
-import io.diagon.coordinator.core.admin.ShardBroadcast;
-import io.diagon.coordinator.core.admin.StatsCollector;
-import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.jobs.Jobs;
@@ -38,9 +35,18 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** The components of snapshots, rollovers and policies. */
 @Configuration(proxyBeanMethods = false)
+@Import({
+    RepositoryClient.class,
+    SnapshotCommands.class,
+    Rollovers.class,
+    Policies.class,
+    IndexAction.Clients.class,
+    ManagedIndices.class
+})
 @EnableConfigurationProperties(LifecycleConfiguration.SnapshotProperties.class)
 class LifecycleConfiguration {
     /**
@@ -57,17 +63,6 @@ class LifecycleConfiguration {
             @DefaultValue("") String policy) {}
 
     @Bean
-    RepositoryClient repositoryClient(IndexCommands commands, NodeClient client) {
-        return new RepositoryClient(commands, client);
-    }
-
-    @Bean
-    SnapshotCommands snapshotCommands(
-            IndexCommands commands, RepositoryClient repositories, @Nullable SecurityStore security) {
-        return new SnapshotCommands(commands, repositories, security);
-    }
-
-    @Bean
     Restores restores(
             IndexCommands commands,
             RepositoryClient repositories,
@@ -78,33 +73,6 @@ class LifecycleConfiguration {
                 repositories,
                 security,
                 () -> owners.stream().flatMap(owner -> owner.resourceTypes().stream()));
-    }
-
-    @Bean
-    Rollovers rollovers(IndexCommands commands, StatsCollector stats) {
-        return new Rollovers(commands, stats);
-    }
-
-    @Bean
-    Policies policies(IndexCommands commands) {
-        return new Policies(commands);
-    }
-
-    @Bean
-    IndexAction.Clients policyClients(
-            IndexCommands commands,
-            StatsCollector stats,
-            ShardBroadcast broadcast,
-            Rollovers rollovers,
-            RepositoryClient repositories,
-            SnapshotCommands snapshots,
-            InstantSource clock) {
-        return new IndexAction.Clients(commands, stats, broadcast, rollovers, repositories, snapshots, clock);
-    }
-
-    @Bean
-    ManagedIndices managedIndices(IndexAction.Clients cluster) {
-        return new ManagedIndices(cluster);
     }
 
     @Bean

@@ -35,15 +35,13 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** The components of searches and their dynamic settings. */
 @Configuration(proxyBeanMethods = false)
+@Import({SearchMetrics.class, SearchPipelines.class})
 @EnableConfigurationProperties(SearchProperties.class)
 class SearchConfiguration {
-    @Bean
-    SearchMetrics searchMetrics(MeterRegistry meters) {
-        return new SearchMetrics(meters);
-    }
 
     @Bean
     CrashingRequests crashingRequests() {
@@ -96,11 +94,6 @@ class SearchConfiguration {
                 Runtime.getRuntime().availableProcessors(),
                 Duration.ofSeconds(30),
                 new Scripts(_ -> watcher.current()));
-    }
-
-    @Bean
-    SearchPipelines searchPipelines(ScriptThreads threads) {
-        return new SearchPipelines(threads);
     }
 
     @Bean

@@ -16,7 +16,6 @@ import io.diagon.coordinator.core.access.resources.SecuritySource;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CoordinatorClient;
-import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.http.RestSecurity;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
@@ -51,9 +50,11 @@ import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** TLS for the REST API, logins and the audit log. */
 @Configuration(proxyBeanMethods = false)
+@Import(SecurityStore.class)
 @ConditionalOnBooleanProperty(NetworkSettings.SECURITY)
 @EnableConfigurationProperties(SecurityProperties.class)
 class SecurityConfiguration {
@@ -97,11 +98,6 @@ class SecurityConfiguration {
     SecuritySource securitySource(ClusterConfiguration.DiscoveryProperties discovery, GrpcChannels channels) {
         return new SecuritySource(new LeaderClient(
                 MasterAddresses.of(discovery.masters())::current, channels::open, () -> ClusterState.UNKNOWN));
-    }
-
-    @Bean
-    SecurityStore securityStore(SecuritySource source, ClusterStateWatcher watcher, MasterClient master) {
-        return new SecurityStore(source, watcher, master);
     }
 
     /** Creates the first user as soon as a master answers. The coordinator is not ready before. */

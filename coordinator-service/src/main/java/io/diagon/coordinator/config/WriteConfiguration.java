@@ -13,7 +13,6 @@ import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.core.embedding.Embeddings;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.search.Searches;
-import io.diagon.coordinator.core.search.fanout.DocumentReader;
 import io.diagon.coordinator.core.tasks.SearchTasks;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.core.write.BulkExecutor;
@@ -30,10 +29,12 @@ import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
 /** The components of writes, index administration and statistics. */
 @Configuration(proxyBeanMethods = false)
+@Import({IndexCommands.class, AnalyzeClient.class, ShardBroadcast.class, TaskResults.class, WriteMetrics.class})
 class WriteConfiguration {
     @Bean
     MasterClient masterClient(
@@ -41,21 +42,6 @@ class WriteConfiguration {
         MasterAddresses masters = MasterAddresses.of(discovery.masters());
         MasterVersions.requireSupported(masters.current(), channels::open);
         return new MasterClient(masters, channels::open, watcher);
-    }
-
-    @Bean
-    IndexCommands indexCommands(ClusterStateWatcher watcher, MasterClient master) {
-        return new IndexCommands(watcher, master);
-    }
-
-    @Bean
-    AnalyzeClient analyzeClient(NodeClient client, ClusterStateWatcher watcher, CrashingRequests crashes) {
-        return new AnalyzeClient(client, watcher, crashes);
-    }
-
-    @Bean
-    ShardBroadcast shardBroadcast(NodeClient client, ClusterStateWatcher watcher) {
-        return new ShardBroadcast(client, watcher);
     }
 
     @Bean
@@ -76,17 +62,6 @@ class WriteConfiguration {
     @Bean
     NodeSearches nodeSearches(NodeClient client, SearchTasks tasks, Registration registration) {
         return new NodeSearches(client, tasks, registration.id());
-    }
-
-    @Bean
-    TaskResults taskResults(
-            ClusterStateWatcher watcher, MasterClient master, BulkExecutor writes, DocumentReader reader) {
-        return new TaskResults(watcher, master, writes, reader);
-    }
-
-    @Bean
-    WriteMetrics writeMetrics(MeterRegistry meters) {
-        return new WriteMetrics(meters);
     }
 
     @Bean
