@@ -124,7 +124,9 @@ public record Access(Identity user, String tenant, Action action, Consumer<Strin
             throw to(Action.CHANGE_ALIASES).denied(alias);
         }
         for (Action each : Action.values()) {
-            if (privileges.permits(each, alias) && !privileges.permits(each, index)) {
+            if (!privileges.isUnrestricted(each)
+                    && privileges.permits(each, alias)
+                    && !privileges.permits(each, index)) {
                 throw to(each).denied(index.getName());
             }
         }
