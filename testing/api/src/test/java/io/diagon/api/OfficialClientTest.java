@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.diagon.testing.Tools;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.core5.http.HttpHost;
 import org.apache.http.util.EntityUtils;
 import org.elasticsearch.client.Request;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.opensearch.client.json.jackson.JacksonJsonpMapper;
@@ -228,6 +230,7 @@ class OfficialClientTest extends SecureClusterTest {
     }
 
     @Test
+    @Tag("full")
     void opensearchJavaScriptWorks(@TempDir Path project) throws Exception {
         Tools.requirePrograms("node", "npm");
         Path sources = Path.of("src/test/js");

@@ -9,6 +9,7 @@ import io.diagon.testing.RestClient.Response;
 import io.diagon.testing.UsesCluster;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
@@ -37,6 +38,7 @@ class KnownDifferencesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("differences")
+    @Tag("full")
     void theDifferenceStillExists(KnownDifference difference) {
         JsonNode entry = difference.entry();
         if (entry.has("index")) {

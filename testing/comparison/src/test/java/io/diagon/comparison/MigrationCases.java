@@ -120,7 +120,7 @@ abstract class MigrationCases {
                 "odd*");
         documents.write("odd", 500);
         old.ok("DELETE", "/odd-short-lived", "");
-        for (int run = 0; run < 2; run++) {
+        for (int run = 0; run < Suite.volume(1, 2); run++) {
             try (MigrateProcess follow =
                     MigrateProcess.start(home, "follow", "--from", old.base(), "--to", diagon.base())) {
                 Poll.until("follow has made some rounds", () -> {

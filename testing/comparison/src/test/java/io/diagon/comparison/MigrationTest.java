@@ -238,6 +238,7 @@ class MigrationTest extends MigrationCases {
     }
 
     @Test
+    @Tag("full")
     void compareFindsAPlantedDifferenceAndNoOther() throws Exception {
         MigrateProcess.run(0, home, "copy", "--from", old.base(), "--to", diagon.base(), "--index", "odd");
         Path requests = Files.writeString(home.resolve("requests"), """

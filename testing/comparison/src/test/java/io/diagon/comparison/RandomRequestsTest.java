@@ -37,7 +37,7 @@ import tools.jackson.core.JacksonException;
  */
 @UsesCluster(dataNodes = 1)
 class RandomRequestsTest {
-    private static final int REQUESTS = Integer.getInteger("diagon.requests", Suite.volume(300, 100_000));
+    private static final int REQUESTS = Integer.getInteger("diagon.requests", Suite.volume(150, 100_000));
     private static final int ROUNDS = Suite.volume(1, 10);
     /** The last rounds, without restarts. The first of them is a warm-up. */
     private static final int ROUNDS_FOR_MEMORY = Suite.volume(0, 3);

@@ -286,6 +286,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void sqlAndPplAreCompletedAndShownAsTablesAndPlots() {
         try (Browser browser = editor("POST /_plugins/_ppl\n{\"query\": \"source=fi")) {
             accept(browser, "films");

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ class EqualAnswersTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void queriesOfAFileHaveEqualResults(Variant variant, @TempDir Path directory) throws IOException {
         Random random = new Random(SEED);
         Path documents = directory.resolve("documents.ndjson");

@@ -7,6 +7,7 @@ import io.diagon.testing.Directories;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -56,8 +57,10 @@ class BucketTest {
             List<Path> blobs = blobs(cluster);
             rest.put("/logs/_mapping", "{\"properties\": {\"while_idle\": {\"type\": \"ip\"}}}");
             Poll.until("the new definition is uploaded", () -> !blobs.containsAll(blobs(cluster)));
-            cluster.nodes().forEach(cluster::killNode);
-            anotherClusterImports(cluster.repositories());
+            if (Suite.isFull()) {
+                cluster.nodes().forEach(cluster::killNode);
+                anotherClusterImports(cluster.repositories());
+            }
         }
     }
 

@@ -8,6 +8,7 @@ import io.diagon.testing.Corpus;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import io.opentelemetry.proto.trace.v1.Span;
 import io.opentelemetry.proto.trace.v1.TracesData;
 import java.io.IOException;
@@ -38,16 +39,18 @@ class TracingTest {
             exchange.sendResponseHeaders(200, -1);
         });
         collector.start();
+        int dataNodes = Suite.volume(2, 3);
         try (LocalCluster cluster = LocalCluster.start(
                 1,
-                3,
+                dataNodes,
                 "--diagon.tracing.sampling-probability=0",
                 "--diagon.tracing.endpoint=http://127.0.0.1:"
                         + collector.getAddress().getPort() + "/v1/traces")) {
             RestClient rest = cluster.rest();
             rest.put(
                     "/traced",
-                    "{\"settings\": {\"number_of_shards\": 3, \"number_of_replicas\": 0, \"search.slowlog.threshold.query.warn\": \"0ms\"}}");
+                    "{\"settings\": {\"number_of_shards\": " + dataNodes
+                            + ", \"number_of_replicas\": 0, \"search.slowlog.threshold.query.warn\": \"0ms\"}}");
             rest.bulk("/traced/_bulk?refresh=true", new Corpus(1).bulk(0, 100));
             rest.send(
                     "POST",
@@ -60,18 +63,20 @@ class TracingTest {
 
             String call = "diagon.v1.ShardSearchService/Query";
             String node = call + "(" + call + "(shard query(engine collect, engine compile, engine fetch, queue)))";
-            String expected = "POST /{index}/_search(" + (node + ", ").repeat(3) + "reduce)";
-            Poll.until("all spans have arrived", () -> spans.size() >= 23);
+            String expected = "POST /{index}/_search(" + (node + ", ").repeat(dataNodes) + "reduce)";
+            Poll.until("all spans have arrived", () -> spans.size() >= 2 + 7 * dataNodes);
             assertThat(children(ByteString.fromHex("b7ad6b7169203331"))).isEqualTo(expected);
             assertThat(spans).extracting(Span::getTraceId).containsOnly(ByteString.fromHex(TRACE));
-            assertThat(nodes).containsExactlyInAnyOrder("coordinator-0", "data-node-0", "data-node-1", "data-node-2");
+            assertThat(nodes).hasSize(1 + dataNodes).contains("coordinator-0", "data-node-0", "data-node-1");
             assertThat(cluster.log("data-node-1")).contains("opaque_id[shop], trace_id[" + TRACE + "]");
 
-            cluster.startNodes("coordinator-1");
-            assertThat(cluster.http("coordinator-1")
-                            .get("/_insights/top_queries")
-                            .findValuesAsString("trace_id"))
-                    .containsExactly(TRACE);
+            if (Suite.isFull()) {
+                cluster.startNodes("coordinator-1");
+                assertThat(cluster.http("coordinator-1")
+                                .get("/_insights/top_queries")
+                                .findValuesAsString("trace_id"))
+                        .containsExactly(TRACE);
+            }
             rest.send("POST", "/traced/_doc", "{}", "traceparent", "00-" + TRACE + "-00000000000000aa-01");
             Poll.until(
                     "the write has its spans",
