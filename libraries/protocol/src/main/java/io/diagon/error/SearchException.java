@@ -53,6 +53,11 @@ public final class SearchException extends RuntimeException {
                 .build());
     }
 
+    /** A request that breaks this rule. */
+    public static SearchException validation(String problem) {
+        return validation(List.of(problem));
+    }
+
     /** A request that breaks these rules. */
     public static SearchException validation(List<String> problems) {
         return validation(ErrorCode.ACTION_REQUEST_VALIDATION, problems);

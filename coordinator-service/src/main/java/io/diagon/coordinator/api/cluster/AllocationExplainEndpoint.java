@@ -13,7 +13,6 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ExplainAllocationRequest;
 import io.diagon.protocol.cluster.ExplainAllocationResponse;
@@ -131,9 +130,7 @@ final class AllocationExplainEndpoint implements RestEndpoint {
             return anyUnassigned(state);
         }
         if (index.isEmpty() || shard < 0 || !primary) {
-            throw new SearchException(
-                    ErrorCode.ACTION_REQUEST_VALIDATION,
-                    "Validation Failed: 1: index, shard and primary must be specified;");
+            throw SearchException.validation("index, shard and primary must be specified");
         }
         return explainRequest.setShard(RerouteParser.shard(state, index, shard));
     }

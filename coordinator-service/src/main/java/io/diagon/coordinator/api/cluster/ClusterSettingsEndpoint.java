@@ -14,7 +14,6 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.Node;
@@ -95,8 +94,7 @@ final class ClusterSettingsEndpoint implements RestEndpoint {
         if (command.build().equals(UpdateClusterSettingsCommand.getDefaultInstance())
                 && body.members().values().stream()
                         .allMatch(scope -> scope.members().isEmpty())) {
-            throw new SearchException(
-                    ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: no settings to update;");
+            throw SearchException.validation("no settings to update");
         }
         master.execute(
                 ClusterCommand.newBuilder().setUpdateClusterSettings(command).build(),

@@ -96,7 +96,7 @@ public final class BulkParser {
             items.add(parsed.item(parsed.type() == WriteOperation.Type.DELETE ? ByteString.EMPTY : source()));
         }
         if (items.isEmpty()) {
-            throw new SearchException(ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: no requests added;");
+            throw SearchException.validation("no requests added");
         }
         return items;
     }

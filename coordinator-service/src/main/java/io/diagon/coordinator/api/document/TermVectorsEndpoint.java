@@ -95,7 +95,7 @@ final class TermVectorsEndpoint implements RestEndpoint {
             }
         });
         if (items.isEmpty()) {
-            throw SearchException.validation(List.of("multi term vectors: no documents requested"));
+            throw SearchException.validation("multi term vectors: no documents requested");
         }
         List<Response> responses = new ArrayList<>(items.size());
         for (Item item : items) {
@@ -131,8 +131,7 @@ final class TermVectorsEndpoint implements RestEndpoint {
             }
         }
         if (id.isEmpty() == (document == null)) {
-            throw SearchException.validation(
-                    List.of(id.isEmpty() ? "id or doc is missing" : "id and doc are both set"));
+            throw SearchException.validation(id.isEmpty() ? "id or doc is missing" : "id and doc are both set");
         }
         return new Item(index, id, routing, document, shared.with(options));
     }

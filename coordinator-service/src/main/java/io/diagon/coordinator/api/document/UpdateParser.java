@@ -11,7 +11,6 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.write.Update;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -55,10 +54,10 @@ public final class UpdateParser {
         }
         if (update.getPartialDocument().isEmpty() != update.hasScript()) {
             throw SearchException.validation(
-                    List.of(update.hasScript() ? "can't provide both script and doc" : "script or doc is missing"));
+                    update.hasScript() ? "can't provide both script and doc" : "script or doc is missing");
         }
         if (update.hasScript() && update.getDocAsUpsert()) {
-            throw SearchException.validation(List.of("doc must be specified if doc_as_upsert is enabled"));
+            throw SearchException.validation("doc must be specified if doc_as_upsert is enabled");
         }
         return update;
     }

@@ -49,9 +49,7 @@ public final class AliasActions {
         }
         if (!body.members().containsKey("actions")
                 || body.members().get("actions").asList().isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ACTION_REQUEST_VALIDATION,
-                    "Validation Failed: 1: Must specify at least one alias action;");
+            throw SearchException.validation("Must specify at least one alias action");
         }
         return parser.actions;
     }
@@ -167,7 +165,7 @@ public final class AliasActions {
     private void append(UpdateAliasesCommand.Action action) {
         if (actions.size() == MAX_ACTIONS) {
             throw SearchException.validation(
-                    List.of("a request changes at most [" + MAX_ACTIONS + "] pairs of index and alias"));
+                    "a request changes at most [" + MAX_ACTIONS + "] pairs of index and alias");
         }
         actions.add(action);
     }

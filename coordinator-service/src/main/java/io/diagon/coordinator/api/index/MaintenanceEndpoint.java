@@ -118,7 +118,7 @@ final class MaintenanceEndpoint implements RestEndpoint {
 
     private RestResponse flush(RestRequest request) {
         if (request.get(FORCE, false) && !request.get(WAIT_IF_ONGOING, true)) {
-            throw SearchException.validation(List.of("wait_if_ongoing must be true for a force flush"));
+            throw SearchException.validation("wait_if_ongoing must be true for a force flush");
         }
         return run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getFlushMethod(), TIMEOUT);
     }

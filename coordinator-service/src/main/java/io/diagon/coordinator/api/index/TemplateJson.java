@@ -11,7 +11,6 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.IndexTemplate.Kind;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -64,14 +63,14 @@ public final class TemplateJson {
                     mappings.members().getOrDefault("_doc", mappings).toBytes());
         }
         if (kind != Kind.COMPONENT && template.getIndexPatternsCount() == 0) {
-            throw SearchException.validation(List.of("index patterns are missing"));
+            throw SearchException.validation("index patterns are missing");
         }
         if (template.getIndexPatternsCount() > MAX_NAMES
                 || template.getComposedOfCount() > MAX_NAMES
                 || template.getIndexPatternsList().stream()
                         .anyMatch(pattern -> pattern.length() > MAX_PATTERN_LENGTH)) {
-            throw SearchException.validation(List.of("a template has at most [" + MAX_NAMES + "] components and ["
-                    + MAX_NAMES + "] index patterns of [" + MAX_PATTERN_LENGTH + "] characters"));
+            throw SearchException.validation("a template has at most [" + MAX_NAMES + "] components and [" + MAX_NAMES
+                    + "] index patterns of [" + MAX_PATTERN_LENGTH + "] characters");
         }
         if (kind == Kind.LEGACY || body.members().containsKey("template")) {
             template.setDefinition(definition);

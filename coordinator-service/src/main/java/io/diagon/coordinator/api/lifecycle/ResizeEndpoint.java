@@ -192,7 +192,7 @@ final class ResizeEndpoint implements RestEndpoint {
                 SettingsParser.parse(request.json().required("settings")).values();
         if (!settings.keySet().equals(Set.of(IndexSettings.SHARDS.name()))) {
             throw SearchException.validation(
-                    List.of("a split without a target takes exactly the setting index.number_of_shards"));
+                    "a split without a target takes exactly the setting index.number_of_shards");
         }
         commands.execute(
                 ClusterCommand.newBuilder()

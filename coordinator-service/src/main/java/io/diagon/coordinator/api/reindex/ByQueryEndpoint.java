@@ -128,7 +128,7 @@ final class ByQueryEndpoint implements RestEndpoint {
     private RestResponse delete(RestRequest request) {
         Map<String, Json> body = body(request);
         if (!body.containsKey("query") && !request.has(QueryStringParameters.QUERY)) {
-            throw SearchException.validation(List.of("query is missing"));
+            throw SearchException.validation("query is missing");
         }
         return writeMatches(request, body, WriteOperation.Type.DELETE, null);
     }
@@ -186,8 +186,7 @@ final class ByQueryEndpoint implements RestEndpoint {
 
     private static void checkSlicing(RestRequest request, Map<String, Json> members) {
         if (members.containsKey("slice") && request.get(SLICES, 1L) != 1) {
-            throw SearchException.validation(
-                    List.of("can't specify both manual and automatic slicing at the same time"));
+            throw SearchException.validation("can't specify both manual and automatic slicing at the same time");
         }
     }
 
@@ -227,12 +226,12 @@ final class ByQueryEndpoint implements RestEndpoint {
             }
         });
         if (!body.containsKey("source") || !body.containsKey("dest")) {
-            throw SearchException.validation(List.of("[source] and [dest] are required"));
+            throw SearchException.validation("[source] and [dest] are required");
         }
         Map<String, Json> source = new HashMap<>(body.get("source").members());
         Json indices = source.remove("index");
         if (indices == null || indices.asTexts().isEmpty() || indices.asTexts().contains("")) {
-            throw SearchException.validation(List.of("use _all if you really want to copy from all existing indexes"));
+            throw SearchException.validation("use _all if you really want to copy from all existing indexes");
         }
         RunLimits limits = RunLimits.take(
                 request, body, Optional.ofNullable(body.get("size")).map(Json::asLong));
@@ -254,7 +253,7 @@ final class ByQueryEndpoint implements RestEndpoint {
                         || (target.index().getBacking().getDataStream().equals(destination.index())
                                 && DataStreams.isWriteIndex(watcher.current(), target.index())))) {
             throw SearchException.validation(
-                    List.of("reindex cannot write into an index its reading from [" + destination.index() + "]"));
+                    "reindex cannot write into an index its reading from [" + destination.index() + "]");
         }
         return run(
                 REINDEX,

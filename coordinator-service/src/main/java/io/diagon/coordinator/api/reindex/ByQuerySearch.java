@@ -88,7 +88,7 @@ record ByQuerySearch(RestRequest request, Map<String, Json> members, boolean wit
         if (fields != null && withSource) {
             SearchBodyParser.readMember("_source", fields, body, context);
             if (!body.getFetch().getSource()) {
-                throw SearchException.validation(List.of("_source:false is not supported in this context"));
+                throw SearchException.validation("_source:false is not supported in this context");
             }
         }
         body.getShardBuilder().setSize(pageSize());
@@ -106,7 +106,7 @@ record ByQuerySearch(RestRequest request, Map<String, Json> members, boolean wit
             throw SearchException.invalid("[size] parameter cannot be negative, found [" + size + "]");
         }
         if (size == 0) {
-            throw SearchException.validation(List.of("[size] cannot be [0] in a scroll context"));
+            throw SearchException.validation("[size] cannot be [0] in a scroll context");
         }
         return (int) Math.min(size, Integer.MAX_VALUE);
     }

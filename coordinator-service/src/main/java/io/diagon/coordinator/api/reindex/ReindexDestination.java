@@ -7,7 +7,6 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.write.VersionType;
 import io.diagon.protocol.write.WriteOperation;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -50,11 +49,10 @@ record ReindexDestination(
             }
         }
         if (index.isEmpty()) {
-            throw SearchException.validation(List.of("index is missing"));
+            throw SearchException.validation("index is missing");
         }
         if (!Set.of("keep", "discard").contains(routing) && !routing.startsWith("=")) {
-            throw SearchException.validation(
-                    List.of("routing must be unset, [keep], [discard] or [=<some new value>]"));
+            throw SearchException.validation("routing must be unset, [keep], [discard] or [=<some new value>]");
         }
         return new ReindexDestination(index, type, versionType, routing, pipeline);
     }

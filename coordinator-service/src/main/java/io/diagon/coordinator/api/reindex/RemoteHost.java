@@ -4,9 +4,9 @@ import io.diagon.client.RemoteCluster;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.settings.TimeValues;
+import java.net.URL;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,7 +47,7 @@ final class RemoteHost {
                 .members()
                 .forEach((name, value) -> headers.put(name, value.asText()));
         if (remote.find("username").isPresent() != remote.find("password").isPresent()) {
-            throw SearchException.validation(List.of("reindex from remote needs both [username] and [password]"));
+            throw SearchException.validation("reindex from remote needs both [username] and [password]");
         }
         remote.find("username")
                 .ifPresent(user -> headers.put(

@@ -30,7 +30,7 @@ record RemoteSource(RemoteHost host, List<String> indices, Json body) implements
     static RemoteSource parse(Json remote, List<String> indices, Map<String, Json> members, RemoteSettings settings) {
         ByQuerySearch.checkMembers(members);
         if (indices.isEmpty() || indices.contains("")) {
-            throw SearchException.validation(List.of("use _all if you really want to copy from all existing indexes"));
+            throw SearchException.validation("use _all if you really want to copy from all existing indexes");
         }
         Json body = Json.EMPTY_OBJECT
                 .with("size", number(ByQuerySearch.PAGE))

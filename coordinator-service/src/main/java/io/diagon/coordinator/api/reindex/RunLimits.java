@@ -37,7 +37,7 @@ record RunLimits(long maxDocs, boolean ignoresConflicts) {
         }
         long maxDocs = given.isEmpty() ? Long.MAX_VALUE : given.getFirst();
         if (maxDocs <= 0) {
-            throw SearchException.validation(List.of("[max_docs] parameter must be greater than 0"));
+            throw SearchException.validation("[max_docs] parameter must be greater than 0");
         }
         Json conflicts = body.remove("conflicts");
         return new RunLimits(

@@ -53,7 +53,7 @@ final class ExplainEndpoint implements RestEndpoint {
         SearchParameters parameters = new SearchParameters(index, request.parameters());
         JsonSearch source = JsonSearch.ofQuery(request, parameters);
         if (!request.has(QueryStringParameters.QUERY) && !source.has("query")) {
-            throw SearchException.validation(List.of("query is missing"));
+            throw SearchException.validation("query is missing");
         }
         SearchRequest parsed = searches.prepare(
                 Caller.of(request.access(), request.memory(), request.body()),

@@ -120,7 +120,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
             }
         }
         if (patterns.isEmpty()) {
-            throw SearchException.validation(List.of("no fields specified"));
+            throw SearchException.validation("no fields specified");
         }
         List<String> names = indices.stream().map(IndexMetadata::getName).toList();
         SortedMap<String, SortedMap<String, List<Field>>> fields = select(indices, patterns);

@@ -7,7 +7,6 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +40,7 @@ record JsonSearch(@Nullable Json json, SearchParameters parameters) implements S
     @Override
     public void writeTo(SearchBody.Builder body, QueryContext context) {
         if (has("slice") && !hasPointInTime() && parameters.scroll() == null) {
-            throw SearchException.validation(
-                    List.of("[slice] can only be used with [scroll] or [point-in-time] requests"));
+            throw SearchException.validation("[slice] can only be used with [scroll] or [point-in-time] requests");
         }
         if (parameters.requiresExactTotal()) {
             SearchBodyParser.trackTotalHits(-1, body);

@@ -88,7 +88,7 @@ class MultiSearchEndpoint implements RestEndpoint {
                 areTemplates,
                 request.memory());
         if (lines.isEmpty()) {
-            throw new SearchException(ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: no requests added;");
+            throw SearchException.validation("no requests added");
         }
         if (lines.size() > MAX_SEARCHES) {
             throw invalid("too many searches in one request [" + lines.size() + "]");

@@ -14,7 +14,6 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchContext;
 import io.diagon.settings.TimeValues;
@@ -57,8 +56,7 @@ class PointInTimeEndpoint implements RestEndpoint {
     private RestResponse open(RestRequest request) {
         String keepAlive = request.get(KEEP_ALIVE, "");
         if (keepAlive.isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: keep alive not specified;");
+            throw SearchException.validation("keep alive not specified");
         }
         SearchParameters parameters = new SearchParameters(request.variable("index"), request.parameters());
         try {
@@ -85,8 +83,7 @@ class PointInTimeEndpoint implements RestEndpoint {
             id.asList().forEach(each -> ids.add(each.asText()));
         }
         if (ids.isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: no pit ids specified;");
+            throw SearchException.validation("no pit ids specified");
         }
         Map<String, SearchContext> known = new LinkedHashMap<>();
         ids.forEach(each -> known.put(each, contexts.decode(each, Kind.POINT_IN_TIME)));

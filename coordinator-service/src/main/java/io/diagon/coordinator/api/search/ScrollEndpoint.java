@@ -17,7 +17,6 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchContext;
 import io.diagon.settings.TimeValues;
@@ -70,8 +69,7 @@ class ScrollEndpoint implements RestEndpoint {
             }
         }
         if (id.isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: scrollId is missing;");
+            throw SearchException.validation("scrollId is missing");
         }
         Long millis = keepAlive.isEmpty() ? null : TimeValues.millis(keepAlive, "scroll");
         boolean totalAsInteger = request.get(SearchParameters.TOTAL_AS_INTEGER, false);
@@ -98,8 +96,7 @@ class ScrollEndpoint implements RestEndpoint {
             });
         }
         if (ids.isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: no scroll ids specified;");
+            throw SearchException.validation("no scroll ids specified");
         }
         boolean closesAll = ids.equals(List.of("_all"));
         List<SearchContext> named = closesAll

@@ -17,7 +17,6 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.settings.TimeValues;
@@ -106,35 +105,31 @@ class SearchEndpoint implements RestEndpoint {
     private static void requireScrollable(SearchRequest search) {
         SearchBody body = search.body();
         if (body.getFrom() > 0) {
-            throw invalid("using [from] is not allowed in a scroll context");
+            throw SearchException.validation("using [from] is not allowed in a scroll context");
         }
         if (body.getShard().getTrackTotalHitsUpTo() >= 0) {
-            throw invalid("disabling [track_total_hits] is not allowed in a scroll context");
+            throw SearchException.validation("disabling [track_total_hits] is not allowed in a scroll context");
         }
         if (body.getShard().getSize() == 0) {
-            throw invalid("[size] cannot be [0] in a scroll context");
+            throw SearchException.validation("[size] cannot be [0] in a scroll context");
         }
         if (!body.getShard().getCollapseField().isEmpty()) {
-            throw invalid("cannot use `collapse` in a scroll context");
+            throw SearchException.validation("cannot use `collapse` in a scroll context");
         }
         if (body.getShard().getSearchAfterCount() > 0) {
-            throw invalid("`search_after` cannot be used in a scroll context");
+            throw SearchException.validation("`search_after` cannot be used in a scroll context");
         }
         if (body.getShard().getRescoresCount() > 0) {
-            throw invalid("using [rescore] is not allowed in a scroll context");
+            throw SearchException.validation("using [rescore] is not allowed in a scroll context");
         }
         if (search.options().requestCache() != null) {
-            throw invalid("[request_cache] cannot be used in a scroll context");
+            throw SearchException.validation("[request_cache] cannot be used in a scroll context");
         }
         if (!body.getPitId().isEmpty()) {
-            throw invalid("using [point in time] is not allowed in a scroll context");
+            throw SearchException.validation("using [point in time] is not allowed in a scroll context");
         }
         search.targets()
                 .forEach(target -> SearchLimits.checkScroll(body.getShard().getSize(), target.index()));
-    }
-
-    private static SearchException invalid(String reason) {
-        return new SearchException(ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: " + reason + ";");
     }
 
     private RestResponse count(RestRequest request) {

@@ -79,7 +79,7 @@ public final class SnapshotCommands {
     public void clone(String repository, String source, String name, Json body, Duration timeout) {
         body.allowOnly("clone", "indices", "ignore_unavailable", "allow_no_indices", "expand_wildcards");
         if (body.find("indices").isEmpty()) {
-            throw SearchException.validation(List.of("indices is missing"));
+            throw SearchException.validation("indices is missing");
         }
         checkNewName(repository, name);
         Snapshot snapshot = repositories.readable(repository, source);

@@ -46,8 +46,7 @@ public record SnapshotOptions(
                         .toArray(String[]::new));
         Json metadata = body.members().get("metadata");
         if (metadata != null && (!metadata.isObject() || metadata.toBytes().size() > MAX_METADATA_BYTES)) {
-            throw SearchException.validation(
-                    List.of("metadata must be an object of at most " + MAX_METADATA_BYTES + " bytes"));
+            throw SearchException.validation("metadata must be an object of at most " + MAX_METADATA_BYTES + " bytes");
         }
         return new SnapshotOptions(
                 indices(body),

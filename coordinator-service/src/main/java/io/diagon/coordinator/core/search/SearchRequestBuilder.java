@@ -68,10 +68,8 @@ final class SearchRequestBuilder {
         long nowMillis = System.currentTimeMillis();
         boolean pit = source.hasPointInTime();
         if (pit && !expression.isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ACTION_REQUEST_VALIDATION,
-                    "Validation Failed: 1: [indices] cannot be used with point in time. "
-                            + "Do not specify any index with point in time.;");
+            throw SearchException.validation(
+                    "[indices] cannot be used with point in time. " + "Do not specify any index with point in time.");
         }
         requireKnown(now);
         List<ResolvedIndex> indices = pit

@@ -12,7 +12,6 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.mapping.DerivedFieldJson;
 import io.diagon.dsl.query.HybridQueries;
 import io.diagon.dsl.query.QueryParser;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.common.SourceFilter;
@@ -115,9 +114,7 @@ public final class SearchBodyParser {
     public static void validate(SearchBody.Builder body) {
         ShardSearchRequestOrBuilder shard = body.getShard();
         if (shard.getSearchAfterCount() > 0 && body.getFrom() > 0) {
-            throw new SearchException(
-                    ErrorCode.ACTION_REQUEST_VALIDATION,
-                    "Validation Failed: 1: `from` parameter must be set to 0 when `search_after` is used;");
+            throw SearchException.validation("`from` parameter must be set to 0 when `search_after` is used");
         }
         FetchSpecOrBuilder fetch = body.getFetch();
         if (fetch.getWithoutIds() && (fetch.getSource() || fetch.getFieldsCount() > 0)) {

@@ -4,7 +4,6 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.MovingAverageModel;
 import io.diagon.protocol.aggregation.MovingAverageModel.Name;
-import java.util.List;
 
 /** Parses the model of {@code moving_avg}. */
 final class MovingAverageParser {
@@ -41,7 +40,7 @@ final class MovingAverageParser {
         Json minimize = body.members().get("minimize");
         function.setMinimize(minimize == null ? name.equals("holt_winters") : minimize.asBoolean());
         if (function.getMinimize() && (name.equals("simple") || name.equals("linear"))) {
-            throw SearchException.validation(List.of("The [" + name + "] model cannot be minimized"));
+            throw SearchException.validation("The [" + name + "] model cannot be minimized");
         }
         return function.build();
     }
