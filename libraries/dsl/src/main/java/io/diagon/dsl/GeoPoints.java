@@ -4,6 +4,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.GeoPoint;
+import io.diagon.protocol.common.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +36,14 @@ public final class GeoPoints {
             case OBJECT -> parseObject(value);
             case INTEGER, DECIMAL, BOOLEAN, NULL -> throw value.malformed("geo_point expected");
         };
+    }
+
+    /** Parses a point into a string with its latitude and longitude, separated by a comma. */
+    public static Value parseAsValue(Json value) {
+        GeoPoint point = parse(value);
+        return Value.newBuilder()
+                .setStringValue(point.getLatitude() + "," + point.getLongitude())
+                .build();
     }
 
     /** Parses one point, or an array of points. */

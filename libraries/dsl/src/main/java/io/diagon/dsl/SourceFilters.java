@@ -1,14 +1,12 @@
 package io.diagon.dsl;
 
 import com.google.protobuf.ByteString;
-import io.diagon.dsl.json.DocumentJson;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.RawJson;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.SourceFilter;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.ObjectWriteContext;
 
 /** Parses {@code _source}, with which a request selects the fields of documents that its response has. */
 public final class SourceFilters {
@@ -44,10 +42,7 @@ public final class SourceFilters {
 
     /** Parses the value that the parser has reached, and moves to its end. */
     public static @Nullable SourceFilter parse(JsonParser parser, MemoryAccount memory) {
-        ByteString.Output value = ByteString.newOutput();
-        try (JsonGenerator json = DocumentJson.FACTORY.createGenerator(ObjectWriteContext.empty(), value)) {
-            json.copyCurrentStructure(parser);
-        }
-        return parse(Json.parse(value.toByteString(), memory));
+        byte[] value = RawJson.bytes(json -> json.copyCurrentStructure(parser));
+        return parse(Json.parse(ByteString.copyFrom(value), memory));
     }
 }

@@ -4,6 +4,7 @@ import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
 import static io.diagon.dsl.declaration.MemberType.NUMBER;
 import static io.diagon.dsl.declaration.MemberType.POSITIVE;
 
+import com.google.common.base.CaseFormat;
 import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.aggregation.type.Input;
 import io.diagon.dsl.declaration.MemberType;
@@ -110,9 +111,7 @@ final class CompositeAggregations {
     private static KeySource readSource(Json definition, Place place) {
         Map.Entry<String, Json> source = onlyMember(definition);
         Map.Entry<String, Json> type = onlyMember(source.getValue());
-        if (!type.getValue().isObject()) {
-            throw unexpectedToken("START_OBJECT", type.getValue());
-        }
+        requireObject(type.getValue());
         KeySource.Builder key = KeySource.newBuilder().setName(source.getKey());
         Members<KeySource.Builder> members = SOURCES.get(type.getKey());
         if (members == null) {
@@ -183,19 +182,13 @@ final class CompositeAggregations {
 
     /** Returns the class name that OpenSearch has in its error message. */
     static String factoryName(String type) {
-        StringBuilder name = new StringBuilder();
-        for (String word : type.split("_", -1)) {
-            name.append(Character.toUpperCase(word.charAt(0))).append(word, 1, word.length());
-        }
+        String name = CaseFormat.LOWER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, type);
         boolean ownPackage = type.equals("composite") || type.equals("multi_terms");
-        return name.append(ownPackage ? "AggregationFactory" : "AggregatorFactory")
-                .toString();
+        return name + (ownPackage ? "AggregationFactory" : "AggregatorFactory");
     }
 
     private static Map.Entry<String, Json> onlyMember(Json object) {
-        if (!object.isObject()) {
-            throw unexpectedToken("START_OBJECT", object);
-        }
+        requireObject(object);
         if (object.members().isEmpty()) {
             throw object.malformed(
                     "Failed to parse object: expecting token of type [FIELD_NAME] but found [END_OBJECT]");
@@ -207,8 +200,10 @@ final class CompositeAggregations {
         return object.members().entrySet().iterator().next();
     }
 
-    private static RuntimeException unexpectedToken(String expected, Json found) {
-        return found.malformed("Failed to parse object: expecting token of type [" + expected + "] but found ["
-                + found.kind().token() + "]");
+    private static void requireObject(Json value) {
+        if (!value.isObject()) {
+            throw value.malformed("Failed to parse object: expecting token of type [START_OBJECT] but found ["
+                    + value.kind().token() + "]");
+        }
     }
 }

@@ -79,11 +79,7 @@ final class GeoAggregations {
     }
 
     private static int zoom(Json value) {
-        int zoom = value.asInt();
-        if (zoom < 0 || zoom > MAX_ZOOM) {
-            throw value.invalid(
-                    "Invalid geotile_grid precision of " + zoom + ". Must be between 0 and " + MAX_ZOOM + ".");
-        }
-        return zoom;
+        return value.asIntBetween(
+                0, MAX_ZOOM, "Invalid geotile_grid precision of <value>. Must be between 0 and " + MAX_ZOOM + ".");
     }
 }

@@ -63,12 +63,9 @@ final class HistogramAggregations {
             .optional(
                     "calendar_interval",
                     MemberType.json("unit", "'week'", "'1M'"),
-                    (histogram, value) -> calendarInterval(value, histogram))
-            .optional("fixed_interval", MemberType.json("time"), (histogram, value) -> fixedInterval(value, histogram))
-            .optional(
-                    "interval",
-                    MemberType.json("unit or time"),
-                    (histogram, value) -> calendarOrFixedInterval(value, histogram))
+                    HistogramAggregations::calendarInterval)
+            .optional("fixed_interval", MemberType.json("time"), HistogramAggregations::fixedInterval)
+            .optional("interval", MemberType.json("unit or time"), HistogramAggregations::calendarOrFixedInterval)
             .optional(
                     "offset",
                     MemberType.of("time", HistogramAggregations::offset, "'-6h'"),
@@ -124,8 +121,8 @@ final class HistogramAggregations {
         }
     }
 
-    private static void calendarInterval(Json value, DateHistogramAggregation.Builder histogram) {
-        requireSingleInterval(value, histogram);
+    private static void calendarInterval(DateHistogramAggregation.Builder histogram, Json value) {
+        requireSingleInterval(histogram, value);
         CalendarUnit unit = calendarUnit(value.asText());
         if (unit == null) {
             throw value.invalid(
@@ -134,8 +131,8 @@ final class HistogramAggregations {
         histogram.setCalendarUnit(unit);
     }
 
-    private static void fixedInterval(Json value, DateHistogramAggregation.Builder histogram) {
-        requireSingleInterval(value, histogram);
+    private static void fixedInterval(DateHistogramAggregation.Builder histogram, Json value) {
+        requireSingleInterval(histogram, value);
         long millis =
                 value.isNumber() ? value.asLong() : TimeValues.millis(value.asText(), "date_histogram.fixedInterval");
         if (millis <= 0) {
@@ -145,15 +142,15 @@ final class HistogramAggregations {
     }
 
     /** Parses the deprecated {@code interval}, which is a calendar interval or a fixed one. */
-    private static void calendarOrFixedInterval(Json value, DateHistogramAggregation.Builder histogram) {
+    private static void calendarOrFixedInterval(DateHistogramAggregation.Builder histogram, Json value) {
         if (calendarUnit(value.asText()) == null) {
-            fixedInterval(value, histogram);
+            fixedInterval(histogram, value);
         } else {
-            calendarInterval(value, histogram);
+            calendarInterval(histogram, value);
         }
     }
 
-    private static void requireSingleInterval(Json value, DateHistogramAggregation.Builder histogram) {
+    private static void requireSingleInterval(DateHistogramAggregation.Builder histogram, Json value) {
         if (histogram.getIntervalCase() != DateHistogramAggregation.IntervalCase.INTERVAL_NOT_SET) {
             throw value.invalid(
                     "Cannot use [interval] with [fixed_interval] or [calendar_interval] configuration options.");

@@ -57,10 +57,7 @@ final class IpRangeAggregations {
         if (mask != null && !mask.isNull()) {
             return network(mask, key == null ? mask.asText() : key.asText());
         }
-        return new Range(
-                key == null || key.isNull() ? "" : key.asText(),
-                bound(range.members().get("from")),
-                bound(range.members().get("to")));
+        return new Range(range.textOr("key", ""), bound(range, "from"), bound(range, "to"));
     }
 
     private static Range network(Json mask, String key) {
@@ -86,8 +83,8 @@ final class IpRangeAggregations {
         return prefix;
     }
 
-    private static @Nullable BigInteger bound(@Nullable Json value) {
-        return value == null || value.isNull() ? null : address(value.asText(), value);
+    private static @Nullable BigInteger bound(Json range, String name) {
+        return range.find(name).map(value -> address(value.asText(), value)).orElse(null);
     }
 
     private static BigInteger address(String text, Json at) {

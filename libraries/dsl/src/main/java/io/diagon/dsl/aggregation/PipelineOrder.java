@@ -4,7 +4,6 @@ import io.diagon.dsl.reduce.BucketKeys;
 import io.diagon.dsl.reduce.pipeline.Buckets;
 import io.diagon.dsl.reduce.pipeline.BucketsPath;
 import io.diagon.dsl.reduce.pipeline.PipelineReducer;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
@@ -37,11 +36,7 @@ final class PipelineOrder {
         PipelineOrder order = new PipelineOrder();
         List<Aggregation> sorted = order.sort(null, aggregations);
         if (!order.errors.isEmpty()) {
-            StringBuilder reason = new StringBuilder("Validation Failed: ");
-            for (int i = 0; i < order.errors.size(); i++) {
-                reason.append(i + 1).append(": ").append(order.errors.get(i)).append(';');
-            }
-            throw new SearchException(ErrorCode.ACTION_REQUEST_VALIDATION, reason.toString());
+            throw SearchException.validation(order.errors);
         }
         return sorted;
     }

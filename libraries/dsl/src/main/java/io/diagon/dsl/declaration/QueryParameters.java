@@ -146,20 +146,12 @@ public final class QueryParameters {
 
     /** Reads an int. A value below 0 fails with ILLEGAL_ARGUMENT, which names the parameter. */
     public static int nonNegative(Json value, String parameter) {
-        int number = value.asInt();
-        if (number < 0) {
-            throw value.invalid("No negative " + parameter + " allowed.");
-        }
-        return number;
+        return value.asIntAtLeast(0, "No negative " + parameter + " allowed.");
     }
 
     /** Reads an int. A value below 1 fails with ILLEGAL_ARGUMENT, which names the parameter. */
     public static int positive(Json value, String parameter) {
-        int number = value.asInt();
-        if (number <= 0) {
-            throw value.invalid(parameter + " must be a positive number, found " + number);
-        }
-        return number;
+        return value.asIntAtLeast(1, parameter + " must be a positive number, found <value>");
     }
 
     private static Rewrite rewrite(Json value) {

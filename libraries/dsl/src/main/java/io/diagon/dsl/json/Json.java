@@ -110,6 +110,11 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         return member == null ? otherwise : member.asBoolean();
     }
 
+    /** Returns the text of a member of an object, or the default if it is missing or null. */
+    public String textOr(String name, String otherwise) {
+        return find(name).map(Json::asText).orElse(otherwise);
+    }
+
     /** Returns a member of an object; empty if it is missing or null. */
     public Optional<Json> find(String name) {
         return Optional.ofNullable(members.get(name)).filter(member -> !member.isNull());
@@ -185,6 +190,11 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         return text;
     }
 
+    /** Returns the text of a scalar, or the JSON of any other value. */
+    public String asTextOrJson() {
+        return isScalar() && !isNull() ? text : toBytes().toStringUtf8();
+    }
+
     /** Accepts {@code true} and {@code false}, also in quotes. Other values fail with ILLEGAL_ARGUMENT. */
     public boolean asBoolean() {
         return switch (text) {
@@ -203,6 +213,20 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
             throw outOfRange(INT_RANGE);
         }
         return (int) value;
+    }
+
+    /** Like {@link #asIntBetween}, without an upper limit. */
+    public int asIntAtLeast(int min, String reason) {
+        return asIntBetween(min, Integer.MAX_VALUE, reason);
+    }
+
+    /** Fails with ILLEGAL_ARGUMENT outside the inclusive limits. The number replaces {@code <value>} in the reason. */
+    public int asIntBetween(int min, int max, String reason) {
+        int number = asInt();
+        if (number < min || number > max) {
+            throw invalid(reason.replace("<value>", Integer.toString(number)));
+        }
+        return number;
     }
 
     /** Accepts a number, also in quotes, and drops its fraction. Other strings fail with NUMBER_FORMAT. */

@@ -52,8 +52,7 @@ final class CompletionContexts {
             context.setPath(path.asText());
         }
         members.forEach((key, other) -> {
-            throw FieldParser.failure("Mapping definition for [" + name + "] has unsupported parameters:  [" + key
-                    + " : " + (other.isScalar() ? other.text() : other.toBytes().toStringUtf8()) + "]");
+            throw FieldParser.unsupported(name, key, other);
         });
         return context.build();
     }

@@ -11,7 +11,6 @@ import io.diagon.index.FieldDeclarations;
 import io.diagon.index.FieldParameter;
 import io.diagon.index.FieldTypes;
 import io.diagon.index.SemanticFields;
-import io.diagon.protocol.common.GeoPoint;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.Dynamic;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -24,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,23 +141,22 @@ final class FieldParser {
                 || type == FieldType.FLAT_OBJECT
                 || type == FieldType.JOIN
                 || type == FieldType.PERCOLATOR) {
-            String text = value.isScalar() && !value.isNull()
-                    ? value.asText()
-                    : value.toBytes().toStringUtf8();
-            return failure("Mapping definition for [" + name + "] has unsupported parameters:  [" + parameter + " : "
-                    + text + "]");
+            return unsupported(name, parameter, value);
         }
         return failure("unknown parameter [" + parameter + "] on mapper [" + name + "] of type ["
                 + FieldTypes.name(type) + "]");
     }
 
+    static SearchException unsupported(String name, String parameter, Json value) {
+        return failure("Mapping definition for [" + name + "] has unsupported parameters:  [" + parameter + " : "
+                + value.asTextOrJson() + "]");
+    }
+
     private static FieldType type(String name, Json definition) {
         Json type = definition.members().get("type");
         if (type == null) {
-            if (definition.members().containsKey("properties")
-                    || definition.members().containsKey("dynamic")
-                    || definition.members().containsKey("enabled")
-                    || definition.members().containsKey("disable_objects")
+            if (Stream.of("properties", "dynamic", "enabled", "disable_objects")
+                            .anyMatch(definition.members()::containsKey)
                     || definition.members().isEmpty()) {
                 return FieldType.OBJECT;
             }
@@ -193,7 +192,7 @@ final class FieldParser {
             case INCLUDE_IN_ROOT -> field.setIncludeInRoot(value.asBoolean());
             case ENABLED -> field.setEnabled(value.asBoolean());
             case PATH -> field.setAliasPath(value.asText());
-            case COPY_TO -> value.asList().forEach(target -> field.addCopyTo(target.asText()));
+            case COPY_TO -> field.addAllCopyTo(value.asTexts());
             case INDEX -> field.setIndex(value.asBoolean());
             case DOC_VALUES -> field.setDocValues(value.asBoolean());
             case STORE -> field.setStore(value.asBoolean());
@@ -210,7 +209,8 @@ final class FieldParser {
             case POSITION_INCREMENT_GAP -> field.setPositionIncrementGap(nonNegative(field, parameter.key(), value));
             case NULL_VALUE -> {
                 if (!value.isNull()) {
-                    field.setNullValue(field.getType() == FieldType.GEO_POINT ? point(value) : value.asValue());
+                    field.setNullValue(
+                            field.getType() == FieldType.GEO_POINT ? GeoPoints.parseAsValue(value) : value.asValue());
                 }
             }
             case RELATIONS -> addRelations(field, value);
@@ -260,13 +260,6 @@ final class FieldParser {
                 .forEach((parent, children) -> field.addRelations(JoinRelation.newBuilder()
                         .setParent(parent)
                         .addAllChildren(new LinkedHashSet<>(children.asTexts()))));
-    }
-
-    private static Value point(Json value) {
-        GeoPoint point = GeoPoints.parse(value);
-        return Value.newBuilder()
-                .setStringValue(point.getLatitude() + "," + point.getLongitude())
-                .build();
     }
 
     private static void checkLocale(String field, String value) {

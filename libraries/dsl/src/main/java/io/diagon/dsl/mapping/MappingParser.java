@@ -41,21 +41,16 @@ public final class MappingParser {
             case "dynamic" -> mapping.setDynamic(FieldParser.parseDynamic(value));
             case "date_detection" -> mapping.setDateDetection(value.asBoolean());
             case "numeric_detection" -> mapping.setNumericDetection(value.asBoolean());
-            case "dynamic_date_formats", "date_formats" ->
-                value.asList().forEach(format -> mapping.addDynamicDateFormats(format.asText()));
+            case "dynamic_date_formats", "date_formats" -> mapping.addAllDynamicDateFormats(value.asTexts());
             case "dynamic_templates" ->
                 value.asList().forEach(template -> mapping.addDynamicTemplates(parseTemplate(template)));
             case "_meta" -> mapping.setMeta(value.toBytes());
             case "_source" -> source(mapping, value);
             case "enabled" -> mapping.setEnabled(value.asBoolean());
             case "_routing" -> mapping.setRoutingRequired(routingRequired(value));
-            default -> {
-                String text = value.isScalar() && !value.isNull()
-                        ? value.asText()
-                        : value.toBytes().toStringUtf8();
-                throw FieldParser.failure(
-                        "Root mapping definition has unsupported parameters:  [" + name + " : " + text + "]");
-            }
+            default ->
+                throw FieldParser.failure("Root mapping definition has unsupported parameters:  [" + name + " : "
+                        + value.asTextOrJson() + "]");
         }
     }
 
@@ -155,9 +150,7 @@ public final class MappingParser {
     }
 
     private static FieldMapping parseUnnamedField(Json mapping) {
-        Json properties = new Json(
-                Json.Kind.OBJECT, Map.of("template", mapping), List.of(), "", mapping.line(), mapping.column());
-        return FieldParser.parseProperties(properties, 1, false).getFirst().toBuilder()
+        return FieldParser.parseProperties(mapping.under("template"), 1, false).getFirst().toBuilder()
                 .clearName()
                 .build();
     }

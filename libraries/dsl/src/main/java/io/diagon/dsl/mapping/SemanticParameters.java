@@ -21,7 +21,7 @@ final class SemanticParameters {
                 .isPresent()) {
             throw FieldParser.failure("[raw_field_type] must be [text] for field [" + field.getName() + "]");
         }
-        String model = definition.find("model_id").map(Json::asText).orElse(SemanticFields.BUILT_IN_MODEL);
+        String model = definition.textOr("model_id", SemanticFields.BUILT_IN_MODEL);
         // Coordinators may have different models, and templates are older than models. So the mapping does not ask the
         // model.
         if (!model.equals(SemanticFields.BUILT_IN_MODEL)
@@ -33,8 +33,7 @@ final class SemanticParameters {
         field.setVector(VectorParameters.defaults(field.getName(), dimension).setSpaceType(SpaceType.COSINESIMIL));
         field.getSemanticBuilder()
                 .setModelId(model)
-                .setSearchModelId(
-                        definition.find("search_model_id").map(Json::asText).orElse(""))
+                .setSearchModelId(definition.textOr("search_model_id", ""))
                 .setChunking(definition.flag("chunking", false));
     }
 

@@ -97,11 +97,11 @@ final class ExprQueries {
         }
         if (members.size() == 1 && members.containsKey("field")) {
             return Expression.newBuilder()
-                    .setField(required(node, "field").asText())
+                    .setField(node.required("field").asText())
                     .build();
         }
         if (members.size() == 1 && members.containsKey("const")) {
-            return constant(required(node, "const"));
+            return constant(node.required("const"));
         }
         throw node.malformed("[expr] expects an object with [field], [const] or [op] but found " + members.keySet());
     }
@@ -119,7 +119,7 @@ final class ExprQueries {
     }
 
     private static Expression operation(Json node, int depth) {
-        Json name = required(node, "op");
+        Json name = node.required("op");
         Op op = OPERATORS.get(name.asText());
         if (op == null) {
             throw name.malformed("[expr] unknown operator [" + name.asText() + "]");
@@ -164,13 +164,5 @@ final class ExprQueries {
             throw name.malformed("[expr] operator [" + name.asText() + "] takes [" + expected + "] operands but got ["
                     + operation.getOperandsCount() + "]");
         }
-    }
-
-    private static Json required(Json node, String key) {
-        Json value = node.members().get(key);
-        if (value == null) {
-            throw node.malformed("[expr] requires [" + key + "]");
-        }
-        return value;
     }
 }

@@ -13,7 +13,6 @@ import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
-import io.diagon.protocol.common.GeoPoint;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.query.Decay;
 import io.diagon.protocol.query.FieldValueFactor;
@@ -197,13 +196,7 @@ final class FunctionScoreQueries {
 
     /** A number, a date or a point. */
     private static Value origin(Json value) {
-        if (!value.isArray() && !value.isObject()) {
-            return value.asValue();
-        }
-        GeoPoint point = GeoPoints.parse(value);
-        return Value.newBuilder()
-                .setStringValue(point.getLatitude() + "," + point.getLongitude())
-                .build();
+        return value.isScalar() ? value.asValue() : GeoPoints.parseAsValue(value);
     }
 
     private static double decayFactor(Json value) {

@@ -97,7 +97,7 @@ final class GeoQueries {
     }
 
     private static GeoPoint checked(GeoPoint point, Json body, Place place) {
-        String method = body.find("validation_method").map(Json::asText).orElse("strict");
+        String method = body.textOr("validation_method", "strict");
         return GeoPoints.check(point, place.type(), !method.equalsIgnoreCase("strict"));
     }
 }

@@ -64,7 +64,7 @@ final class GeoShapeQueries {
                 .map(shape -> ShapeParser.parse(shape, false))
                 .or(() -> body.find("indexed_shape").map(indexed -> indexedShape(indexed, place.context())))
                 .orElseThrow(() -> body.invalid("either shape or indexedShapeId is required")));
-        if (parameter(body, "strategy", "").equals("term") && query.getRelation() != Relation.INTERSECTS) {
+        if (body.textOr("strategy", "").equals("term") && query.getRelation() != Relation.INTERSECTS) {
             throw body.invalid("strategy [term] only supports relation [intersects] found relation ["
                     + query.getRelation().name().toLowerCase(Locale.ROOT) + "]");
         }
@@ -77,14 +77,14 @@ final class GeoShapeQueries {
                 throw value.malformed("unknown token [" + value.kind().token() + "] after [" + key + "]");
             }
         });
-        String id = parameter(indexed, "id", "");
+        String id = indexed.textOr("id", "");
         if (id.isEmpty()) {
             return null;
         }
-        String path = parameter(indexed, "path", "shape");
+        String path = indexed.textOr("path", "shape");
         ByteString source = context.documents()
                 .read(new IndexedDocuments.Reference(
-                        parameter(indexed, "index", "shapes"), id, parameter(indexed, "routing", ""), "", null));
+                        indexed.textOr("index", "shapes"), id, indexed.textOr("routing", ""), "", null));
         if (source == null) {
             throw indexed.invalid("Shape with ID [" + id + "] not found");
         }
@@ -96,10 +96,5 @@ final class GeoShapeQueries {
             }
         }
         return ShapeParser.parse(value, true);
-    }
-
-    private static String parameter(Json indexed, String name, String byDefault) {
-        Json value = indexed.members().get(name);
-        return value == null || value.isNull() ? byDefault : value.asText();
     }
 }

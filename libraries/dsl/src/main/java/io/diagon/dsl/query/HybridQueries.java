@@ -70,7 +70,7 @@ public final class HybridQueries {
             Query query = QueryParser.parseNested(withDefaultK(json), context);
             union.addShould(filter.map(each -> filtered(query, each)).orElse(query));
         }
-        hybrid.setName(body.find("_name").map(Json::asText).orElse("")).setBool(union);
+        hybrid.setName(body.textOr("_name", "")).setBool(union);
     }
 
     /** Ten hits are too few to normalize by. With {@link #DEFAULT_DEPTH} of them, nDCG@10 on CACM is a tenth higher. */

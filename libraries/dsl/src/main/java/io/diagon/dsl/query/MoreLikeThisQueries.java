@@ -168,17 +168,12 @@ final class MoreLikeThisQueries {
             }
             Json version = item.members().get("version");
             return new Item(
-                    text(item, "_index"),
-                    text(item, "_id"),
-                    text(item, "routing"),
+                    item.textOr("_index", ""),
+                    item.textOr("_id", ""),
+                    item.textOr("routing", ""),
                     version == null ? null : version.asLong(),
                     document,
                     options);
-        }
-
-        private static String text(Json item, String name) {
-            Json value = item.members().get(name);
-            return value == null || value.isNull() ? "" : value.asText();
         }
 
         private static SearchException malformed(String problem) {

@@ -2,7 +2,6 @@ package io.diagon.dsl.query;
 
 import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.SearchException;
 import io.diagon.protocol.query.Geometry;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +31,7 @@ final class ShapeParser {
     static Geometry.Type type(Json at, String name) {
         String type = name.toLowerCase(Locale.ROOT);
         for (Geometry.Type known : Geometry.Type.values()) {
-            if (known.name().toLowerCase(Locale.ROOT).equals(type) && known != Geometry.Type.UNRECOGNIZED) {
+            if (name(known).equals(type) && known != Geometry.Type.UNRECOGNIZED) {
                 return known;
             }
         }
@@ -51,7 +50,7 @@ final class ShapeParser {
     private Geometry object(Json shape, int depth) {
         checkDepth(shape, depth);
         if (!shape.isObject()) {
-            throw parsing(shape, "shape must be an object consisting of type and coordinates");
+            throw shape.malformed("shape must be an object consisting of type and coordinates");
         }
         Map<String, Json> members = shape.members();
         Json coordinates = members.get("coordinates");
@@ -66,7 +65,7 @@ final class ShapeParser {
         } else if (radius != null) {
             type = Geometry.Type.CIRCLE;
         } else {
-            throw parsing(shape, "shape type not included");
+            throw shape.malformed("shape type not included");
         }
         requireType(members, "geometries", type, Geometry.Type.GEOMETRYCOLLECTION);
         requireType(members, "radius", type, Geometry.Type.CIRCLE);
@@ -75,10 +74,10 @@ final class ShapeParser {
         Geometry.Builder geometry = Geometry.newBuilder().setType(type);
         if (type == Geometry.Type.GEOMETRYCOLLECTION) {
             if (geometries == null) {
-                throw parsing(shape, "geometries not included");
+                throw shape.malformed("geometries not included");
             }
             if (!geometries.isArray()) {
-                throw parsing(geometries, "geometries must be an array of geojson objects");
+                throw geometries.malformed("geometries must be an array of geojson objects");
             }
             for (Json each : geometries.elements()) {
                 Geometry part = each.isString() ? Wkt.parse(each, coerce) : object(each, depth + 1);
@@ -89,14 +88,14 @@ final class ShapeParser {
             return geometry.build();
         }
         if (coordinates == null) {
-            throw parsing(shape, "coordinates not included");
+            throw shape.malformed("coordinates not included");
         }
         if (coordinates.isObject()) {
-            throw parsing(coordinates, "coordinates cannot be specified as objects");
+            throw coordinates.malformed("coordinates cannot be specified as objects");
         }
         if (type == Geometry.Type.CIRCLE) {
             if (radius == null) {
-                throw parsing(shape, "radius is not specified");
+                throw shape.malformed("radius is not specified");
             }
             geometry.setRadiusMeters(radius(radius));
         }
@@ -108,7 +107,7 @@ final class ShapeParser {
             Map<String, Json> members, String parameter, Geometry.Type type, Geometry.Type... allowed) {
         Json value = members.get(parameter);
         if (value != null && !List.of(allowed).contains(type)) {
-            throw parsing(value, "cannot have [" + parameter + "] with type set to [" + name(type) + "]");
+            throw value.malformed("cannot have [" + parameter + "] with type set to [" + name(type) + "]");
         }
     }
 
@@ -135,8 +134,7 @@ final class ShapeParser {
         switch (geometry.getType()) {
             case POINT, CIRCLE -> {
                 if (!isPosition) {
-                    throw parsing(
-                            coordinates,
+                    throw coordinates.malformed(
                             elements.isEmpty()
                                     ? "invalid number of points (0) provided when expecting a single coordinate "
                                             + "([lat, lng])"
@@ -146,14 +144,11 @@ final class ShapeParser {
             }
             case MULTIPOINT -> {
                 if (isPosition) {
-                    throw parsing(
-                            coordinates,
-                            "single coordinate found when expecting an array of coordinates. "
-                                    + "change type to point or change data to an array of >0 coordinates");
+                    throw coordinates.malformed("single coordinate found when expecting an array of coordinates. "
+                            + "change type to point or change data to an array of >0 coordinates");
                 }
                 if (elements.isEmpty()) {
-                    throw parsing(
-                            coordinates,
+                    throw coordinates.malformed(
                             "no data provided for multipoint object when expecting >0 points (e.g., [[lat, "
                                     + "lng]] or [[lat, lng], ...])");
                 }
@@ -161,34 +156,30 @@ final class ShapeParser {
             }
             case ENVELOPE -> {
                 if (elements.size() != 2 || isPosition) {
-                    throw parsing(
-                            coordinates,
-                            "invalid number of points [" + elements.size()
-                                    + "] provided for geo_shape [envelope] when expecting an array of 2 coordinates");
+                    throw coordinates.malformed("invalid number of points [" + elements.size()
+                            + "] provided for geo_shape [envelope] when expecting an array of 2 coordinates");
                 }
                 elements.forEach(each -> addPosition(geometry, each));
                 checkEnvelope(coordinates, geometry);
             }
             case LINESTRING -> {
                 if (isPosition || elements.size() < 2) {
-                    throw parsing(
-                            coordinates,
-                            "invalid number of points in LineString (found [" + (isPosition ? 1 : elements.size())
-                                    + "] - must be >= 2)");
+                    throw coordinates.malformed("invalid number of points in LineString (found ["
+                            + (isPosition ? 1 : elements.size()) + "] - must be >= 2)");
                 }
                 elements.forEach(each -> addPosition(geometry, each));
             }
             case MULTILINESTRING -> {
                 if (elements.isEmpty() || isPosition) {
-                    throw parsing(coordinates, "invalid number of lines in MultiLineString (found [0] - must be >= 1)");
+                    throw coordinates.malformed(
+                            "invalid number of lines in MultiLineString (found [0] - must be >= 1)");
                 }
                 elements.forEach(each ->
                         addCoordinates(geometry.addGeometriesBuilder().setType(Geometry.Type.LINESTRING), each));
             }
             case POLYGON -> {
                 if (elements.isEmpty() || isPosition) {
-                    throw parsing(
-                            coordinates,
+                    throw coordinates.malformed(
                             "invalid LinearRing provided for type polygon. Linear ring must be an array "
                                     + "of coordinates");
                 }
@@ -202,12 +193,10 @@ final class ShapeParser {
 
     private void addRing(Geometry.Builder polygon, Json ring) {
         if (ring.elements().isEmpty() || !ring.elements().getFirst().isArray()) {
-            throw parsing(
-                    ring,
-                    "Invalid LinearRing found. "
-                            + (ring.elements().isEmpty()
-                                    ? "No coordinate array provided"
-                                    : "Found a single coordinate when expecting a coordinate array"));
+            throw ring.malformed("Invalid LinearRing found. "
+                    + (ring.elements().isEmpty()
+                            ? "No coordinate array provided"
+                            : "Found a single coordinate when expecting a coordinate array"));
         }
         Geometry.Builder line = polygon.addGeometriesBuilder().setType(Geometry.Type.LINESTRING);
         ring.elements().forEach(each -> addPosition(line, each));
@@ -218,13 +207,13 @@ final class ShapeParser {
     private void closeRing(Json at, Geometry.Builder ring) {
         int points = ring.getCoordinatesCount() / 2;
         if (points < (coerce ? 3 : 4)) {
-            throw parsing(at, "invalid number of points in LinearRing (found [" + points + "] - must be >= [4])");
+            throw at.malformed("invalid number of points in LinearRing (found [" + points + "] - must be >= [4])");
         }
         double longitude = ring.getCoordinates(0);
         double latitude = ring.getCoordinates(1);
         if (longitude != ring.getCoordinates(2 * points - 2) || latitude != ring.getCoordinates(2 * points - 1)) {
             if (!coerce) {
-                throw parsing(at, "invalid LinearRing found (coordinates are not closed)");
+                throw at.malformed("invalid LinearRing found (coordinates are not closed)");
             }
             ring.addCoordinates(longitude).addCoordinates(latitude);
         }
@@ -244,14 +233,14 @@ final class ShapeParser {
                 throw number.invalid("coordinates cannot contain NULL values)");
             }
             if (!number.isNumber()) {
-                throw parsing(number, "geo coordinates must be numbers");
+                throw number.malformed("geo coordinates must be numbers");
             }
         }
         if (numbers.size() < 2) {
-            throw parsing(position, "geo coordinates must be numbers");
+            throw position.malformed("geo coordinates must be numbers");
         }
         if (numbers.size() > 3) {
-            throw parsing(position, "geo coordinates greater than 3 dimensions are not supported");
+            throw position.malformed("geo coordinates greater than 3 dimensions are not supported");
         }
         geometry.addCoordinates(numbers.get(0).asDouble())
                 .addCoordinates(numbers.get(1).asDouble());
@@ -259,9 +248,5 @@ final class ShapeParser {
 
     static String name(Geometry.Type type) {
         return type.name().toLowerCase(Locale.ROOT);
-    }
-
-    private static SearchException parsing(Json at, String reason) {
-        return at.malformed(reason);
     }
 }

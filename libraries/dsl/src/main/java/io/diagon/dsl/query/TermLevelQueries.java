@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The queries whose values are not analyzed. */
@@ -276,11 +277,7 @@ final class TermLevelQueries {
 
     /** A second bound would replace the first without notice. */
     private static void requireOneBound(Json range, String side, String... names) {
-        int bounds = 0;
-        for (String name : names) {
-            bounds += range.members().containsKey(name) ? 1 : 0;
-        }
-        if (bounds > 1) {
+        if (Stream.of(names).filter(range.members()::containsKey).count() > 1) {
             throw range.malformed("invalid " + side + " bound for [range] query");
         }
     }

@@ -49,24 +49,20 @@ final class TermsLookup {
             throw lookup.invalid("[terms] query lookup element requires specifying either the [id] or the [query]");
         }
         if (query != null) {
-            return context.documents().search(text(members, "index"), query).stream()
+            return context.documents().search(lookup.textOr("index", ""), query).stream()
                     .filter(source -> !source.isEmpty())
-                    .flatMap(source -> Json.parse(source, context.memory()).valuesAt(text(members, "path")).stream())
+                    .flatMap(
+                            source -> Json.parse(source, context.memory()).valuesAt(lookup.textOr("path", "")).stream())
                     .toList();
         }
         IndexedDocuments.Reference document = new IndexedDocuments.Reference(
-                text(members, "index"), text(members, "id"), text(members, "routing"), "", null);
+                lookup.textOr("index", ""), lookup.textOr("id", ""), lookup.textOr("routing", ""), "", null);
         ByteString source = lookup.flag("store", false)
                 ? context.documents().readStored(document)
                 : context.documents().read(document);
         return source == null || source.isEmpty()
                 ? List.of()
-                : Json.parse(source, context.memory()).valuesAt(text(members, "path"));
-    }
-
-    private static String text(Map<String, Json> members, String name) {
-        Json value = members.get(name);
-        return value == null ? "" : value.text();
+                : Json.parse(source, context.memory()).valuesAt(lookup.textOr("path", ""));
     }
 
     private static SearchException malformed(Json value, String problem) {

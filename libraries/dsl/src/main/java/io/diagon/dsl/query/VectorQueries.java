@@ -123,7 +123,7 @@ final class VectorQueries {
         if (knn.getLimitCase() == KnnQuery.LimitCase.LIMIT_NOT_SET) {
             knn.setK(DEFAULT_NEURAL_K);
         }
-        String model = options.find("model_id").map(Json::asText).orElse(searchModel(semantic));
+        String model = options.textOr("model_id", searchModel(semantic));
         for (float value : place.context()
                 .vectors()
                 .embed(model, options.required("query_text").asText())) {

@@ -1,5 +1,6 @@
 package io.diagon.dsl.reduce;
 
+import com.google.common.base.CaseFormat;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.RequestParts;
 import io.diagon.dsl.aggregation.metric.Metric;
@@ -104,11 +105,7 @@ public final class AggregationWriter {
                     };
             return prefix + "Terms";
         }
-        StringBuilder name = new StringBuilder("Internal");
-        for (String word : typeName(aggregation).split("_", -1)) {
-            name.append(Character.toUpperCase(word.charAt(0))).append(word.substring(1));
-        }
-        return name.toString();
+        return "Internal" + CaseFormat.LOWER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, typeName(aggregation));
     }
 
     private static String termsKey(PartialAggregation partial) {

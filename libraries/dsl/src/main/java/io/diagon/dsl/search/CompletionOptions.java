@@ -100,13 +100,7 @@ final class CompletionOptions {
                     }
                 }
                 case "lat", "lon" -> point.put(key, option);
-                case "boost" -> {
-                    int boost = option.asInt();
-                    if (boost <= 0) {
-                        throw option.invalid("boost must be greater than 0");
-                    }
-                    filter.setBoost(boost);
-                }
+                case "boost" -> filter.setBoost(option.asIntAtLeast(1, "boost must be greater than 0"));
                 case "prefix" -> filter.setPrefix(option.asBoolean());
                 case "precision" -> filter.setPrecision(GeoPoints.geohashLength(option));
                 case "neighbours" ->
@@ -126,11 +120,7 @@ final class CompletionOptions {
     }
 
     private static int nonNegative(Json value, String name) {
-        int number = value.asInt();
-        if (number < 0) {
-            throw value.invalid(name + " must not be negative");
-        }
-        return number;
+        return value.asIntAtLeast(0, name + " must not be negative");
     }
 
     private static SearchException unknown(String parser, String key, Json value) {

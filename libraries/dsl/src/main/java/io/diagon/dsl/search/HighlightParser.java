@@ -66,11 +66,10 @@ public final class HighlightParser {
             case "type" -> field.setType(value.asText());
             case "boundary_scanner" -> field.setBoundaryScanner(boundaryScanner(value));
             case "fragmenter" -> field.setFragmenter(value.asText());
-            case "matched_fields" ->
-                field.clearMatchedFields()
-                        .addAllMatchedFields(
-                                value.asList().stream().map(Json::asText).toList());
-            case "max_analyzer_offset" -> field.setMaxAnalyzerOffset(maxAnalyzerOffset(value));
+            case "matched_fields" -> field.clearMatchedFields().addAllMatchedFields(value.asTexts());
+            case "max_analyzer_offset" ->
+                field.setMaxAnalyzerOffset(
+                        value.asIntAtLeast(1, "the value [<value>] of max_analyzer_offset is invalid"));
             case "boundary_chars" -> field.setBoundaryChars(value.asText());
             case "boundary_max_scan" -> field.setBoundaryMaxScan(QueryParameters.nonNegative(value, key));
             case "phrase_limit" -> field.setPhraseLimit(QueryParameters.nonNegative(value, key));
@@ -82,11 +81,11 @@ public final class HighlightParser {
     }
 
     private static List<String> tags(Json value) {
-        List<Json> tags = value.asList();
+        List<String> tags = value.asTexts();
         if (tags.isEmpty()) {
             throw value.invalid("highlight tags must not be empty");
         }
-        return tags.stream().map(Json::asText).toList();
+        return tags;
     }
 
     private static void tagsSchema(Json value, Highlight.Field.Builder field) {
@@ -105,14 +104,6 @@ public final class HighlightParser {
             case "sentence", "word", "chars" -> scanner;
             default -> throw value.malformed("[highlight_field] failed to parse field [boundary_scanner]");
         };
-    }
-
-    private static int maxAnalyzerOffset(Json value) {
-        int offset = value.asInt();
-        if (offset <= 0) {
-            throw value.invalid("the value [" + offset + "] of max_analyzer_offset is invalid");
-        }
-        return offset;
     }
 
     /** Checks the options of one field, which those of the whole request have completed. */

@@ -70,10 +70,7 @@ public final class SearchBodyParser {
                 body,
                 context);
         omitSourceBesideScripts(json, body);
-        Json storedFields = json.members().get("stored_fields");
-        if (storedFields != null
-                && !storedFields.isNull()
-                && storedFields.asTexts().contains("_source")) {
+        if (json.find("stored_fields").map(Json::asTexts).orElse(List.of()).contains("_source")) {
             body.getFetchBuilder().setSource(true); // as in OpenSearch, even with "_source": false
         }
         Json after = json.members().get("search_after");
@@ -148,8 +145,8 @@ public final class SearchBodyParser {
                 value.find("hybrid").ifPresent(hybrid -> body.setFusion(HybridQueries.fusionOf(hybrid)));
             }
             case "post_filter" -> shard.setPostFilter(QueryParser.parseNested(value, context));
-            case "from" -> body.setFrom(from(value)).setNamesFrom(true);
-            case "size" -> body.setNamesSize(true).getShardBuilder().setSize(size(value));
+            case "from" -> body.setFrom(nonNegative(key, value)).setNamesFrom(true);
+            case "size" -> body.setNamesSize(true).getShardBuilder().setSize(nonNegative(key, value));
             case "sort" -> shard.clearSort().addAllSort(SortParser.parse(value, context));
             case "search_after", "slice" -> {} // read last
             case "indices_boost", "search_pipeline" -> {} // read by the caller, who knows the indices
@@ -172,7 +169,7 @@ public final class SearchBodyParser {
             case "pit" -> pointInTime(value, body);
             case "version" -> body.getFetchBuilder().setVersion(value.asBoolean());
             case "seq_no_primary_term" -> body.getFetchBuilder().setSeqNoAndPrimaryTerm(value.asBoolean());
-            case "stats" -> value.asList().forEach(group -> body.addStatsGroups(group.asText()));
+            case "stats" -> body.addAllStatsGroups(value.asTexts());
             case "ext" -> {} // ignored: parameters of plugins
             case "explain" -> body.getFetchBuilder().setExplain(value.asBoolean());
             case "include_named_queries_score" -> value.asBoolean(); // only the URL parameter has an effect
@@ -212,9 +209,8 @@ public final class SearchBodyParser {
             return field.setScript(context.udf(udf, Script.Context.FIELD)).build();
         }
         json.allowOnly("script_fields", "script", "ignore_failure");
-        Json ignore = json.members().get("ignore_failure");
         return field.setScript(context.script(json.required("script"), Script.Context.FIELD))
-                .setIgnoreFailure(ignore != null && ignore.asBoolean())
+                .setIgnoreFailure(json.flag("ignore_failure", false))
                 .build();
     }
 
@@ -232,21 +228,9 @@ public final class SearchBodyParser {
         return Queries.slice(slice.getId(), slice.getMax(), slice.getField());
     }
 
-    private static int from(Json value) {
-        int from = value.asInt();
-        if (from < 0) {
-            throw value.invalid("[from] parameter cannot be negative, found [" + from + "]");
-        }
-        return from;
-    }
-
-    /** Reads the number of hits to return. A negative number fails with ILLEGAL_ARGUMENT. */
-    public static int size(Json value) {
-        int size = value.asInt();
-        if (size < 0) {
-            throw value.invalid("[size] parameter cannot be negative, found [" + size + "]");
-        }
-        return size;
+    /** Reads the number of hits to skip or to return. A negative number fails with ILLEGAL_ARGUMENT. */
+    private static int nonNegative(String key, Json value) {
+        return value.asIntAtLeast(0, "[" + key + "] parameter cannot be negative, found [<value>]");
     }
 
     private static long timeout(Json value) {

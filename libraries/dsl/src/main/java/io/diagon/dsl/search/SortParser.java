@@ -25,7 +25,7 @@ public final class SortParser {
         List<SortField> fields = new ArrayList<>();
         for (Json element : sort.asList()) {
             if (element.isString()) {
-                fields.add(key(element.text(), SortField.newBuilder()).build());
+                fields.add(key(element.text()).build());
             } else if (element.isObject()) {
                 for (Map.Entry<String, Json> member : element.members().entrySet()) {
                     fields.add(
@@ -50,7 +50,7 @@ public final class SortParser {
         for (String part : parameter.split(",", -1)) {
             int colon = part.lastIndexOf(':');
             String name = colon < 0 ? part : part.substring(0, colon);
-            SortField.Builder field = key(name.trim(), SortField.newBuilder());
+            SortField.Builder field = key(name.trim());
             if (colon >= 0) {
                 field.setDescending(descending(part.substring(colon + 1)));
             }
@@ -66,7 +66,8 @@ public final class SortParser {
         return scoreOnly ? List.of() : fields;
     }
 
-    private static SortField.Builder key(String name, SortField.Builder field) {
+    private static SortField.Builder key(String name) {
+        SortField.Builder field = SortField.newBuilder();
         return switch (name) {
             case "_score" -> field.setScore(true).setDescending(true);
             case "_doc" -> field.setDoc(true);
@@ -76,7 +77,7 @@ public final class SortParser {
     }
 
     private static SortField field(String name, Json options, QueryContext context) {
-        SortField.Builder field = key(name, SortField.newBuilder());
+        SortField.Builder field = key(name);
         if (options.isString()) {
             return field.setDescending(descending(options.text())).build();
         }

@@ -54,13 +54,7 @@ final class SpellingParser {
                         });
             case "string_distance" -> suggester.setDistance(distance(value));
             case "accuracy" -> suggester.setAccuracy(between(key, value, 0, 1));
-            case "max_edits" -> {
-                int edits = value.asInt();
-                if (edits < 1 || edits > 2) {
-                    throw value.invalid("maxEdits must be between 1 and 2");
-                }
-                suggester.setMaxEdits(edits);
-            }
+            case "max_edits" -> suggester.setMaxEdits(value.asIntBetween(1, 2, "maxEdits must be between 1 and 2"));
             case "max_inspections" -> suggester.setMaxInspections(nonNegative(key, value));
             case "max_term_freq" -> suggester.setMaxTermFreq(frequency(key, value));
             case "min_doc_freq" -> suggester.setMinDocFreq(frequency(key, value));
@@ -197,24 +191,18 @@ final class SpellingParser {
         return value == null ? fallback : between(name, value, 0, Float.MAX_VALUE);
     }
 
-    private static void requireField(String field, Json body) {
+    static void requireField(String field, Json body) {
         if (field.isEmpty()) {
             throw body.malformed("the required field option [field] is missing");
         }
     }
 
     private static int positive(String key, Json value) {
-        if (value.asInt() <= 0) {
-            throw value.invalid("[" + key + "] must be positive");
-        }
-        return value.asInt();
+        return value.asIntAtLeast(1, "[" + key + "] must be positive");
     }
 
     private static int nonNegative(String key, Json value) {
-        if (value.asInt() < 0) {
-            throw value.invalid("[" + key + "] must not be negative");
-        }
-        return value.asInt();
+        return value.asIntAtLeast(0, "[" + key + "] must not be negative");
     }
 
     private static float between(String key, Json value, float low, float high) {

@@ -52,9 +52,7 @@ final class SuggestParser {
                 default -> throw value.invalid("suggester [" + key + "] not supported");
             }
         });
-        if (suggester.getField().isEmpty()) {
-            throw body.malformed("the required field option [field] is missing");
-        }
+        SpellingParser.requireField(suggester.getField(), body);
         if (suggester.getRegex() && suggester.hasFuzzy()) {
             throw body.invalid("can not use 'fuzzy' options with 'regex");
         }
@@ -74,13 +72,7 @@ final class SuggestParser {
             case "analyzer" -> suggester.setAnalyzer(value.asText());
             case "skip_duplicates" -> suggester.setSkipDuplicates(value.asBoolean());
             case "shard_size" -> value.asInt();
-            case "size" -> {
-                int size = value.asInt();
-                if (size <= 0) {
-                    throw value.invalid("size must be positive");
-                }
-                suggester.setSize(size);
-            }
+            case "size" -> suggester.setSize(value.asIntAtLeast(1, "size must be positive"));
             case "fuzzy" -> CompletionOptions.fuzzy(value, suggester);
             case "regex" -> CompletionOptions.regex(value, suggester);
             case "contexts", "context" -> CompletionOptions.contexts(value, suggester);

@@ -33,12 +33,9 @@ final class MovingAverageParser {
         Json settings = body.members().get("settings");
         if (settings != null) {
             settings.members().forEach((key, value) -> readSetting(name, key, value, function));
-            Json pad = settings.members().get("pad");
-            boolean pads = pad == null ? function.getMultiplicative() : pad.asBoolean();
-            function.setPadding(pads ? PADDING : 0);
+            function.setPadding(settings.flag("pad", function.getMultiplicative()) ? PADDING : 0);
         }
-        Json minimize = body.members().get("minimize");
-        function.setMinimize(minimize == null ? name.equals("holt_winters") : minimize.asBoolean());
+        function.setMinimize(body.flag("minimize", name.equals("holt_winters")));
         if (function.getMinimize() && (name.equals("simple") || name.equals("linear"))) {
             throw SearchException.validation("The [" + name + "] model cannot be minimized");
         }
