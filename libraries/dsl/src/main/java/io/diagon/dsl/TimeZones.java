@@ -28,6 +28,11 @@ public final class TimeZones {
         }
     }
 
+    /** Returns UTC if the request has no time zone. */
+    public static ZoneId toZoneId(TimeZone zone) {
+        return zone.getId().isEmpty() ? ZoneOffset.UTC : ZoneId.of(zone.getId());
+    }
+
     private static TimeZone table(ZoneId zone) {
         ZoneRules rules = zone.getRules();
         TimeZone.Builder table = TimeZone.newBuilder().setId(zone.getId());

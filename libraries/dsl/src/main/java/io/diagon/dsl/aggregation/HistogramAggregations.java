@@ -6,6 +6,7 @@ import static io.diagon.dsl.declaration.MemberType.NUMBER;
 import static io.diagon.dsl.declaration.MemberType.TIME_ZONE;
 
 import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.TimeZones;
 import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.aggregation.type.BucketOrders;
 import io.diagon.dsl.aggregation.type.Input;
@@ -18,7 +19,6 @@ import io.diagon.protocol.aggregation.DateHistogramAggregation;
 import io.diagon.protocol.aggregation.HistogramAggregation;
 import io.diagon.settings.TimeValues;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -185,8 +185,7 @@ final class HistogramAggregations {
     private static void dateBounds(DateHistogramAggregation.Builder histogram, Json body, Place place) {
         String name = place.name();
         QueryContext context = place.context();
-        ZoneId zone =
-                histogram.hasTimeZone() ? ZoneId.of(histogram.getTimeZone().getId()) : ZoneOffset.UTC;
+        ZoneId zone = TimeZones.toZoneId(histogram.getTimeZone());
         ToLongFunction<String> dates = text -> context.fields()
                 .dateFormat(
                         histogram.getSource().getField(), histogram.getSource().getFormat())

@@ -6,6 +6,7 @@ import static io.diagon.dsl.declaration.MemberType.TIME_ZONE;
 import io.diagon.date.DateFormat;
 import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.TimeZones;
 import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.aggregation.type.Input;
 import io.diagon.dsl.declaration.MemberType;
@@ -18,7 +19,6 @@ import io.diagon.protocol.aggregation.RangeAggregation;
 import io.diagon.protocol.common.GeoDistance;
 import io.diagon.protocol.mapping.FieldType;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.List;
 
 /** The aggregations with a bucket for each range of the request. */
@@ -96,7 +96,7 @@ final class RangeAggregations {
 
     /** Resolves dates for buckets that no shard returns, such as the empty ones of a histogram. */
     private static void resolveDates(RangeAggregation.Builder ranges, QueryContext context) {
-        ZoneId zone = ranges.hasTimeZone() ? ZoneId.of(ranges.getTimeZone().getId()) : ZoneOffset.UTC;
+        ZoneId zone = TimeZones.toZoneId(ranges.getTimeZone());
         try {
             DateFormat format = context.fields()
                     .dateFormat(

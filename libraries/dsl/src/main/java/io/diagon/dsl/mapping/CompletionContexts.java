@@ -1,5 +1,8 @@
 package io.diagon.dsl.mapping;
 
+import static io.diagon.dsl.json.JsonMembers.writeIfAny;
+import static io.diagon.dsl.json.JsonMembers.writeObjects;
+
 import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.mapping.CompletionContext;
@@ -82,19 +85,13 @@ final class CompletionContexts {
         if (contexts.isEmpty()) {
             return;
         }
-        json.writeArrayPropertyStart("contexts");
-        for (CompletionContext context : contexts) {
-            json.writeStartObject();
+        writeObjects(json, "contexts", contexts, context -> {
             json.writeStringProperty("name", context.getName());
             json.writeStringProperty("type", context.getGeo() ? "GEO" : "CATEGORY");
             if (context.getGeo()) {
                 json.writeNumberProperty("precision", context.getPrecision());
             }
-            if (!context.getPath().isEmpty()) {
-                json.writeStringProperty("path", context.getPath());
-            }
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+            writeIfAny(json, "path", context.getPath());
+        });
     }
 }

@@ -1,5 +1,7 @@
 package io.diagon.dsl.mapping;
 
+import static io.diagon.dsl.json.JsonMembers.writeIfAny;
+
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.dsl.json.Json;
@@ -93,12 +95,8 @@ public final class DerivedFieldJson {
             field.getPropertiesMap().forEach((path, type) -> json.writeStringProperty(path, FieldTypes.name(type)));
             json.writeEndObject();
         }
-        if (!field.getPrefilterField().isEmpty()) {
-            json.writeStringProperty("prefilter_field", field.getPrefilterField());
-        }
-        if (!field.getFormat().isEmpty()) {
-            json.writeStringProperty("format", field.getFormat());
-        }
+        writeIfAny(json, "prefilter_field", field.getPrefilterField());
+        writeIfAny(json, "format", field.getFormat());
         if (field.getIgnoreMalformed()) {
             json.writeBooleanProperty("ignore_malformed", true);
         }

@@ -1,5 +1,10 @@
 package io.diagon.dsl.mapping;
 
+import static io.diagon.dsl.json.JsonMembers.writeIfAny;
+import static io.diagon.dsl.json.JsonMembers.writeObject;
+import static io.diagon.dsl.json.JsonMembers.writeObjects;
+import static io.diagon.dsl.json.JsonMembers.writeTexts;
+
 import com.google.protobuf.ByteString;
 import io.diagon.index.FieldTypes;
 import io.diagon.protocol.common.Value;
@@ -47,9 +52,7 @@ public final class MappingWriter {
             raw("_meta", mapping.getMeta());
         }
         if (mapping.getRoutingRequired()) {
-            json.writeObjectPropertyStart("_routing");
-            json.writeBooleanProperty("required", true);
-            json.writeEndObject();
+            writeObject(json, "_routing", () -> json.writeBooleanProperty("required", true));
         }
         if (!mapping.getTimestampField().isEmpty()) {
             json.writeObjectPropertyStart("_data_stream_timestamp").writeBooleanProperty("enabled", true);
@@ -73,16 +76,10 @@ public final class MappingWriter {
         }
         texts("dynamic_date_formats", mapping.getDynamicDateFormatsList(), true);
         if (mapping.getDynamicTemplatesCount() > 0) {
-            json.writeArrayPropertyStart("dynamic_templates");
-            mapping.getDynamicTemplatesList().forEach(this::template);
-            json.writeEndArray();
+            writeObjects(json, "dynamic_templates", mapping.getDynamicTemplatesList(), this::template);
         }
-        if (mapping.hasDateDetection()) {
-            json.writeBooleanProperty("date_detection", mapping.getDateDetection());
-        }
-        if (mapping.hasNumericDetection()) {
-            json.writeBooleanProperty("numeric_detection", mapping.getNumericDetection());
-        }
+        flag("date_detection", mapping.hasDateDetection(), mapping.getDateDetection());
+        flag("numeric_detection", mapping.hasNumericDetection(), mapping.getNumericDetection());
         if (mapping.getDerivedCount() > 0) {
             json.writeObjectPropertyStart("derived");
             new TreeMap<>(mapping.getDerivedMap())
@@ -126,7 +123,7 @@ public final class MappingWriter {
     }
 
     private void parameters(FieldMapping field, FieldType type) {
-        text("path", field.getAliasPath());
+        writeIfAny(json, "path", field.getAliasPath());
         boolean isIndexed = !field.hasIndex() || field.getIndex();
         flag("index", !isIndexed || type == FieldType.VERSION, isIndexed);
         if (type == FieldType.WILDCARD) {
@@ -144,23 +141,17 @@ public final class MappingWriter {
             return;
         }
         flag("eager_global_ordinals", field.getEagerGlobalOrdinals(), true);
-        text("index_options", FieldTypes.ownIndexOptions(field));
-        text("analyzer", field.getAnalyzer());
-        text("search_analyzer", field.getSearchAnalyzer());
-        text("normalizer", field.getNormalizer());
-        text("format", field.getFormat());
+        writeIfAny(json, "index_options", FieldTypes.ownIndexOptions(field));
+        writeIfAny(json, "analyzer", field.getAnalyzer());
+        writeIfAny(json, "search_analyzer", field.getSearchAnalyzer());
+        writeIfAny(json, "normalizer", field.getNormalizer());
+        writeIfAny(json, "format", field.getFormat());
         if (field.getScalingFactor() > 0) {
             json.writeNumberProperty("scaling_factor", field.getScalingFactor());
         }
-        if (field.hasIgnoreMalformed()) {
-            json.writeBooleanProperty("ignore_malformed", field.getIgnoreMalformed());
-        }
-        if (field.hasIgnoreZValue()) {
-            json.writeBooleanProperty("ignore_z_value", field.getIgnoreZValue());
-        }
-        if (field.hasCoerce()) {
-            json.writeBooleanProperty("coerce", field.getCoerce());
-        }
+        flag("ignore_malformed", field.hasIgnoreMalformed(), field.getIgnoreMalformed());
+        flag("ignore_z_value", field.hasIgnoreZValue(), field.getIgnoreZValue());
+        flag("coerce", field.hasCoerce(), field.getCoerce());
         if (field.hasClockwise()) {
             json.writeStringProperty("orientation", field.getClockwise() ? "LEFT" : "RIGHT");
         }
@@ -176,9 +167,7 @@ public final class MappingWriter {
         if (field.getIgnoreAbove() > 0) {
             json.writeNumberProperty("ignore_above", field.getIgnoreAbove());
         }
-        if (field.hasPreserveSeparators()) {
-            json.writeBooleanProperty("preserve_separators", field.getPreserveSeparators());
-        }
+        flag("preserve_separators", field.hasPreserveSeparators(), field.getPreserveSeparators());
         if (field.hasMaxInputLength()) {
             json.writeNumberProperty("max_input_length", field.getMaxInputLength());
         }
@@ -207,9 +196,7 @@ public final class MappingWriter {
             }
         });
         texts("copy_to", field.getCopyToList(), true);
-        if (field.hasEnablePositionIncrements()) {
-            json.writeBooleanProperty("enable_position_increments", field.getEnablePositionIncrements());
-        }
+        flag("enable_position_increments", field.hasEnablePositionIncrements(), field.getEnablePositionIncrements());
         List<FieldMapping> named = field.getFieldsList().stream()
                 .filter(other -> other.getShingleSize() == 0)
                 .toList();
@@ -224,8 +211,7 @@ public final class MappingWriter {
         json.writeObjectPropertyStart("relations");
         for (JoinRelation relation : field.getRelationsList()) {
             if (relation.getChildrenCount() == 0) {
-                json.writeArrayPropertyStart(relation.getParent());
-                json.writeEndArray();
+                writeTexts(json, relation.getParent(), List.of());
             }
             texts(relation.getParent(), relation.getChildrenList(), false);
         }
@@ -233,18 +219,16 @@ public final class MappingWriter {
     }
 
     private void template(DynamicTemplate template) {
-        json.writeStartObject();
         json.writeObjectPropertyStart(template.getName());
         texts("match", template.getMatchList(), false);
         texts("unmatch", template.getUnmatchList(), false);
         texts("path_match", template.getPathMatchList(), false);
         texts("path_unmatch", template.getPathUnmatchList(), false);
-        text("match_mapping_type", template.getMatchMappingType());
+        writeIfAny(json, "match_mapping_type", template.getMatchMappingType());
         if (template.getRegex()) {
             json.writeStringProperty("match_pattern", "regex");
         }
         raw("mapping", template.getMappingJson());
-        json.writeEndObject();
         json.writeEndObject();
     }
 
@@ -275,19 +259,11 @@ public final class MappingWriter {
         json.writeEndObject();
     }
 
-    private void text(String name, String value) {
-        if (!value.isEmpty()) {
-            json.writeStringProperty(name, value);
-        }
-    }
-
     private void texts(String name, List<String> values, boolean alwaysList) {
         if (values.size() == 1 && !alwaysList) {
             json.writeStringProperty(name, values.getFirst());
         } else if (!values.isEmpty()) {
-            json.writeArrayPropertyStart(name);
-            values.forEach(json::writeString);
-            json.writeEndArray();
+            writeTexts(json, name, values);
         }
     }
 

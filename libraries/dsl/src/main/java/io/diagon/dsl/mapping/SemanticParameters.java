@@ -1,5 +1,7 @@
 package io.diagon.dsl.mapping;
 
+import static io.diagon.dsl.json.JsonMembers.writeIfAny;
+
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
 import io.diagon.index.SemanticFields;
@@ -40,9 +42,7 @@ final class SemanticParameters {
     static void write(FieldMapping field, JsonGenerator json) {
         SemanticMapping semantic = field.getSemantic();
         json.writeStringProperty("model_id", semantic.getModelId());
-        if (!semantic.getSearchModelId().isEmpty()) {
-            json.writeStringProperty("search_model_id", semantic.getSearchModelId());
-        }
+        writeIfAny(json, "search_model_id", semantic.getSearchModelId());
         json.writeNumberProperty("dimension", field.getVector().getDimension());
         json.writeBooleanProperty("chunking", semantic.getChunking());
     }

@@ -41,14 +41,10 @@ final class AutoDateHistogramMerger {
         this.request = aggregation.getAutoHistogram();
         this.reducer = reducer;
         this.roundings = INTERVALS.stream()
-                .map(each -> {
-                    DateHistogramAggregation.Builder rounding =
-                            DateHistogramAggregation.newBuilder().setCalendarUnit(each.unit);
-                    if (request.hasTimeZone()) {
-                        rounding.setTimeZone(request.getTimeZone());
-                    }
-                    return new DateRounding(rounding.build());
-                })
+                .map(each -> new DateRounding(DateHistogramAggregation.newBuilder()
+                        .setCalendarUnit(each.unit)
+                        .setTimeZone(request.getTimeZone())
+                        .build()))
                 .toList();
     }
 
@@ -76,10 +72,7 @@ final class AutoDateHistogramMerger {
             HistogramPartial shard = partial.getHistogram();
             for (int i = 0; i < shard.getDocCountsCount(); i++) {
                 long key = roundings.get(interval).floor(shard.getLongKeys(i));
-                buckets.computeIfAbsent(key, Bucket::new)
-                        .add(
-                                shard.getDocCounts(i),
-                                AggregationReducer.ofBucket(aggregation, shard.getSubAggregationsList(), i));
+                buckets.computeIfAbsent(key, Bucket::new).add(aggregation, shard, i);
             }
         }
         while (!fits(buckets.size()) || !buckets.isEmpty() && !fits(countWithEmpty())) {

@@ -1,5 +1,6 @@
 package io.diagon.dsl.reduce;
 
+import io.diagon.dsl.TimeZones;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.FiltersAggregation;
@@ -8,9 +9,7 @@ import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.RangePartial;
 import io.diagon.protocol.aggregation.TermsPartial;
 import io.diagon.protocol.aggregation.ValueSource;
-import io.diagon.protocol.common.TimeZone;
 import io.diagon.protocol.common.ValueFormat;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
 import org.opensearch.geometry.utils.Geohash;
 
@@ -36,22 +35,18 @@ public final class BucketKeys {
                 new ValueFormatter(
                         withKind(format, ValueFormat.Kind.DATE),
                         aggregation.getDateHistogram().getSource().getFormat(),
-                        DateRounding.zone(aggregation.getDateHistogram()));
+                        TimeZones.toZoneId(aggregation.getDateHistogram().getTimeZone()));
             case AUTO_HISTOGRAM ->
                 new ValueFormatter(
                         format,
                         aggregation.getAutoHistogram().getSource().getFormat(),
-                        zone(
-                                aggregation.getAutoHistogram().hasTimeZone(),
-                                aggregation.getAutoHistogram().getTimeZone()));
+                        TimeZones.toZoneId(aggregation.getAutoHistogram().getTimeZone()));
             case RANGE -> {
                 boolean dates = aggregation.getRange().getDate();
                 yield new ValueFormatter(
                         withKind(format, dates ? ValueFormat.Kind.DATE : ValueFormat.Kind.DOUBLE),
                         aggregation.getRange().getSource().getFormat(),
-                        zone(
-                                aggregation.getRange().hasTimeZone(),
-                                aggregation.getRange().getTimeZone()));
+                        TimeZones.toZoneId(aggregation.getRange().getTimeZone()));
             }
             default -> {
                 ValueSource source = aggregation.hasTerms()
@@ -60,10 +55,6 @@ public final class BucketKeys {
                 yield new ValueFormatter(format, source.getFormat(), ZoneOffset.UTC);
             }
         };
-    }
-
-    private static ZoneId zone(boolean isSet, TimeZone zone) {
-        return isSet ? ZoneId.of(zone.getId()) : ZoneOffset.UTC;
     }
 
     private static ValueFormat withKind(ValueFormat format, ValueFormat.Kind kind) {

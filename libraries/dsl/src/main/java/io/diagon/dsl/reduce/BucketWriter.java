@@ -1,8 +1,10 @@
 package io.diagon.dsl.reduce;
 
+import static io.diagon.dsl.json.JsonMembers.writeIfAny;
+import static io.diagon.dsl.json.JsonMembers.writeObjects;
+
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.protocol.aggregation.Aggregation;
-import io.diagon.protocol.aggregation.AutoHistogramAggregation;
 import io.diagon.protocol.aggregation.FiltersAggregation;
 import io.diagon.protocol.aggregation.FiltersPartial;
 import io.diagon.protocol.aggregation.HistogramPartial;
@@ -36,9 +38,7 @@ final class BucketWriter {
             json.writeNumberProperty("doc_count_error_upper_bound", terms.getDocCountErrorUpperBound());
             json.writeNumberProperty("sum_other_doc_count", terms.getSumOtherDocCount());
         }
-        start(false);
-        for (TermsPartial.Bucket bucket : terms.getBucketsList()) {
-            startBucket(null);
+        writeObjects(json, "buckets", terms.getBucketsList(), bucket -> {
             if (bucket.getCompositeKeyCount() > 0) {
                 keys.composite().writeArray(bucket.getCompositeKeyList(), json);
             } else if (isGrid) {
@@ -55,9 +55,7 @@ final class BucketWriter {
                 json.writeNumberProperty("doc_count_error_upper_bound", bucket.getDocCountError());
             }
             aggregations.write(aggregation.getSubAggregationsList(), bucket.getSubAggregationsList());
-            json.writeEndObject();
-        }
-        end(false);
+        });
     }
 
     void composite(Aggregation aggregation, PartialAggregation partial) {
@@ -66,15 +64,11 @@ final class BucketWriter {
         if (composite.getAfterKeyCount() > 0) {
             keys.writeObject("after_key", composite.getAfterKeyList(), json);
         }
-        start(false);
-        for (TermsPartial.Bucket bucket : composite.getBucketsList()) {
-            startBucket(null);
+        writeObjects(json, "buckets", composite.getBucketsList(), bucket -> {
             keys.writeObject("key", bucket.getCompositeKeyList(), json);
             json.writeNumberProperty("doc_count", bucket.getDocCount());
             aggregations.write(aggregation.getSubAggregationsList(), bucket.getSubAggregationsList());
-            json.writeEndObject();
-        }
-        end(false);
+        });
     }
 
     private void writeKey(TermsPartial.Bucket bucket, ValueFormatter formatter) {
@@ -100,10 +94,8 @@ final class BucketWriter {
     void histogram(Aggregation aggregation, PartialAggregation partial) {
         boolean keyed = aggregation.getHistogram().getKeyed()
                 || aggregation.getDateHistogram().getKeyed();
-        histogram(aggregation, partial.getHistogram(), keyed, new BucketKeys(aggregation, partial));
-    }
-
-    private void histogram(Aggregation aggregation, HistogramPartial histogram, boolean keyed, BucketKeys keys) {
+        HistogramPartial histogram = partial.getHistogram();
+        BucketKeys keys = new BucketKeys(aggregation, partial);
         boolean dates = !aggregation.hasHistogram();
         start(keyed);
         for (int i = 0; i < histogram.getDocCountsCount(); i++) {
@@ -123,14 +115,13 @@ final class BucketWriter {
     }
 
     void autoHistogram(Aggregation aggregation, PartialAggregation partial) {
-        AutoHistogramAggregation request = aggregation.getAutoHistogram();
         HistogramPartial histogram = partial.getHistogram();
-        BucketKeys keys = new BucketKeys(aggregation, partial);
-        if (request.getDate()) {
-            histogram(aggregation, histogram, false, keys);
+        if (aggregation.getAutoHistogram().getDate()) {
+            histogram(aggregation, partial);
             json.writeStringProperty("interval", histogram.getInterval());
             return;
         }
+        BucketKeys keys = new BucketKeys(aggregation, partial);
         start(false);
         for (int i = 0; i < histogram.getDocCountsCount(); i++) {
             startBucket(null);
@@ -157,8 +148,8 @@ final class BucketWriter {
             }
             if (request.getIp()) {
                 RangeAggregation.Range requested = request.getRanges(ranges.getPositions(i));
-                writeAddress("from", requested.getFromDate());
-                writeAddress("to", requested.getToDate());
+                writeIfAny(json, "from", requested.getFromDate());
+                writeIfAny(json, "to", requested.getToDate());
                 endBucket(aggregation, ranges.getDocCounts(i), ranges.getSubAggregationsList(), i);
                 continue;
             }
@@ -171,12 +162,6 @@ final class BucketWriter {
             endBucket(aggregation, ranges.getDocCounts(i), ranges.getSubAggregationsList(), i);
         }
         end(request.getKeyed());
-    }
-
-    private void writeAddress(String name, String address) {
-        if (!address.isEmpty()) {
-            json.writeStringProperty(name, address);
-        }
     }
 
     void filters(Aggregation aggregation, PartialAggregation partial) {

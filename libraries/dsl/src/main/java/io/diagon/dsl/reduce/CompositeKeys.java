@@ -1,5 +1,6 @@
 package io.diagon.dsl.reduce;
 
+import io.diagon.dsl.TimeZones;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.CompositeValue;
@@ -7,7 +8,6 @@ import io.diagon.protocol.aggregation.KeySource;
 import io.diagon.protocol.aggregation.TermsPartial;
 import io.diagon.protocol.common.ValueFormat;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.core.JsonGenerator;
@@ -36,13 +36,14 @@ final class CompositeKeys {
             ValueFormat.Kind kind = pattern.isEmpty() ? ValueFormat.Kind.LONG : format.getKind();
             ValueFormat requested =
                     format.toBuilder().setKind(kind).setPattern(pattern).build();
-            return new ValueFormatter(requested, "", DateRounding.zone(source.getDateHistogram()));
+            return new ValueFormatter(
+                    requested, "", TimeZones.toZoneId(source.getDateHistogram().getTimeZone()));
         }
         if (composite && source.hasTerms() && format.getKind() == ValueFormat.Kind.DATE) {
             return new ValueFormatter(
                     ValueFormat.newBuilder().setKind(ValueFormat.Kind.LONG).build());
         }
-        ZoneId zone = source.hasTimeZone() ? ZoneId.of(source.getTimeZone().getId()) : ZoneOffset.UTC;
+        ZoneId zone = TimeZones.toZoneId(source.getTimeZone());
         return new ValueFormatter(format, source.getTerms().getFormat(), zone);
     }
 

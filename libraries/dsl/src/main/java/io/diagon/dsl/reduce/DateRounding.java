@@ -1,8 +1,7 @@
 package io.diagon.dsl.reduce;
 
+import io.diagon.dsl.TimeZones;
 import io.diagon.protocol.aggregation.DateHistogramAggregation;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import org.opensearch.common.Rounding;
 import org.opensearch.common.Rounding.DateTimeUnit;
 import org.opensearch.common.unit.TimeValue;
@@ -16,7 +15,7 @@ final class DateRounding {
                 ? Rounding.builder(TimeValue.timeValueMillis(histogram.getFixedMillis()))
                 : Rounding.builder(unit(histogram));
         this.rounding = intervals
-                .timeZone(zone(histogram))
+                .timeZone(TimeZones.toZoneId(histogram.getTimeZone()))
                 .offset(histogram.getOffsetMillis())
                 .build()
                 .prepareForUnknown();
@@ -33,10 +32,6 @@ final class DateRounding {
             case YEAR -> DateTimeUnit.YEAR_OF_CENTURY;
             case DAY, CALENDAR_UNIT_UNSPECIFIED, UNRECOGNIZED -> DateTimeUnit.DAY_OF_MONTH;
         };
-    }
-
-    static ZoneId zone(DateHistogramAggregation histogram) {
-        return histogram.hasTimeZone() ? ZoneId.of(histogram.getTimeZone().getId()) : ZoneOffset.UTC;
     }
 
     /** Returns the start of the interval that contains the time. */

@@ -120,9 +120,7 @@ final class HistogramMerger {
             HistogramPartial shard = partial.getHistogram();
             for (int i = 0; i < shard.getDocCountsCount(); i++) {
                 Bucket bucket = new Bucket(dates ? shard.getLongKeys(i) : shard.getKeys(i));
-                bucket.add(
-                        shard.getDocCounts(i),
-                        AggregationReducer.ofBucket(aggregation, shard.getSubAggregationsList(), i));
+                bucket.add(aggregation, shard, i);
                 all.add(bucket);
             }
         }

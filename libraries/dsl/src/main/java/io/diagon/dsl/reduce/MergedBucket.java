@@ -2,6 +2,7 @@ package io.diagon.dsl.reduce;
 
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
+import io.diagon.protocol.aggregation.HistogramPartial;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,6 +19,13 @@ abstract class MergedBucket {
     void add(long docs, List<PartialAggregation> partials) {
         docCount += docs;
         shards.add(partials);
+    }
+
+    /** Adds the bucket at this position of a shard's histogram. */
+    void add(Aggregation aggregation, HistogramPartial shard, int position) {
+        add(
+                shard.getDocCounts(position),
+                AggregationReducer.ofBucket(aggregation, shard.getSubAggregationsList(), position));
     }
 
     /** @param other a bucket with the same key */

@@ -57,9 +57,7 @@ final class VariableWidthHistogramMerger {
             HistogramPartial shard = partial.getHistogram();
             for (int i = 0; i < shard.getDocCountsCount(); i++) {
                 Bucket bucket = new Bucket(shard.getKeys(i), shard.getMinimums(i), shard.getMaximums(i));
-                bucket.add(
-                        shard.getDocCounts(i),
-                        AggregationReducer.ofBucket(aggregation, shard.getSubAggregationsList(), i));
+                bucket.add(aggregation, shard, i);
                 buckets.add(bucket);
             }
         }

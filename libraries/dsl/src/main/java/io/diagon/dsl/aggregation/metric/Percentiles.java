@@ -3,6 +3,7 @@ package io.diagon.dsl.aggregation.metric;
 import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
 import static io.diagon.dsl.declaration.MemberType.INTEGER;
 import static io.diagon.dsl.declaration.MemberType.NUMBER;
+import static io.diagon.dsl.json.JsonMembers.writeObjects;
 
 import io.diagon.dsl.aggregation.type.Input;
 import io.diagon.dsl.declaration.MemberType;
@@ -200,16 +201,13 @@ final class Percentiles {
             json.writeEndObject();
             return;
         }
-        json.writeArrayPropertyStart("values");
-        for (double point : points) {
+        writeObjects(json, "values", points, point -> {
             double value = values.applyAsDouble(point);
-            json.writeStartObject().writeNumberProperty("key", point);
+            json.writeNumberProperty("key", point);
             out.writeNumber(Metric.VALUE, Double.isNaN(value), value);
             if (!Double.isNaN(value)) {
                 out.writeText(out.request().hasPipeline() ? Double.toString(point) : Metric.VALUE, value);
             }
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+        });
     }
 }

@@ -4,6 +4,7 @@ import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
 import static io.diagon.dsl.declaration.MemberType.COUNT;
 import static io.diagon.dsl.declaration.MemberType.INTEGER;
 import static io.diagon.dsl.declaration.MemberType.POSITIVE;
+import static io.diagon.dsl.json.JsonMembers.writeTexts;
 
 import io.diagon.dsl.aggregation.type.BucketOrders;
 import io.diagon.dsl.declaration.MemberType;
@@ -159,9 +160,7 @@ final class PipelineAggregations {
                 .typedAs(_ -> "bucket_metric_value")
                 .writtenBy(out -> {
                     out.writeFinite(Metric.VALUE);
-                    out.json().writeArrayPropertyStart("keys");
-                    out.result().getPipeline().getKeysList().forEach(out.json()::writeString);
-                    out.json().writeEndArray();
+                    writeTexts(out.json(), "keys", out.result().getPipeline().getKeysList());
                 });
     }
 

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,19 +39,14 @@ record BucketScripts(Buckets buckets, PipelineAggregation pipeline, Scripts scri
 
     private Map<String, @Nullable Object> variables(Bucket bucket) {
         Map<String, @Nullable Object> values = new HashMap<>();
-        pipeline.getVariablesMap().forEach((name, path) -> values.put(name, value(bucket, path)));
+        pipeline.getVariablesMap()
+                .forEach((name, path) -> values.put(name, new BucketValues(buckets, path, pipeline).of(bucket)));
         return values;
-    }
-
-    private @Nullable Double value(Bucket bucket, String path) {
-        return new BucketValues(buckets, BucketsPath.parse(path).names(), pipeline.getInsertZeros()).of(bucket);
     }
 
     /** Windows skip the buckets without a value. */
     private void movingFunction() {
-        double[] all = buckets.all.stream()
-                .mapToDouble(bucket -> Objects.requireNonNullElse(value(bucket, pipeline.getBucketsPath()), Double.NaN))
-                .toArray();
+        double[] all = new BucketValues(buckets, pipeline.getBucketsPath(), pipeline).toArray();
         double[] series =
                 Arrays.stream(all).filter(value -> !Double.isNaN(value)).toArray();
         long end = pipeline.getShift();

@@ -25,8 +25,7 @@ final class BucketSequence {
     BucketSequence(Buckets buckets, PipelineAggregation pipeline, AggregationReducer limits) {
         this.buckets = buckets;
         this.pipeline = pipeline;
-        this.values = new BucketValues(
-                buckets, BucketsPath.parse(pipeline.getBucketsPath()).names(), pipeline.getInsertZeros());
+        this.values = new BucketValues(buckets, pipeline.getBucketsPath(), pipeline);
         this.limits = limits;
     }
 
@@ -86,18 +85,8 @@ final class BucketSequence {
         }
     }
 
-    /** Returns the value of each bucket; NaN if it has none. */
-    private double[] valuesOrNaN() {
-        double[] all = new double[buckets.all.size()];
-        for (int i = 0; i < all.length; i++) {
-            Double value = values.of(buckets.all.get(i));
-            all[i] = value == null ? Double.NaN : value;
-        }
-        return all;
-    }
-
     private void serialDifference() {
-        double[] all = valuesOrNaN();
+        double[] all = values.toArray();
         int lag = pipeline.getWindow();
         for (int i = 0; i < all.length; i++) {
             double difference = i < lag ? Double.NaN : all[i] - all[i - lag];
@@ -106,7 +95,7 @@ final class BucketSequence {
     }
 
     private void movingAverage() {
-        double[] all = valuesOrNaN();
+        double[] all = values.toArray();
         MovingAverages windows = new MovingAverages(pipeline.getModel(), all, pipeline.getWindow());
         int index = 0;
         int lastWithValue = 0;

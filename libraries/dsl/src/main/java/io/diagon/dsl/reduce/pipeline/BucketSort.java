@@ -26,8 +26,7 @@ final class BucketSort {
         List<Bucket> sorted = buckets.all;
         if (!orders.isEmpty()) {
             List<BucketValues> sources = orders.stream()
-                    .map(order -> new BucketValues(
-                            buckets, BucketsPath.parse(order.getPath()).names(), pipeline.getInsertZeros()))
+                    .map(order -> new BucketValues(buckets, order.getPath(), pipeline))
                     .toList();
             sorted = buckets.all.stream()
                     .map(bucket -> new SortedBucket(bucket, values(bucket, sources)))

@@ -10,6 +10,7 @@ import io.diagon.dsl.reduce.pipeline.Buckets.Bucket;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.aggregation.PipelineAggregation;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,17 @@ import org.jspecify.annotations.Nullable;
  * @param insertZeros the {@code gap_policy}: whether an empty bucket has the value 0 instead of none
  */
 record BucketValues(Buckets buckets, List<String> names, boolean insertZeros) {
+    BucketValues(Buckets buckets, String path, PipelineAggregation pipeline) {
+        this(buckets, BucketsPath.parse(path).names(), pipeline.getInsertZeros());
+    }
+
+    /** Returns the value of each bucket, or NaN if it has none. */
+    double[] toArray() {
+        return buckets.all.stream()
+                .mapToDouble(bucket -> Objects.requireNonNullElse(of(bucket), Double.NaN))
+                .toArray();
+    }
+
     /** Returns NaN if the bucket is empty or has no value, and null if it does not have the aggregation. */
     @Nullable
     Double of(Bucket bucket) {
