@@ -1,11 +1,10 @@
 import {may} from '../parts/api.js';
 import {html, useMemo} from '../parts/dom.js';
-import {bytes, compact, dateTime, duration, percent} from '../parts/format.js';
+import {bytes, compact, dateTime, duration, percent, sum} from '../parts/format.js';
 import {Plot} from '../parts/plot.js';
 import {HISTORY_MILLIS} from './watch.js';
 
 const BYTE_STEPS = Array.from({length: 60}, (_, power) => 2 ** power);
-const sum = (values, of = value => value) => values.reduce((total, value) => total + of(value), 0);
 
 function percentile(samples, share) {
   const buckets = samples.flatMap(sample => Object.entries(sample.searches)).sort((a, b) => a[0] - b[0]);

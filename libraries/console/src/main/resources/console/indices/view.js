@@ -1,6 +1,6 @@
 import {get, may} from '../parts/api.js';
 import {Badge, Failure, SortHeader, Table, html, link, useResponse, useState} from '../parts/dom.js';
-import {bytes, counted, number} from '../parts/format.js';
+import {bytes, counted, number, sum} from '../parts/format.js';
 import {Requests} from '../parts/requests.js';
 import {CreateIndex} from './actions.js';
 import {IndexDetail} from './detail.js';
@@ -66,7 +66,7 @@ export default function IndicesView({parameters}) {
   const index = indices.find(each => each.name === parameters.get('index'));
   if (index) return html`<${IndexDetail} key=${index.name} index=${index} version=${names.value} onChange=${reload} />`;
 
-  const total = key => indices.reduce((sum, each) => sum + (each[key] ?? 0), 0);
+  const total = key => sum(indices, each => each[key] ?? 0);
   const matching = indices.filter(each => [each.name, ...each.aliases].some(name => name.includes(filter)));
   return html`
     <header class="row spread">

@@ -1,7 +1,7 @@
 // The most expensive searches of the last minutes, and the last lines of the slow logs.
 import {get, may, send} from '../parts/api.js';
 import {Badge, Failure, Table, html, useResponse, useState} from '../parts/dom.js';
-import {bytes, dateTime, duration, number} from '../parts/format.js';
+import {bytes, dateTime, duration, number, sum} from '../parts/format.js';
 import {Requests} from '../parts/requests.js';
 
 const METRICS = [
@@ -15,11 +15,11 @@ const SHOWN_LINES = 100;
 
 /** Each coordinator and each window has its own entries. Those of one shape become one row, with the most expensive as its example. */
 function rowsOf(queries, metric) {
-  const sum = (group, key, member) => group.reduce((total, query) => total + query.measurements[key][member], 0);
+  const total = (group, key, member) => sum(group, query => query.measurements[key][member]);
   return [...Map.groupBy(queries, query => query.query_group_hashcode).values()]
     .map(group => {
-      const count = sum(group, metric, 'count');
-      return {example: group[0], count, ...Object.fromEntries(METRICS.map(({key}) => [key, sum(group, key, 'number') / count]))};
+      const count = total(group, metric, 'count');
+      return {example: group[0], count, ...Object.fromEntries(METRICS.map(({key}) => [key, total(group, key, 'number') / count]))};
     })
     .sort((a, b) => b[metric] - a[metric]);
 }

@@ -63,8 +63,8 @@ export function reasonOf({status, json}) {
 
 // A long above 2^53 would lose digits as a number.
 function parse(text) {
-  const exact = (_, value, context) => (Math.abs(value) > Number.MAX_SAFE_INTEGER && /^-?\d+$/.test(context?.source) ? BigInt(context.source) : value);
-  return /\d{16}/.test(text) ? JSON.parse(text, (key, value, context) => (typeof value === 'number' ? exact(key, value, context) : value)) : JSON.parse(text);
+  const exact = (_, value, context) => (typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER && /^-?\d+$/.test(context?.source) ? BigInt(context.source) : value);
+  return /\d{16}/.test(text) ? JSON.parse(text, exact) : JSON.parse(text);
 }
 
 export const stringify = value => JSON.stringify(value, (_, each) => (typeof each === 'bigint' ? JSON.rawJSON(String(each)) : each));

@@ -6,6 +6,7 @@ export function number(value) {
   return whole.replace(/\B(?=(\d{3})+$)/g, ',') + (fraction ? '.' + fraction : '');
 }
 
+export const sum = (values, of = value => value) => values.reduce((total, value) => total + of(value), 0);
 export const percent = share => `${Math.round(share * 100)} %`;
 export const counted = (count, one, many = one + 's') => `${number(count)} ${count === 1 ? one : many}`;
 

@@ -1,9 +1,9 @@
 // The profile of a search as a flame graph: each bar is as wide as its share of the time of the bar above it.
 import {html, useState} from '../parts/dom.js';
-import {duration, number} from '../parts/format.js';
+import {duration, number, sum} from '../parts/format.js';
 
 const MAX_SHARDS = 20;
-const total = parts => parts.reduce((sum, part) => sum + part.time_in_nanos, 0);
+const total = parts => sum(parts, part => part.time_in_nanos);
 
 function phasesOf(shard) {
   const collectors = shard.searches.flatMap(search => search.collector).map(each => ({type: each.name, description: each.reason, time_in_nanos: each.time_in_nanos}));

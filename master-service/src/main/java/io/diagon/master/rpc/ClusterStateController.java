@@ -90,21 +90,20 @@ public final class ClusterStateController {
             WatchStateResponse update = state.updateFor(known.group(1), Long.parseLong(known.group(3)))
                     .build();
             published.count(update.hasState());
-            return ResponseEntity.ok()
-                    .eTag(etag)
-                    .contentType(MediaType.parseMediaType(UPDATE))
-                    .body(update.toByteArray());
+            return ok(etag, UPDATE, update.toByteArray());
         }
         published.count(true);
         if (accept.contains(PROTOBUF)) {
-            return ResponseEntity.ok()
-                    .eTag(etag)
-                    .contentType(MediaType.parseMediaType(PROTOBUF))
-                    .body(state.toMessage().toByteArray());
+            return ok(etag, PROTOBUF, state.toMessage().toByteArray());
         }
+        String json = JsonFormat.printer().print(state.toMessage());
+        return ok(etag, MediaType.APPLICATION_JSON_VALUE, json.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static ResponseEntity<byte[]> ok(String etag, String type, byte[] body) {
         return ResponseEntity.ok()
                 .eTag(etag)
-                .contentType(MediaType.APPLICATION_JSON)
-                .body(JsonFormat.printer().print(state.toMessage()).getBytes(StandardCharsets.UTF_8));
+                .contentType(MediaType.parseMediaType(type))
+                .body(body);
     }
 }

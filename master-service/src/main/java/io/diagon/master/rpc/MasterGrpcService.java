@@ -241,11 +241,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                         .build();
             }
             duties.wake();
-            return CommandResponse.newBuilder()
-                    .setAcknowledged(true)
-                    .setTerm(state.term())
-                    .setVersion(state.version())
-                    .build();
+            return acknowledged(state).build();
         });
     }
 
@@ -327,12 +323,14 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         } else {
             after = queue.execute("reroute", state -> decideReroute(state, command, answer), COMMAND_TIMEOUT);
         }
+        return acknowledged(after).setReroute(answer).build();
+    }
+
+    private static CommandResponse.Builder acknowledged(ClusterState state) {
         return CommandResponse.newBuilder()
                 .setAcknowledged(true)
-                .setTerm(after.term())
-                .setVersion(after.version())
-                .setReroute(answer)
-                .build();
+                .setTerm(state.term())
+                .setVersion(state.version());
     }
 
     private Decision decideReroute(ClusterState state, RerouteCommand command, RerouteResponse.Builder answer) {

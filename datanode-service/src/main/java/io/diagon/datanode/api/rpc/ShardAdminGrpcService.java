@@ -108,24 +108,20 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void flush(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
-        Calls.answer(
-                observer,
-                () -> each(request.getShardsList(), shard -> {
-                    shard.replicaView().catchUp();
-                    pools.flush().run(shard.maintenance()::flush);
-                }));
+        answerEach(observer, request.getShardsList(), shard -> {
+            shard.replicaView().catchUp();
+            pools.flush().run(shard.maintenance()::flush);
+        });
     }
 
     @Override
     public void forceMerge(ForceMergeRequest request, StreamObserver<ShardsResponse> observer) {
-        Calls.answer(
-                observer,
-                () -> each(request.getShardsList(), shard -> {
-                    if (shard.assignment().primary()) {
-                        pools.forceMerge().run(() -> forceMerge(shard, request));
-                        awaitCopies(shard);
-                    }
-                }));
+        answerEach(observer, request.getShardsList(), shard -> {
+            if (shard.assignment().primary()) {
+                pools.forceMerge().run(() -> forceMerge(shard, request));
+                awaitCopies(shard);
+            }
+        });
     }
 
     private void forceMerge(IndexShard shard, ForceMergeRequest request) {
@@ -135,26 +131,22 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void clearCache(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
-        Calls.answer(observer, () -> each(request, pools.admin(), cache::clear));
+        answerEach(observer, request, pools.admin(), cache::clear);
     }
 
     @Override
     public void clearFileCache(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
-        Calls.answer(observer, () -> each(request, pools.flush(), fileCache));
+        answerEach(observer, request, pools.flush(), fileCache);
     }
 
     @Override
     public void warmUpVectors(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
-        Calls.answer(
-                observer,
-                () -> each(request, pools.warmer(), shard -> shard.engine().cacheVectors(true)));
+        answerEach(observer, request, pools.warmer(), shard -> shard.engine().cacheVectors(true));
     }
 
     @Override
     public void evictVectors(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
-        Calls.answer(
-                observer,
-                () -> each(request, pools.warmer(), shard -> shard.engine().cacheVectors(false)));
+        answerEach(observer, request, pools.warmer(), shard -> shard.engine().cacheVectors(false));
     }
 
     @Override
@@ -178,14 +170,13 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void awaitMappings(AwaitMappingsRequest request, StreamObserver<ShardsResponse> observer) {
-        Calls.answer(
+        answerEach(
                 observer,
-                () -> each(
-                        request.getShardsList(),
-                        shard -> shard.awaitMapping(
-                                request.getVersionsOrThrow(shard.id().getIndexUuid()),
-                                request.getRevisionsOrDefault(shard.id().getIndexUuid(), 0),
-                                MAPPING_TIMEOUT)));
+                request.getShardsList(),
+                shard -> shard.awaitMapping(
+                        request.getVersionsOrThrow(shard.id().getIndexUuid()),
+                        request.getRevisionsOrDefault(shard.id().getIndexUuid(), 0),
+                        MAPPING_TIMEOUT));
     }
 
     @Override
@@ -248,8 +239,16 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
                 .toList();
     }
 
-    private ShardsResponse each(ShardsRequest request, WorkerPool pool, Consumer<IndexShard> work) {
-        return each(request.getShardsList(), shard -> pool.run(() -> work.accept(shard)));
+    private void answerEach(
+            StreamObserver<ShardsResponse> observer,
+            ShardsRequest request,
+            WorkerPool pool,
+            Consumer<IndexShard> work) {
+        answerEach(observer, request.getShardsList(), shard -> pool.run(() -> work.accept(shard)));
+    }
+
+    private void answerEach(StreamObserver<ShardsResponse> observer, List<ShardId> ids, Consumer<IndexShard> work) {
+        Calls.answer(observer, () -> each(ids, work));
     }
 
     private ShardsResponse each(List<ShardId> ids, Consumer<IndexShard> work) {
