@@ -5,6 +5,7 @@ import io.github.resilience4j.retry.Retry;
 import io.github.resilience4j.retry.RetryConfig;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -45,6 +46,10 @@ public record Retries(Duration limit, BooleanSupplier isCancelled) {
                 .retryOnResult(result -> !isDone.test(result) && mayRepeat.getAsBoolean())
                 .retryOnException(failure -> isTransient.test(failure) && mayRepeat.getAsBoolean())
                 .build();
-        return Retry.of("request", config).executeSupplier(attempt);
+        try {
+            return Retry.of("request", config).executeSupplier(attempt);
+        } catch (CancellationException interrupted) {
+            throw new RemoteFailure(RemoteFailure.NO_RESPONSE, "a request was interrupted", interrupted);
+        }
     }
 }

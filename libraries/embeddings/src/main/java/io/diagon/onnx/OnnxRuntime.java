@@ -34,7 +34,11 @@ public final class OnnxRuntime implements ModelRuntime {
             LibUtils.checkStatus();
         } finally {
             thread.setContextClassLoader(outer);
-            MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+            try {
+                MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+            } catch (IOException inUse) {
+                // Some file systems keep a loaded library.
+            }
         }
     }
 

@@ -137,17 +137,17 @@ public record ExpressionPlanner(
     }
 
     /** The arguments of an aggregate. {@code COUNT} of a constant has none. */
-    List<RexNode> arguments(FunctionDeclaration function, Expr.Call call) {
-        checkArguments(call, function.minArguments(), function.parameters().size());
-        return plan(call.arguments());
-    }
-
     List<RexNode> aggregateArguments(Aggregate function, Expr.Call call) {
         List<RexNode> arguments = arguments(function.declaration(), call);
         boolean countsRows = function == Aggregate.COUNT
                 && !call.isDistinct()
                 && arguments.stream().allMatch(each -> each instanceof RexLiteral literal && !literal.isNull());
         return countsRows ? List.of() : arguments;
+    }
+
+    List<RexNode> arguments(FunctionDeclaration function, Expr.Call call) {
+        checkArguments(call, function.minArguments(), function.parameters().size());
+        return plan(call.arguments());
     }
 
     private RexNode aggregate(Aggregate function, Expr.Call call) {
