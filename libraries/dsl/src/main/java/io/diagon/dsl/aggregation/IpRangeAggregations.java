@@ -48,14 +48,14 @@ final class IpRangeAggregations {
 
     private static Range parse(Json range) {
         Json mask = range.members().get("mask");
-        Json key = range.members().get("key");
+
         range.members().keySet().forEach(parameter -> {
             if (!List.of("key", "from", "to", "mask").contains(parameter)) {
                 throw range.malformed("Unexpected ip range parameter: [" + parameter + "]");
             }
         });
         if (mask != null && !mask.isNull()) {
-            return network(mask, key == null ? mask.asText() : key.asText());
+            return network(mask, range.textOr("key", mask.asText()));
         }
         return new Range(range.textOr("key", ""), bound(range, "from"), bound(range, "to"));
     }

@@ -6,6 +6,7 @@ import static io.diagon.dsl.declaration.MemberType.NUMBER;
 import static io.diagon.dsl.declaration.MemberType.POSITIVE;
 import static io.diagon.dsl.declaration.MemberType.TIME_ZONE;
 
+import com.google.common.math.IntMath;
 import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.aggregation.type.BucketOrders;
 import io.diagon.dsl.aggregation.type.Input;
@@ -111,7 +112,8 @@ final class TermsAggregations {
             .then((terms, _, _) -> {
                 terms.getSignificanceBuilder();
                 // A term that is significant on a shard may be rare there, so shards return twice as many as for terms.
-                terms.setShardSize(terms.getShardSize() == 0 ? 2 * shardSize(terms) : shardSize(terms));
+                terms.setShardSize(
+                        terms.getShardSize() == 0 ? IntMath.saturatedMultiply(2, shardSize(terms)) : shardSize(terms));
                 terms.setShardMinDocCount(Math.max(1, terms.getShardMinDocCount()));
             });
 

@@ -1,5 +1,6 @@
 package io.diagon.dsl.declaration;
 
+import com.google.common.base.Splitter;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.query.FieldAndBoost;
@@ -25,7 +26,7 @@ public final class QueryParameters {
             ErrorCode.ILLEGAL_ARGUMENT,
             "operator needs to be either [and] or [or], but not [%s]");
     public static final MemberType<String> MINIMUM =
-            MemberType.of("number or percentage", QueryParameters::minimumShouldMatch, "2", "'50%'", "'1<-25%'");
+            MemberType.of("number or percentage", QueryParameters::minimumShouldMatch, "2", "'50%'", "'1 < -25%'");
     public static final MemberType<Fuzziness> FUZZINESS =
             MemberType.of("edits", QueryParameters::fuzziness, "1", "'AUTO'", "'AUTO:1,9'");
     public static final MemberType<Rewrite> REWRITE = MemberType.choice(
@@ -61,9 +62,9 @@ public final class QueryParameters {
 
     /** Checks an expression such as "2", "-1", "75%" or "2<-25% 9<-3". The shards compute the minimum from it. */
     public static String minimumShouldMatch(Json value) {
-        String text = value.asText().trim();
+        String text = String.join("<", Splitter.on('<').trimResults().split(value.asText()));
         for (String part : text.split("\\s+", -1)) {
-            if (!part.matches("(\\d+\\s*<)?\\s*-?\\d+(\\.\\d+)?%?")) {
+            if (!part.matches("(\\d+<)?-?\\d+(\\.\\d+)?%?")) {
                 throw value.error(ErrorCode.NUMBER_FORMAT, "For input string: \"" + part + "\"");
             }
         }
