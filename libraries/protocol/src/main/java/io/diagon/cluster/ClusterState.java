@@ -250,6 +250,13 @@ public record ClusterState(
                 .toList();
     }
 
+    /** The nodes that have the role, by ascending id. */
+    public List<Node> nodesWith(NodeRole role) {
+        return nodes.values().stream()
+                .filter(node -> node.getRolesList().contains(role))
+                .toList();
+    }
+
     /**
      * The node with this role that has been in the cluster for the longest time. It does the work that only one node
      * should do.

@@ -37,6 +37,11 @@ public final class Wildcards {
         return p == pattern.length();
     }
 
+    /** Whether one of the patterns matches the text; false without patterns. */
+    public static boolean matchesAny(List<String> patterns, String text) {
+        return patterns.stream().anyMatch(pattern -> matches(pattern, text));
+    }
+
     /** Whether the last of the patterns that matches the name has no minus before it. {@code _all} matches all. */
     public static boolean selects(List<String> patterns, String name) {
         for (String part : patterns.reversed()) {

@@ -18,6 +18,7 @@ import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeStats;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,9 +74,7 @@ final class CatAllocationEndpoint implements RestEndpoint {
         int unassigned = copies.getOrDefault("", 0);
         if (unassigned > 0 && names.isEmpty()) {
             List<Cell> row = new ArrayList<>(List.of(Cell.of(unassigned)));
-            while (row.size() < COLUMNS.size() - 1) {
-                row.add(Cell.EMPTY);
-            }
+            row.addAll(Collections.nCopies(COLUMNS.size() - 2, Cell.EMPTY));
             row.add(Cell.of(UNASSIGNED));
             table.add(row);
         }
@@ -87,11 +86,7 @@ final class CatAllocationEndpoint implements RestEndpoint {
         long total = host.getDiskTotalBytes();
         boolean hasDiskStats = total > 0;
         long used = total - host.getDiskFreeBytes();
-        long indices = stats == null
-                ? 0
-                : stats.getShardsList().stream()
-                        .mapToLong(shard -> shard.getEngine().getStoreBytes())
-                        .sum();
+        long indices = stats == null ? 0 : StatsCollector.storeBytes(stats.getShardsList());
         return List.of(
                 Cell.of(copies),
                 Cell.bytes(indices),

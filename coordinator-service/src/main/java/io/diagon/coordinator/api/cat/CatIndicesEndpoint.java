@@ -122,14 +122,8 @@ final class CatIndicesEndpoint implements RestEndpoint {
                         : Cell.EMPTY,
                 Cell.of(index.getCreationMillis()),
                 Cell.of(HumanReadable.time(index.getCreationMillis())),
-                hasStats ? Cell.bytes(storeBytes(shards)) : Cell.EMPTY,
-                hasStats ? Cell.bytes(storeBytes(primaries)) : Cell.EMPTY);
-    }
-
-    private static long storeBytes(List<ShardStats> shards) {
-        return shards.stream()
-                .mapToLong(shard -> shard.getEngine().getStoreBytes())
-                .sum();
+                hasStats ? Cell.bytes(StatsCollector.storeBytes(shards)) : Cell.EMPTY,
+                hasStats ? Cell.bytes(StatsCollector.storeBytes(primaries)) : Cell.EMPTY);
     }
 
     private RestResponse count(RestRequest request) {

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.cat;
 
+import static io.diagon.coordinator.api.cluster.NodeWriter.percent;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.api.cat.CatTable.Cell;
 import io.diagon.coordinator.api.cat.CatTable.Column;
@@ -196,8 +198,7 @@ final class CatNodesEndpoint implements RestEndpoint {
                 return;
             }
             for (ThreadPoolStats pool : ThreadPoolStats.of(host)) {
-                if (patterns.isEmpty()
-                        || patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, pool.name()))) {
+                if (patterns.isEmpty() || Wildcards.matchesAny(patterns, pool.name())) {
                     table.add(List.of(
                             Cell.of(node.getName()),
                             Cell.of(node.getId()),
@@ -267,10 +268,6 @@ final class CatNodesEndpoint implements RestEndpoint {
 
     private static Cell decimal(double value) {
         return new Cell(String.format(Locale.ROOT, "%.2f", value), value);
-    }
-
-    private static long percent(long part, long whole) {
-        return whole <= 0 ? 0 : Math.round(100.0 * part / whole);
     }
 
     private static String letters(Node node) {

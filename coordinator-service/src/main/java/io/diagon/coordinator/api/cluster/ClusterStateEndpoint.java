@@ -148,9 +148,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
             json.writeObjectPropertyStart("routing_nodes");
             copiesOf("", "unassigned", state, indices, json);
             json.writeObjectPropertyStart("nodes");
-            state.nodes().values().stream()
-                    .filter(node -> node.getRolesList().contains(NodeRole.DATA))
-                    .forEach(node -> copiesOf(node.getId(), node.getId(), state, indices, json));
+            state.nodesWith(NodeRole.DATA).forEach(node -> copiesOf(node.getId(), node.getId(), state, indices, json));
             json.writeEndObject();
             json.writeEndObject();
         }
@@ -188,9 +186,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeNumberProperty("term", state.term());
         for (String config : List.of("last_committed_config", "last_accepted_config")) {
             json.writeArrayPropertyStart(config);
-            state.nodes().values().stream()
-                    .filter(node -> node.getRolesList().contains(NodeRole.MASTER))
-                    .forEach(node -> json.writeString(node.getId()));
+            state.nodesWith(NodeRole.MASTER).forEach(node -> json.writeString(node.getId()));
             json.writeEndArray();
         }
         json.writeEndObject();

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.cluster;
 
+import static io.diagon.coordinator.api.cluster.NodeWriter.percent;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.admin.ThreadPoolStats;
 import io.diagon.dsl.json.JsonMembers;
@@ -93,10 +95,6 @@ final class NodeStatsWriter {
         json.writeNumberProperty("total_in_bytes", total);
         json.writeNumberProperty("free_in_bytes", free);
         json.writeNumberProperty("used_in_bytes", total - free);
-    }
-
-    private static long percent(long part, long whole) {
-        return whole <= 0 ? 0 : Math.round(100.0 * part / whole);
     }
 
     private static void writeProcess(JvmAndHost host, JsonGenerator json) {

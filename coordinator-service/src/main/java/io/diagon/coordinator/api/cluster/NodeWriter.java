@@ -36,6 +36,11 @@ public final class NodeWriter {
                 json, "attributes", () -> node.getAttributesMap().forEach(json::writeStringProperty));
     }
 
+    /** A rounded percentage for the statistics of a node; 0 if the whole is unknown. */
+    public static long percent(long part, long whole) {
+        return whole <= 0 ? 0 : Math.round(100.0 * part / whole);
+    }
+
     /** The nodes that the expressions name. The data nodes come first, then the others, each by name. */
     static List<Node> select(ClusterState state, List<String> expressions, String ownId) {
         return NodeResolver.resolve(state, expressions, ownId).stream()

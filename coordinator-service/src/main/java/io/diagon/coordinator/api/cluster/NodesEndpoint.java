@@ -192,6 +192,8 @@ final class NodesEndpoint implements RestEndpoint {
                 .toList();
         ClusterHealth health =
                 ClusterHealth.of(state, List.copyOf(state.indices().values()));
+        int masters = state.nodesWith(NodeRole.MASTER).size();
+        int coordinators = state.nodesWith(NodeRole.COORDINATOR).size();
         return RestResponse.object(json -> {
             writeHeader(state, state.nodes().size(), collected.failures().size(), json);
             json.writeStringProperty("cluster_uuid", state.clusterUuid());
@@ -208,15 +210,15 @@ final class NodesEndpoint implements RestEndpoint {
             json.writeObjectPropertyStart("nodes");
             json.writeObjectPropertyStart("count");
             json.writeNumberProperty("total", state.nodes().size());
-            json.writeNumberProperty("data", count(state, NodeRole.DATA));
-            json.writeNumberProperty("cluster_manager", count(state, NodeRole.MASTER));
-            json.writeNumberProperty("master", count(state, NodeRole.MASTER));
-            json.writeNumberProperty("coordinating_only", count(state, NodeRole.COORDINATOR));
-            json.writeNumberProperty("ingest", count(state, NodeRole.COORDINATOR));
+            json.writeNumberProperty("data", health.dataNodes());
+            json.writeNumberProperty("cluster_manager", masters);
+            json.writeNumberProperty("master", masters);
+            json.writeNumberProperty("coordinating_only", coordinators);
+            json.writeNumberProperty("ingest", coordinators);
             json.writeNumberProperty("remote_cluster_client", 0);
             json.writeEndObject();
             json.writeObjectPropertyStart("discovery_types");
-            json.writeNumberProperty("raft", count(state, NodeRole.MASTER));
+            json.writeNumberProperty("raft", masters);
             json.writeEndObject();
             json.writeArrayPropertyStart("packaging_types");
             json.writeStartObject();
@@ -244,12 +246,6 @@ final class NodesEndpoint implements RestEndpoint {
             json.writeEndObject();
             json.writeEndObject();
         });
-    }
-
-    private static long count(ClusterState state, NodeRole role) {
-        return state.nodes().values().stream()
-                .filter(node -> node.getRolesList().contains(role))
-                .count();
     }
 
     private static LongStream hosts(StatsCollector.Collected collected, ToLongFunction<JvmAndHost> value) {

@@ -122,8 +122,7 @@ final class RerouteParser {
 
     /** Finds a data node by its id or its name. */
     static Node node(ClusterState state, String name) {
-        return state.nodes().values().stream()
-                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
+        return state.nodesWith(NodeRole.DATA).stream()
                 .filter(node -> node.getId().equals(name) || node.getName().equals(name))
                 .findFirst()
                 .orElseThrow(() -> invalid("failed to resolve [" + name + "], no matching nodes"));

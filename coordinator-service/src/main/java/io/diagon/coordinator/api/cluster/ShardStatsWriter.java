@@ -277,7 +277,7 @@ final class ShardStatsWriter {
         Map<String, SearchGroupStats.Builder> groups = new TreeMap<>();
         for (ShardStats shard : shards) {
             shard.getSearchGroupsMap().forEach((name, group) -> {
-                if (selection.groups().stream().anyMatch(wanted -> Wildcards.matches(wanted, name))) {
+                if (Wildcards.matchesAny(selection.groups(), name)) {
                     SearchGroupStats.Builder sum = groups.computeIfAbsent(name, key -> SearchGroupStats.newBuilder());
                     sum.setQueryTotal(sum.getQueryTotal() + group.getQueryTotal())
                             .setQueryNanos(sum.getQueryNanos() + group.getQueryNanos());
@@ -308,7 +308,7 @@ final class ShardStatsWriter {
         }
         json.writeObjectPropertyStart("fields");
         sizes.forEach((field, bytes) -> {
-            if (selected.stream().anyMatch(pattern -> Wildcards.matches(pattern, field))) {
+            if (Wildcards.matchesAny(selected, field)) {
                 JsonMembers.writeObject(json, field, () -> json.writeNumberProperty(name, bytes));
             }
         });

@@ -202,8 +202,7 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
     }
 
     private Listing askNodes(Duration timeout) {
-        Map<Node, ListDanglingRequest> requests = commands.state().nodes().values().stream()
-                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
+        Map<Node, ListDanglingRequest> requests = commands.state().nodesWith(NodeRole.DATA).stream()
                 .collect(Collectors.toMap(node -> node, _ -> ListDanglingRequest.getDefaultInstance()));
         List<String> failures = new ArrayList<>();
         List<Copy> copies = new ArrayList<>();

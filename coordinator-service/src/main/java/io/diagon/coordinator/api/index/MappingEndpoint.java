@@ -155,7 +155,7 @@ final class MappingEndpoint implements RestEndpoint {
                             .forEach((name, field) -> writers.put(
                                     name, () -> DerivedFieldJson.write(field, json.writeName(name), RawJson::write)));
                     writers.forEach((name, writer) -> {
-                        if (patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))) {
+                        if (Wildcards.matchesAny(patterns, name)) {
                             json.writeObjectPropertyStart(name)
                                     .writeStringProperty("full_name", name)
                                     .writeObjectPropertyStart("mapping");

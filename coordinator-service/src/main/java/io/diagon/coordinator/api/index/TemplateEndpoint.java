@@ -115,8 +115,7 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
     private List<IndexTemplate> select(Kind kind, RestRequest request) {
         List<String> names = request.variableList("name");
         return commands.state().templates(kind).stream()
-                .filter(template ->
-                        names.isEmpty() || names.stream().anyMatch(name -> Wildcards.matches(name, template.getName())))
+                .filter(template -> names.isEmpty() || Wildcards.matchesAny(names, template.getName()))
                 .toList();
     }
 

@@ -32,8 +32,7 @@ public final class Policies {
     /** @param patterns of names; none: all */
     public List<Policy> matching(Policy.Kind kind, List<String> patterns) {
         return commands.state().policies(kind).stream()
-                .filter(policy -> patterns.isEmpty()
-                        || patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, policy.getName())))
+                .filter(policy -> patterns.isEmpty() || Wildcards.matchesAny(patterns, policy.getName()))
                 .toList();
     }
 

@@ -108,7 +108,7 @@ final class NamedResources {
 
     private boolean takes(String kind, String name) {
         missing.remove(List.of(kind, name));
-        return patterns.getOrDefault(kind, List.of()).stream().anyMatch(pattern -> Wildcards.matches(pattern, name));
+        return Wildcards.matchesAny(patterns.getOrDefault(kind, List.of()), name);
     }
 
     static SecurityStore require(@Nullable SecurityStore security) {

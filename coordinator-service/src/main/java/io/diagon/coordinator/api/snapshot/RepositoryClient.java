@@ -124,9 +124,8 @@ public final class RepositoryClient {
         return new TreeMap<>(commands.state().snapshots().getRepositoriesMap())
                 .values().stream()
                         .filter(repository -> patterns.isEmpty()
-                                || patterns.stream()
-                                        .anyMatch(pattern -> pattern.equals("_all")
-                                                || Wildcards.matches(pattern, repository.getName())))
+                                || patterns.contains("_all")
+                                || Wildcards.matchesAny(patterns, repository.getName()))
                         .toList();
     }
 
@@ -200,8 +199,7 @@ public final class RepositoryClient {
 
     /** The oldest first: it has read the snapshots before. */
     private List<Node> dataNodes() {
-        return commands.state().nodes().values().stream()
-                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
+        return commands.state().nodesWith(NodeRole.DATA).stream()
                 .sorted(Comparator.comparingLong(Node::getJoinedMillis))
                 .toList();
     }

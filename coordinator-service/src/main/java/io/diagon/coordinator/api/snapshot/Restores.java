@@ -249,7 +249,7 @@ public final class Restores {
                                         .find(name)
                                         .map(Setting::dynamic)
                                         .orElse(true)
-                                && ignored.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))))
+                                && Wildcards.matchesAny(ignored, name)))
                 .forEach(removed::add);
         String repository = IndexSettings.REPOSITORY.name();
         if (removed.contains(repository) || "".equals(asked.values().get(repository))) {

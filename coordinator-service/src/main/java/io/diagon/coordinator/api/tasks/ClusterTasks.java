@@ -119,7 +119,7 @@ public final class ClusterTasks {
 
     private static boolean selects(RestRequest request, String action) {
         List<String> patterns = request.list(ACTIONS);
-        return patterns.isEmpty() || patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, action));
+        return patterns.isEmpty() || Wildcards.matchesAny(patterns, action);
     }
 
     private static Map<String, Json> describe(Stream<Task> tasks, RestRequest request) {

@@ -61,9 +61,7 @@ public final class TaskResults {
     }
 
     private void createIndex() {
-        long dataNodes = watcher.current().nodes().values().stream()
-                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
-                .count();
+        int dataNodes = watcher.current().nodesWith(NodeRole.DATA).size();
         CreateIndexCommand command = CreateIndexCommand.newBuilder()
                 .setName(INDEX)
                 .setAutoCreate(true)

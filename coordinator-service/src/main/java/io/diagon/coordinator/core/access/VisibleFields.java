@@ -131,7 +131,7 @@ final class VisibleFields {
                 .flatMap(path -> path.endsWith(SemanticFields.SUFFIX)
                         ? Stream.of(path, path.substring(0, path.length() - SemanticFields.SUFFIX.length()))
                         : Stream.of(path))
-                .anyMatch(path -> patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, path)));
+                .anyMatch(path -> Wildcards.matchesAny(patterns, path));
     }
 
     private static List<String> withParents(String name) {

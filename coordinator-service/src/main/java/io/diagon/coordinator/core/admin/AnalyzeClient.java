@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.admin;
 
+import com.google.common.collect.Maps;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
@@ -87,11 +88,7 @@ public final class AnalyzeClient {
     private static Map<Node, NodeAnalyzeRequest> toDataNodes(ClusterState state, AnalyzeRequest request) {
         NodeAnalyzeRequest call =
                 NodeAnalyzeRequest.newBuilder().setRequest(request).build();
-        Map<Node, NodeAnalyzeRequest> requests = new LinkedHashMap<>();
-        state.nodes().values().stream()
-                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
-                .forEach(node -> requests.put(node, call));
-        return requests;
+        return Maps.toMap(state.nodesWith(NodeRole.DATA), _ -> call);
     }
 
     private static Map<Node, NodeAnalyzeRequest> toShardCopies(

@@ -84,19 +84,11 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
 
     /** The status is the worst among the indices; green for none. The node counts cover the whole cluster. */
     public static ClusterHealth of(ClusterState state, List<IndexMetadata> indices) {
-        Status status = Status.GREEN;
-        Counts counts = Counts.NONE;
-        List<IndexHealth> indexHealths = new ArrayList<>();
-        for (IndexMetadata index : indices) {
-            IndexHealth health = index(state, index);
-            indexHealths.add(health);
-            status = status.worse(health.status);
-            counts = counts.plus(health.counts);
-        }
-        int dataNodes = (int) state.nodes().values().stream()
-                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
-                .count();
-        return new ClusterHealth(status, state.nodes().size(), dataNodes, counts, indexHealths);
+        List<IndexHealth> healths =
+                indices.stream().map(index -> index(state, index)).toList();
+        Status status = healths.stream().map(IndexHealth::status).reduce(Status.GREEN, Status::worse);
+        int dataNodes = state.nodesWith(NodeRole.DATA).size();
+        return new ClusterHealth(status, state.nodes().size(), dataNodes, Counts.sum(healths), healths);
     }
 
     /** The status is the worst among the shards. The shards are in the order of their numbers. */

@@ -103,7 +103,8 @@ public final class ClusterMetrics {
 
         void add(List<IndexHealth> indices, Map<String, List<ShardStats>> stats) {
             List<IndexHealth> bySize = indices.stream()
-                    .sorted(Comparator.comparingLong((IndexHealth index) -> storeBytes(statsOf(index, stats)))
+                    .sorted(Comparator.comparingLong(
+                                    (IndexHealth index) -> StatsCollector.storeBytes(statsOf(index, stats)))
                             .reversed())
                     .toList();
             int separate = Math.min(maxIndices, bySize.size());
@@ -144,12 +145,6 @@ public final class ClusterMetrics {
 
         private static List<ShardStats> statsOf(IndexHealth index, Map<String, List<ShardStats>> stats) {
             return stats.getOrDefault(index.index().getUuid(), List.of());
-        }
-
-        private static long storeBytes(List<ShardStats> shards) {
-            return shards.stream()
-                    .mapToLong(shard -> shard.getEngine().getStoreBytes())
-                    .sum();
         }
     }
 }

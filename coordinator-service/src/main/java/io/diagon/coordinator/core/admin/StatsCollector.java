@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.admin;
 
+import com.google.common.collect.Maps;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.dsl.FieldCatalog;
@@ -177,25 +178,20 @@ public final class StatsCollector {
      */
     public Collected recent(ClusterState state) {
         return collect(
-                toNodes(
-                        state,
-                        NodeRole.DATA,
-                        NodeStatsRequest.newBuilder().setRecent(true).build()),
-                SHORT_TIMEOUT);
+                toDataNodes(state, NodeStatsRequest.newBuilder().setRecent(true).build()), SHORT_TIMEOUT);
     }
 
     /** Asks all data nodes for their load samples after this epoch time, and waits for the responses. */
     public Map<Node, NodeClient.Outcome<NodeSamples>> samples(ClusterState state, long afterMillis) {
         NodeSamplesRequest request =
                 NodeSamplesRequest.newBuilder().setAfterMillis(afterMillis).build();
-        return client.callAll(
-                toNodes(state, NodeRole.DATA, request), ShardAdminServiceGrpc.getSamplesMethod(), SHORT_TIMEOUT);
+        return client.callAll(toDataNodes(state, request), ShardAdminServiceGrpc.getSamplesMethod(), SHORT_TIMEOUT);
     }
 
     /** The last entries of the slow logs of each data node. */
     public Map<Node, NodeClient.Outcome<SlowLogEntries>> slowLogs(ClusterState state) {
         return client.callAll(
-                toNodes(state, NodeRole.DATA, SearchStatsRequest.getDefaultInstance()),
+                toDataNodes(state, SearchStatsRequest.getDefaultInstance()),
                 ShardSearchServiceGrpc.getListSlowLogMethod(),
                 SHORT_TIMEOUT);
     }
@@ -204,9 +200,8 @@ public final class StatsCollector {
     public List<Recovery> recoveries(ClusterState state, List<IndexMetadata> indices, boolean activeOnly) {
         List<Recovery> recoveries = new ArrayList<>();
         Collected collected = collect(
-                toNodes(
+                toDataNodes(
                         state,
-                        NodeRole.DATA,
                         NodeStatsRequest.newBuilder().setWithRecoveries(true).build()),
                 TIMEOUT);
         collected.nodes().forEach((node, stats) -> {
@@ -225,14 +220,8 @@ public final class StatsCollector {
         return recoveries;
     }
 
-    private static <R> Map<Node, R> toNodes(ClusterState state, NodeRole role, R request) {
-        Map<Node, R> requests = new LinkedHashMap<>();
-        for (Node node : state.nodes().values()) {
-            if (node.getRolesList().contains(role)) {
-                requests.put(node, request);
-            }
-        }
-        return requests;
+    private static <R> Map<Node, R> toDataNodes(ClusterState state, R request) {
+        return Maps.toMap(state.nodesWith(NodeRole.DATA), _ -> request);
     }
 
     private Collected collect(Map<Node, NodeStatsRequest> requests, Duration timeout) {
@@ -258,15 +247,18 @@ public final class StatsCollector {
 
     /** The size of the primaries. */
     public static long bytes(List<ShardStats> shards) {
-        return primaries(shards).stream()
+        return storeBytes(primaries(shards));
+    }
+
+    /** The size of all these copies. */
+    public static long storeBytes(List<ShardStats> shards) {
+        return shards.stream()
                 .mapToLong(shard -> shard.getEngine().getStoreBytes())
                 .sum();
     }
 
     /** Returns a new list in the same order. */
     public static List<ShardStats> primaries(List<ShardStats> shards) {
-        List<ShardStats> primaries = new ArrayList<>(shards);
-        primaries.removeIf(shard -> !shard.getPrimary());
-        return primaries;
+        return shards.stream().filter(ShardStats::getPrimary).toList();
     }
 }

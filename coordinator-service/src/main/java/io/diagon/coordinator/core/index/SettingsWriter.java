@@ -113,7 +113,7 @@ public final class SettingsWriter {
         }
         SortedMap<String, List<String>> selected = new TreeMap<>();
         settings.forEach((name, values) -> {
-            if (patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))) {
+            if (Wildcards.matchesAny(patterns, name)) {
                 selected.put(name, values);
             }
         });

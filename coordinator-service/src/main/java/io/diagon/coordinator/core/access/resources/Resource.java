@@ -109,10 +109,8 @@ public sealed interface Resource
             return !enabled
                     || !enableRest
                     || disabledRestCategories.contains(category)
-                    || ignoreUsers.stream().anyMatch(pattern -> Wildcards.matches(pattern, user))
-                    || Stream.of(request)
-                            .anyMatch(name ->
-                                    ignoreRequests.stream().anyMatch(pattern -> Wildcards.matches(pattern, name)));
+                    || Wildcards.matchesAny(ignoreUsers, user)
+                    || Stream.of(request).anyMatch(name -> Wildcards.matchesAny(ignoreRequests, name));
         }
     }
 }
