@@ -79,17 +79,13 @@ final class CatIndicesEndpoint implements RestEndpoint {
         routes.get("/_cat/count/{index}", Action.SEARCH, this::count, parameters);
     }
 
-    private static List<IndexMetadata> resolve(ClusterState state, RestRequest request) {
-        return IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
-    }
-
     private RestResponse indices(RestRequest request) {
         ClusterState state = request.view(watcher.current());
         String wanted = request.get(HEALTH, "").toLowerCase(Locale.ROOT);
         if (!Set.of("", "green", "yellow", "red").contains(wanted)) {
             throw SearchException.invalid("unknown cluster health status [" + wanted + "]");
         }
-        List<IndexMetadata> indices = resolve(state, request);
+        List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
         Map<String, List<ShardStats>> shards = stats.ofIndices(state, indices).byIndex();
         CatTable table = new CatTable(INDICES, request.get(PRIMARIES, false));
         for (IndexMetadata index : indices) {

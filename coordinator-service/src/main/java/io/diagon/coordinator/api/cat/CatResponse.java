@@ -10,6 +10,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.error.SearchException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import tools.jackson.core.JsonGenerator;
@@ -65,36 +66,26 @@ final class CatResponse {
 
     private static String text(CatTable table, Options options) {
         List<SelectedColumn> selected = table.select(options.columns);
-        List<List<Cell>> rows = table.sortedRows(options.sort);
+        List<List<String>> lines = new ArrayList<>();
+        if (options.headers) {
+            lines.add(selected.stream().map(SelectedColumn::header).toList());
+        }
+        for (List<Cell> row : table.sortedRows(options.sort)) {
+            lines.add(selected.stream()
+                    .map(column -> row.get(column.position()).text())
+                    .toList());
+        }
         int[] widths = new int[selected.size()];
-        for (int i = 0; i < widths.length; i++) {
-            int position = selected.get(i).position();
-            widths[i] = options.headers ? selected.get(i).header().length() : 0;
-            for (List<Cell> row : rows) {
-                widths[i] = Math.max(widths[i], row.get(position).text().length());
+        for (List<String> line : lines) {
+            for (int i = 0; i < widths.length; i++) {
+                widths[i] = Math.max(widths[i], line.get(i).length());
             }
         }
         StringBuilder out = new StringBuilder();
-        if (options.headers) {
+        for (List<String> line : lines) {
             for (int i = 0; i < widths.length; i++) {
-                appendCell(
-                        out,
-                        selected.get(i).header(),
-                        i,
-                        widths,
-                        table.columns().get(selected.get(i).position()).alignedRight());
-            }
-            out.append('\n');
-        }
-        for (List<Cell> row : rows) {
-            for (int i = 0; i < widths.length; i++) {
-                int position = selected.get(i).position();
-                appendCell(
-                        out,
-                        row.get(position).text(),
-                        i,
-                        widths,
-                        table.columns().get(position).alignedRight());
+                Column column = table.columns().get(selected.get(i).position());
+                appendCell(out, line.get(i), i, widths, column.alignedRight());
             }
             out.append('\n');
         }

@@ -14,8 +14,6 @@ import io.diagon.protocol.cluster.Node;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.springframework.stereotype.Component;
 
 /** {@code _cat/tasks}. */
@@ -65,26 +63,22 @@ final class CatTasksEndpoint implements RestEndpoint {
         }
         CatTable table = new CatTable(columns);
         tasks.select(request, false)
-                .forEach((node, own) -> own.forEach((id, task) -> table.add(row(node, id, task.members(), detailed))));
+                .forEach((node, own) -> own.forEach((id, task) -> table.add(row(node, id, task, detailed))));
         return CatResponse.of(request, table);
     }
 
-    /** {@link io.diagon.coordinator.core.tasks.Task} always writes these members. */
-    private static Json member(Map<String, Json> task, String name) {
-        return Objects.requireNonNull(task.get(name), name);
-    }
-
-    private static List<Cell> row(Node node, String id, Map<String, Json> task, boolean detailed) {
-        long start = member(task, "start_time_in_millis").asLong();
-        long nanos = member(task, "running_time_in_nanos").asLong();
-        Json opaqueId = member(task, "headers").members().get("X-Opaque-Id");
-        Json parent = task.get("parent_task_id");
+    /** {@link io.diagon.coordinator.core.tasks.Task} always writes the required members. */
+    private static List<Cell> row(Node node, String id, Json task, boolean detailed) {
+        long start = task.required("start_time_in_millis").asLong();
+        long nanos = task.required("running_time_in_nanos").asLong();
+        Json opaqueId = task.required("headers").members().get("X-Opaque-Id");
+        Json parent = task.members().get("parent_task_id");
         List<Cell> row = new ArrayList<>(List.of(
-                Cell.of(member(task, "id").asLong()),
-                Cell.of(member(task, "action").asText()),
+                Cell.of(task.required("id").asLong()),
+                Cell.of(task.required("action").asText()),
                 Cell.of(id),
                 Cell.of(parent == null ? "-" : parent.asText()),
-                Cell.of(member(task, "type").asText()),
+                Cell.of(task.required("type").asText()),
                 Cell.of(start),
                 Cell.timeOfDay(Duration.ofMillis(start).toSeconds()),
                 Cell.of(nanos),
@@ -96,7 +90,7 @@ final class CatTasksEndpoint implements RestEndpoint {
                 Cell.of(node.getVersion()),
                 opaqueId == null ? Cell.of("-") : Cell.of(opaqueId.asText())));
         if (detailed) {
-            row.add(Cell.of(member(task, "description").asText()));
+            row.add(Cell.of(task.required("description").asText()));
         }
         return row;
     }

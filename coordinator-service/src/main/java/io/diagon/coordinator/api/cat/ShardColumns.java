@@ -50,10 +50,10 @@ final class ShardColumns {
                     copy -> Cell.of(copy.routing.getState().name())),
             statistic(
                     Column.number("docs", "d,dc", "documents"),
-                    (copy, stats) -> Cell.of(stats.getEngine().getDocs())),
+                    stats -> Cell.of(stats.getEngine().getDocs())),
             statistic(
                     Column.number("store", "sto", "size of its files"),
-                    (copy, stats) -> Cell.bytes(stats.getEngine().getStoreBytes())),
+                    stats -> Cell.bytes(stats.getEngine().getStoreBytes())),
             node(Column.text("ip", "", "address of its node"), Node::getHost),
             node(Column.text("id", "", "id of its node").hidden(), Node::getId),
             new ShardColumn(Column.text("node", "n", "name of its node"), ShardColumns::nodeName),
@@ -254,11 +254,11 @@ final class ShardColumns {
             statistic(
                     Column.text("path.data", "pd,dataPath", "directory of its files")
                             .hidden(),
-                    (copy, stats) -> Cell.of(stats.getDataPath())),
+                    stats -> Cell.of(stats.getDataPath())),
             statistic(
                     Column.text("path.state", "ps,statsPath", "directory of its state")
                             .hidden(),
-                    (copy, stats) -> Cell.of(stats.getDataPath())),
+                    stats -> Cell.of(stats.getDataPath())),
             count(
                     "docs.deleted",
                     "dd,docsDeleted",
@@ -275,11 +275,6 @@ final class ShardColumns {
         return ALL.stream().map(column -> column.cell.apply(copy)).toList();
     }
 
-    @FunctionalInterface
-    private interface StatisticCell {
-        Cell of(Copy copy, ShardStats stats);
-    }
-
     private static ShardColumn node(Column column, Function<Node, String> text) {
         return new ShardColumn(column, copy -> {
             Node node = copy.node();
@@ -287,29 +282,28 @@ final class ShardColumns {
         });
     }
 
-    private static ShardColumn statistic(Column column, StatisticCell cell) {
+    private static ShardColumn statistic(Column column, Function<ShardStats, Cell> cell) {
         return new ShardColumn(column, copy -> {
             ShardStats stats = copy.stats;
-            return stats == null ? Cell.EMPTY : cell.of(copy, stats);
+            return stats == null ? Cell.EMPTY : cell.apply(stats);
         });
     }
 
     private static ShardColumn count(
             String name, String aliases, String description, ToLongFunction<ShardStats> value) {
         return statistic(
-                Column.number(name, aliases, description).hidden(), (copy, stats) -> Cell.of(value.applyAsLong(stats)));
+                Column.number(name, aliases, description).hidden(), stats -> Cell.of(value.applyAsLong(stats)));
     }
 
     private static ShardColumn size(String name, String aliases, String description, ToLongFunction<ShardStats> value) {
         return statistic(
-                Column.number(name, aliases, description).hidden(),
-                (copy, stats) -> Cell.bytes(value.applyAsLong(stats)));
+                Column.number(name, aliases, description).hidden(), stats -> Cell.bytes(value.applyAsLong(stats)));
     }
 
     private static ShardColumn time(String name, String aliases, String description, ToLongFunction<ShardStats> nanos) {
         return statistic(
                 Column.number(name, aliases, description).hidden(),
-                (copy, stats) -> Cell.duration(TimeUnit.NANOSECONDS.toMillis(nanos.applyAsLong(stats))));
+                stats -> Cell.duration(TimeUnit.NANOSECONDS.toMillis(nanos.applyAsLong(stats))));
     }
 
     private static ShardColumn zero(String name, String aliases, String description) {

@@ -58,9 +58,7 @@ final class AllocationExplainEndpoint implements RestEndpoint {
 
     private RestResponse explain(RestRequest request) {
         ClusterState state = request.view(watcher.current());
-        ExplainAllocationRequest explainRequest = (request.hasBody()
-                        ? parse(request.json(), state)
-                        : anyUnassigned(state))
+        ExplainAllocationRequest explainRequest = parse(request.optionalJson(), state)
                 .setIncludeYesDecisions(request.get(INCLUDE_YES_DECISIONS, false))
                 .build();
         ExplainAllocationResponse answer =

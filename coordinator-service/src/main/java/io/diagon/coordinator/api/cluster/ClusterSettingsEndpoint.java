@@ -20,10 +20,10 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.UpdateClusterSettingsCommand;
 import io.diagon.settings.ClusterSettings;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -83,11 +83,13 @@ final class ClusterSettingsEndpoint implements RestEndpoint {
     private RestResponse put(RestRequest request) {
         UpdateClusterSettingsCommand.Builder command = UpdateClusterSettingsCommand.newBuilder();
         Json body = request.json();
+        ClusterState state = watcher.current();
         body.members().forEach((scope, settings) -> {
             switch (scope) {
                 case "persistent" ->
-                    read(settings, command::putPersistent, command::addRemovedPersistent, persistent());
-                case "transient" -> read(settings, command::putTransient, command::addRemovedTransient, transients());
+                    read(settings, command::putPersistent, command::addRemovedPersistent, state.persistentSettings());
+                case "transient" ->
+                    read(settings, command::putTransient, command::addRemovedTransient, state.transientSettings());
                 default -> throw settings.malformed("[cluster_update_settings] unknown field [" + scope + "]");
             }
         });
@@ -107,34 +109,18 @@ final class ClusterSettingsEndpoint implements RestEndpoint {
         });
     }
 
-    private Set<String> persistent() {
-        return watcher.current().persistentSettings().keySet();
-    }
-
-    private Set<String> transients() {
-        return watcher.current().transientSettings().keySet();
-    }
-
-    @FunctionalInterface
-    private interface Put {
-        void put(String name, String value);
-    }
-
-    @FunctionalInterface
-    private interface Remove {
-        void remove(String name);
-    }
-
-    private static void read(Json settings, Put put, Remove remove, Set<String> present) {
+    private static void read(
+            Json settings, BiConsumer<String, String> put, Consumer<String> remove, SortedMap<String, String> present) {
         SettingsParser.parseClusterSettings(settings).forEach((name, value) -> {
             if (!value.isNull()) {
-                put.put(name, SettingsParser.text(value));
+                put.accept(name, SettingsParser.text(value));
             } else if (name.endsWith("*")) {
                 String prefix = name.substring(0, name.length() - 1);
-                new TreeSet<>(present)
-                        .stream().filter(known -> known.startsWith(prefix)).forEach(remove::remove);
+                present.keySet().stream()
+                        .filter(known -> known.startsWith(prefix))
+                        .forEach(remove);
             } else {
-                remove.remove(name);
+                remove.accept(name);
             }
         });
     }

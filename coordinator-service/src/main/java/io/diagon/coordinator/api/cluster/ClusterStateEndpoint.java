@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -168,15 +169,10 @@ final class ClusterStateEndpoint implements RestEndpoint {
     private static void writePipelines(String name, List<StoredCode> pipelines, JsonGenerator json) {
         if (!pipelines.isEmpty()) {
             json.writeObjectPropertyStart(name);
-            json.writeArrayPropertyStart("pipeline");
-            pipelines.forEach(pipeline -> {
-                json.writeStartObject();
+            JsonMembers.writeObjects(json, "pipeline", pipelines, pipeline -> {
                 json.writeStringProperty("id", pipeline.getId());
-                json.writeName("config");
-                RawJson.write(json, pipeline.getDefinition());
-                json.writeEndObject();
+                RawJson.write(json.writeName("config"), pipeline.getDefinition());
             });
-            json.writeEndArray();
             json.writeEndObject();
         }
     }
@@ -272,9 +268,8 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeName("_doc");
         MappingWriter.write(index.getMapping(), json, RawJson::write);
         json.writeEndObject();
-        json.writeArrayPropertyStart("aliases");
-        index.getAliasesMap().keySet().stream().sorted().forEach(json::writeString);
-        json.writeEndArray();
+        JsonMembers.writeTexts(
+                json, "aliases", new TreeSet<>(index.getAliasesMap().keySet()));
         json.writeObjectPropertyStart("primary_terms");
         for (int shard = 0; shard < index.getPrimaryTermsCount(); shard++) {
             json.writeNumberProperty(Integer.toString(shard), index.getPrimaryTerms(shard));

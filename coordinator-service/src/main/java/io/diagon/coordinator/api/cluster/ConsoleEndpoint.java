@@ -57,12 +57,12 @@ final class ConsoleEndpoint implements RestEndpoint {
             json.writeEndObject();
             writeTypes("queries", QueryParser.types(), json);
             writeTypes("aggregations", AggregationParser.types(), json);
-            writeNames(
+            JsonMembers.writeTexts(
+                    json,
                     "functions",
                     Functions.names().stream()
                             .filter(name -> name.matches("\\w+"))
-                            .toList(),
-                    json);
+                            .toList());
             json.writeObjectPropertyStart("index_defaults");
             IndexSettings.catalogue().defaults().forEach(json::writeStringProperty);
             json.writeEndObject();
@@ -89,10 +89,6 @@ final class ConsoleEndpoint implements RestEndpoint {
             json.writeEndObject().writeEndObject();
         }
         json.writeEndObject();
-    }
-
-    private static void writeNames(String property, Collection<String> names, JsonGenerator json) {
-        JsonMembers.writeTexts(json, property, names);
     }
 
     /** The load of each data node in the last minutes. A node that does not respond has null. */

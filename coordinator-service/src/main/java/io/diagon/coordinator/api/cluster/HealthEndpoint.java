@@ -25,7 +25,6 @@ import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
-import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.PendingTask;
 import io.diagon.settings.HumanReadable;
 import java.time.Duration;
@@ -128,7 +127,7 @@ final class HealthEndpoint implements RestEndpoint {
         if (!state.known()) {
             throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, "cluster manager not discovered");
         }
-        ClusterHealth health = ClusterHealth.of(state, indices(state, request));
+        ClusterHealth health = health(state, request);
         return RestResponse.object(
                 reached.isPresent() ? 200 : 408,
                 json -> write(state, health, queue, reached.isEmpty(), request.get(LEVEL, "cluster"), json));
@@ -146,10 +145,11 @@ final class HealthEndpoint implements RestEndpoint {
     }
 
     /** The health of the whole cluster names no index, so it also counts those that the user may not see. */
-    private static List<IndexMetadata> indices(ClusterState state, RestRequest request) {
+    private static ClusterHealth health(ClusterState state, RestRequest request) {
         boolean namesIndices =
                 request.hasVariable("index") || !request.get(LEVEL, "cluster").equals("cluster");
-        return IndexParameters.resolve(namesIndices ? request.view(state) : state, request, LENIENT);
+        return ClusterHealth.of(
+                state, IndexParameters.resolve(namesIndices ? request.view(state) : state, request, LENIENT));
     }
 
     private static Predicate<ClusterState> condition(RestRequest request) {
@@ -199,10 +199,6 @@ final class HealthEndpoint implements RestEndpoint {
         }
     }
 
-    private static ClusterHealth health(ClusterState state, RestRequest request) {
-        return ClusterHealth.of(state, indices(state, request));
-    }
-
     private static Status status(String text) {
         try {
             return Status.valueOf(text.toUpperCase(Locale.ROOT));
@@ -226,6 +222,7 @@ final class HealthEndpoint implements RestEndpoint {
         boolean hasMaster = watcher.isConnected() && state.node(state.masterNodeId()) != null;
         json.writeBooleanProperty("discovered_master", hasMaster);
         json.writeBooleanProperty("discovered_cluster_manager", hasMaster);
+        json.writeNumberProperty("active_primary_shards", health.counts().activePrimary());
         counts(health.counts(), json);
         json.writeNumberProperty("delayed_unassigned_shards", health.counts().delayed());
         json.writeNumberProperty("number_of_pending_tasks", queue.tasks());
@@ -246,7 +243,6 @@ final class HealthEndpoint implements RestEndpoint {
     }
 
     private static void counts(Counts counts, JsonGenerator json) {
-        json.writeNumberProperty("active_primary_shards", counts.activePrimary());
         json.writeNumberProperty("active_shards", counts.active());
         json.writeNumberProperty("relocating_shards", counts.relocating());
         json.writeNumberProperty("initializing_shards", counts.initializing());
@@ -258,6 +254,7 @@ final class HealthEndpoint implements RestEndpoint {
         json.writeStringProperty("status", health.status().text());
         json.writeNumberProperty("number_of_shards", health.index().getNumberOfShards());
         json.writeNumberProperty("number_of_replicas", health.index().getNumberOfReplicas());
+        json.writeNumberProperty("active_primary_shards", health.counts().activePrimary());
         counts(health.counts(), json);
         if (shards) {
             json.writeObjectPropertyStart("shards");
@@ -265,10 +262,7 @@ final class HealthEndpoint implements RestEndpoint {
                 json.writeObjectPropertyStart(Integer.toString(shard.shard()));
                 json.writeStringProperty("status", shard.status().text());
                 json.writeBooleanProperty("primary_active", shard.counts().activePrimary() > 0);
-                json.writeNumberProperty("active_shards", shard.counts().active());
-                json.writeNumberProperty("relocating_shards", shard.counts().relocating());
-                json.writeNumberProperty("initializing_shards", shard.counts().initializing());
-                json.writeNumberProperty("unassigned_shards", shard.counts().unassigned());
+                counts(shard.counts(), json);
                 json.writeEndObject();
             }
             json.writeEndObject();

@@ -226,9 +226,7 @@ final class NodesEndpoint implements RestEndpoint {
             json.writeNumberProperty("count", state.nodes().size());
             json.writeEndObject();
             json.writeEndArray();
-            json.writeArrayPropertyStart("versions");
-            json.writeString(ClusterSettings.REPORTED_VERSION.in(state.settings()));
-            json.writeEndArray();
+            JsonMembers.writeTexts(json, "versions", List.of(ClusterSettings.REPORTED_VERSION.in(state.settings())));
             json.writeObjectPropertyStart("jvm");
             json.writeNumberProperty(
                     "max_uptime_in_millis",

@@ -18,7 +18,6 @@ import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.RerouteCommand;
 import io.diagon.protocol.cluster.RerouteCommand.Step;
 import io.diagon.protocol.cluster.RerouteResponse;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -61,17 +60,11 @@ final class RerouteEndpoint implements RestEndpoint {
         RerouteCommand.Builder command = RerouteCommand.newBuilder();
         boolean dryRun = request.get(DRY_RUN, false);
         boolean explain = request.get(EXPLAIN, false);
-        List<Json> commands = new ArrayList<>();
-        if (request.hasBody()) {
-            Json body = request.json();
-            Json list = body.members().get("commands");
-            if (list != null) {
-                commands.addAll(list.asList());
-            }
-            command.addAllSteps(RerouteParser.parse(body, request.view(watcher.current())));
-            dryRun |= flag(body, "dry_run");
-            explain |= flag(body, "explain");
-        }
+        Json body = request.optionalJson();
+        command.addAllSteps(RerouteParser.parse(body, request.view(watcher.current())));
+        List<Json> commands = body.find("commands").map(Json::asList).orElse(List.of());
+        dryRun |= body.flag("dry_run", false);
+        explain |= body.flag("explain", false);
         command.setDryRun(dryRun).setExplain(explain).setRetryFailed(request.get(RETRY_FAILED, false));
         CommandResponse answer = master.execute(
                 ClusterCommand.newBuilder().setReroute(command).build(), TimeoutParameters.master(request));
@@ -95,11 +88,6 @@ final class RerouteEndpoint implements RestEndpoint {
                         explanation -> explanation(command, commands, explanation, json));
             }
         });
-    }
-
-    private static boolean flag(Json body, String name) {
-        Json value = body.members().get(name);
-        return value != null && value.asBoolean();
     }
 
     private static void explanation(

@@ -14,13 +14,7 @@ public final class IngestStatsWriter {
     /** Writes the {@code ingest} member of the nodes info API into an open object. */
     public static void writeTypes(IngestPipelines pipelines, JsonGenerator json) {
         json.writeObjectPropertyStart("ingest");
-        json.writeArrayPropertyStart("processors");
-        pipelines.types().forEach(type -> {
-            json.writeStartObject();
-            json.writeStringProperty("type", type);
-            json.writeEndObject();
-        });
-        json.writeEndArray();
+        JsonMembers.writeObjects(json, "processors", pipelines.types(), type -> json.writeStringProperty("type", type));
         json.writeEndObject();
     }
 

@@ -46,17 +46,13 @@ final class SimulateEndpoint implements RestEndpoint {
                         request.hasVariable("id") ? request.variable("id") : null,
                         pipelines)
                 .run(isVerbose, request.memory()));
-        return RestResponse.object(json -> {
-            json.writeArrayPropertyStart("docs");
-            results.forEach(result -> {
-                if (isVerbose) {
-                    writeProcessors(result.processors(), json);
-                } else {
-                    write(result, json);
-                }
-            });
-            json.writeEndArray();
-        });
+        return RestResponse.object(json -> JsonMembers.writeArray(json, "docs", results, result -> {
+            if (isVerbose) {
+                writeProcessors(result.processors(), json);
+            } else {
+                write(result, json);
+            }
+        }));
     }
 
     private static void write(Simulation.Result result, JsonGenerator json) {

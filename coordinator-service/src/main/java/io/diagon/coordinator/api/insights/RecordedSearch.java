@@ -89,10 +89,10 @@ record RecordedSearch(
                 UUID.nameUUIDFromBytes(shape.getBytes(StandardCharsets.UTF_8))
                         .toString()
                         .replace("-", ""));
-        writeUnlessEmpty("username", user, json);
+        JsonMembers.writeIfAny(json, "username", user);
         json.writeObjectPropertyStart("labels");
-        writeUnlessEmpty(Tracing.OPAQUE_ID, opaqueId, json);
-        writeUnlessEmpty("trace_id", traceId, json);
+        JsonMembers.writeIfAny(json, Tracing.OPAQUE_ID, opaqueId);
+        JsonMembers.writeIfAny(json, "trace_id", traceId);
         json.writeEndObject();
         if (isVerbose) {
             json.writeStringProperty("source", source);
@@ -101,12 +101,6 @@ record RecordedSearch(
             json.writeNumberProperty("query", TimeUnit.NANOSECONDS.toMillis(cost.queryNanos()));
             json.writeNumberProperty("fetch", TimeUnit.NANOSECONDS.toMillis(cost.fetchNanos()));
             json.writeEndObject();
-        }
-    }
-
-    private static void writeUnlessEmpty(String name, String value, JsonGenerator json) {
-        if (!value.isEmpty()) {
-            json.writeStringProperty(name, value);
         }
     }
 }
