@@ -63,11 +63,11 @@ public sealed interface RestResponse {
     }
 
     /** A JSON object. {@code body} writes its members. */
-    static RestResponse object(Body body) {
+    static JsonResponse object(Body body) {
         return object(200, body);
     }
 
-    static RestResponse object(int status, Body body) {
+    static JsonResponse object(int status, Body body) {
         return new JsonResponse(status, json -> {
             json.writeStartObject();
             body.write(json);

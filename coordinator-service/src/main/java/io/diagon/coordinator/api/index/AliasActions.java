@@ -86,9 +86,9 @@ public final class AliasActions {
         for (Map.Entry<String, Json> member : entry.getValue().members().entrySet()) {
             Json value = member.getValue();
             switch (member.getKey()) {
-                case "index", "indices" -> value.asList().forEach(index -> expressions.add(index.asText()));
+                case "index", "indices" -> expressions.addAll(value.asTexts());
                 case "alias", "aliases" -> {
-                    value.asList().forEach(alias -> aliases.add(alias.asText()));
+                    aliases.addAll(value.asTexts());
                     if (aliases.isEmpty()) {
                         throw value.invalid("[aliases] can't be empty");
                     }

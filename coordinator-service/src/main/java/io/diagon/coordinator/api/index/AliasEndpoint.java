@@ -17,7 +17,6 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
-import io.diagon.dsl.json.RawJson;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.AliasMetadata;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -87,8 +85,8 @@ final class AliasEndpoint implements RestEndpoint {
     }
 
     private RestResponse put(RestRequest request) {
-        Json body = request.hasBody() ? request.json() : null;
-        AliasMetadata metadata = body == null ? AliasMetadata.getDefaultInstance() : AliasJson.parsePut(body);
+        Json body = request.optionalJson();
+        AliasMetadata metadata = AliasJson.parsePut(body);
         String index = member(body, "index", request.variable("index", ""));
         String alias = member(body, "alias", request.variable("name", ""));
         List<String> missing = new ArrayList<>();
@@ -108,8 +106,8 @@ final class AliasEndpoint implements RestEndpoint {
     }
 
     /** The body overrides the path. */
-    private static String member(@Nullable Json body, String name, String otherwise) {
-        Json member = body == null ? null : body.members().get(name);
+    private static String member(Json body, String name, String otherwise) {
+        Json member = body.members().get(name);
         return member == null ? otherwise : member.asText();
     }
 
@@ -201,12 +199,7 @@ final class AliasEndpoint implements RestEndpoint {
     private static void write(Map<IndexMetadata, SortedMap<String, AliasMetadata>> selected, JsonGenerator json) {
         selected.forEach((index, aliases) -> {
             json.writeObjectPropertyStart(index.getName());
-            json.writeObjectPropertyStart("aliases");
-            aliases.forEach((name, alias) -> {
-                json.writeName(name);
-                AliasJson.write(alias, json, RawJson::write);
-            });
-            json.writeEndObject();
+            AliasJson.writeAll(aliases, json);
             json.writeEndObject();
         });
     }

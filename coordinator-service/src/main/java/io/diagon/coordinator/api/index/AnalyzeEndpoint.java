@@ -44,14 +44,14 @@ final class AnalyzeEndpoint implements RestEndpoint {
     }
 
     private RestResponse analyze(RestRequest request) {
-        AnalyzeRequest.Builder analyze = parse(request.json()).toBuilder();
+        AnalyzeRequest.Builder analyze = parse(request.json());
         validate(analyze, request.hasVariable("index"));
         ClusterState state = request.view(commands.state());
         IndexMetadata index = request.hasVariable("index") ? index(state, request.variable("index")) : null;
         setLimits(analyze, index == null ? Map.of() : index.getSettingsMap());
         AnalyzeResponse response = client.analyze(state, index, analyze.build(), request.memory());
         return !response.getJson().isEmpty()
-                ? new RestResponse.JsonResponse(200, json -> RawJson.write(json, response.getJson()))
+                ? RestResponse.json(json -> RawJson.write(json, response.getJson()))
                 : RestResponse.object(json -> writeTokens(response, json));
     }
 
@@ -110,13 +110,13 @@ final class AnalyzeEndpoint implements RestEndpoint {
                 .index();
     }
 
-    private static AnalyzeRequest parse(Json body) {
+    private static AnalyzeRequest.Builder parse(Json body) {
         AnalyzeRequest.Builder request = AnalyzeRequest.newBuilder();
         AnalysisSettings.Builder definitions = AnalysisSettings.newBuilder();
         for (Map.Entry<String, Json> member : body.members().entrySet()) {
             Json value = member.getValue();
             switch (member.getKey()) {
-                case "text" -> value.asList().forEach(text -> request.addTexts(text.asText()));
+                case "text" -> request.addAllTexts(value.asTexts());
                 case "analyzer" -> request.setAnalyzer(value.asText());
                 case "explain" -> request.setExplain(value.asBoolean());
                 case "attributes" -> request.addAllAttributes(value.asTexts());
@@ -151,6 +151,6 @@ final class AnalyzeEndpoint implements RestEndpoint {
                 default -> throw value.invalid("[analyze] unknown or unsupported field [" + member.getKey() + "]");
             }
         }
-        return request.setDefinitions(definitions).build();
+        return request.setDefinitions(definitions);
     }
 }

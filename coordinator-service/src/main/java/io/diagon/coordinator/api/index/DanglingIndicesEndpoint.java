@@ -42,7 +42,8 @@ import org.springframework.stereotype.Component;
 @Component
 final class DanglingIndicesEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> ACCEPT_DATA_LOSS = Parameter.flag("accept_data_loss");
-    private static final ParameterSet CHANGE = ParameterSet.of(ACCEPT_DATA_LOSS, TimeoutParameters.TIMEOUT);
+    private static final ParameterSet CHANGE =
+            ParameterSet.of(ACCEPT_DATA_LOSS, TimeoutParameters.TIMEOUT, TimeoutParameters.MASTER);
     private static final Parameter<String> REPOSITORY = Parameter.text("repository");
     private static final Parameter<Boolean> IGNORE_DISKS = Parameter.flag("ignore_disks");
     private static final Duration LISTING_TIMEOUT = Duration.ofMinutes(10);
@@ -63,21 +64,10 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.get("/_dangling", Action.LIST_DANGLING, this::list, ParameterSet.of(REPOSITORY));
+        routes.get("/_dangling", Action.LIST_DANGLING, this::list, REPOSITORY);
         routes.post(
-                "/_dangling/{index_uuid}",
-                Action.IMPORT_DANGLING,
-                this::importIndex,
-                ParameterSet.of(REPOSITORY, IGNORE_DISKS),
-                CHANGE,
-                TimeoutParameters.MASTER);
-        routes.delete(
-                "/_dangling/{index_uuid}",
-                Action.DELETE_DANGLING,
-                this::delete,
-                ParameterSet.of(REPOSITORY),
-                CHANGE,
-                TimeoutParameters.MASTER);
+                "/_dangling/{index_uuid}", Action.IMPORT_DANGLING, this::importIndex, REPOSITORY, IGNORE_DISKS, CHANGE);
+        routes.delete("/_dangling/{index_uuid}", Action.DELETE_DANGLING, this::delete, REPOSITORY, CHANGE);
     }
 
     private RestResponse list(RestRequest request) {

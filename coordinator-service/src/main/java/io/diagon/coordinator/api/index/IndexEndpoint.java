@@ -14,7 +14,6 @@ import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.index.IndexResolver.Names;
 import io.diagon.coordinator.core.index.ResolvedIndex;
-import io.diagon.coordinator.core.index.SettingsParser;
 import io.diagon.coordinator.core.index.SettingsWriter;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
@@ -33,7 +32,6 @@ import io.diagon.error.SearchException;
 import io.diagon.index.IndexNames;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
@@ -46,7 +44,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -119,11 +116,7 @@ final class IndexEndpoint implements RestEndpoint {
                     .checkName(
                             commands.state(), command.getHistory().getBacking().getDataStream());
         }
-        command.getAliasesMap()
-                .keySet()
-                .forEach(alias -> request.access()
-                        .checkAlias(
-                                alias, IndexMetadata.newBuilder().setName(name).build()));
+        request.access().checkAliasesOfNew(name, command.getAliasesMap().keySet());
         int copies = request.get(
                 TimeoutParameters.ACTIVE_SHARDS, IndexSettings.WAIT_FOR_ACTIVE_SHARDS.in(command.getSettingsMap()));
         boolean active =
@@ -152,11 +145,7 @@ final class IndexEndpoint implements RestEndpoint {
         }
         List<IndexMetadata> indices = IndexParameters.resolve(
                 request.view(commands.state()), request, IndexParameters.OPEN_OR_NAMED, Names.WITHOUT_DATA_STREAMS);
-        SettingsParser.Parsed setting = new SettingsParser.Parsed(
-                new TreeMap<>(Map.of("index.blocks." + block, "true")),
-                new TreeSet<>(),
-                AnalysisSettings.getDefaultInstance());
-        commands.putSettings(indices, setting, false, TimeoutParameters.master(request));
+        commands.putSettings(indices, Map.of("index.blocks." + block, "true"), TimeoutParameters.master(request));
         boolean isApplied = broadcast.awaitMappings(commands.state(), indices);
         return RestResponse.object(json -> {
             json.writeBooleanProperty("acknowledged", true);
@@ -190,14 +179,13 @@ final class IndexEndpoint implements RestEndpoint {
     /** {@code _resolve/index}: the indices and aliases with these names. */
     private RestResponse resolveNames(RestRequest request) {
         IndexOptions options = IndexParameters.read(request, IndexParameters.OPEN);
-        Set<String> selected =
-                IndexResolver.resolveNames(request.view(commands.state()), request.variableList("index"), options);
-        List<IndexMetadata> indices = request.view(commands.state()).indices().values().stream()
+        ClusterState state = request.view(commands.state());
+        Set<String> selected = IndexResolver.resolveNames(state, request.variableList("index"), options);
+        List<IndexMetadata> indices = state.indices().values().stream()
                 .filter(index -> selected.contains(index.getName()))
                 .toList();
         SortedMap<String, List<String>> aliases = new TreeMap<>();
-        request.view(commands.state())
-                .indices()
+        state.indices()
                 .values()
                 .forEach(index -> index.getAliasesMap().keySet().stream()
                         .filter(selected::contains)
@@ -224,7 +212,6 @@ final class IndexEndpoint implements RestEndpoint {
             });
             json.writeEndArray();
             json.writeArrayPropertyStart("data_streams");
-            ClusterState state = request.view(commands.state());
             for (String name : DataStreams.matching(state, List.of("*")).stream()
                     .filter(selected::contains)
                     .toList()) {
@@ -254,12 +241,7 @@ final class IndexEndpoint implements RestEndpoint {
 
     private static void index(IndexMetadata index, RestRequest request, JsonGenerator json) {
         json.writeObjectPropertyStart(index.getName());
-        json.writeObjectPropertyStart("aliases");
-        new TreeMap<>(index.getAliasesMap()).forEach((name, alias) -> {
-            json.writeName(name);
-            AliasJson.write(alias, json, RawJson::write);
-        });
-        json.writeEndObject();
+        AliasJson.writeAll(index.getAliasesMap(), json);
         json.writeName("mappings");
         MappingWriter.write(index.getMapping(), json, RawJson::write);
         json.writeName("settings");
@@ -308,11 +290,9 @@ final class IndexEndpoint implements RestEndpoint {
             List<IndexMetadata> opened = changeState(request, IndexMetadata.State.OPEN);
             boolean applied = broadcast.awaitMappings(commands.state(), opened);
             boolean active = awaitCopies(opened, copies, timeout);
-            return new RestResponse.JsonResponse(200, json -> {
-                json.writeStartObject();
+            return RestResponse.object(json -> {
                 json.writeBooleanProperty("acknowledged", applied);
                 json.writeBooleanProperty("shards_acknowledged", active);
-                json.writeEndObject();
             });
         });
     }

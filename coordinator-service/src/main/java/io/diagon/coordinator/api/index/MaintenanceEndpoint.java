@@ -21,6 +21,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.ForceMergeRequest;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
+import io.diagon.protocol.shard.ShardsRequest;
 import io.diagon.protocol.shard.ShardsResponse;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
@@ -73,14 +74,12 @@ final class MaintenanceEndpoint implements RestEndpoint {
         routes.get(
                 "/_plugins/_knn/warmup/{index}",
                 Action.KNN_WARMUP,
-                request ->
-                        run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getWarmUpVectorsMethod(), TIMEOUT),
+                request -> run(request, ShardAdminServiceGrpc.getWarmUpVectorsMethod()),
                 indices);
         routes.post(
                 "/_plugins/_knn/clear_cache/{index}",
                 Action.KNN_CLEAR_CACHE,
-                request ->
-                        run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getEvictVectorsMethod(), TIMEOUT),
+                request -> run(request, ShardAdminServiceGrpc.getEvictVectorsMethod()),
                 indices);
         routes.post(
                 "/_plugins/_refresh_search_analyzers/{index}",
@@ -102,40 +101,31 @@ final class MaintenanceEndpoint implements RestEndpoint {
                     PRIMARY_ONLY,
                     TaskRunner.WAIT_FOR_COMPLETION);
             routes.post(prefix + "/_upgrade", Action.UPGRADE, this::upgrade, indices, UPGRADE);
-            routes.post(
-                    prefix + "/_cache/clear",
-                    Action.CLEAR_CACHE,
-                    this::clearCache,
-                    indices,
-                    CACHES,
-                    ParameterSet.of(FILE));
+            routes.post(prefix + "/_cache/clear", Action.CLEAR_CACHE, this::clearCache, indices, CACHES, FILE);
         }
     }
 
     private RestResponse refresh(RestRequest request) {
-        return run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getRefreshMethod(), TIMEOUT);
+        return run(request, ShardAdminServiceGrpc.getRefreshMethod());
     }
 
     private RestResponse flush(RestRequest request) {
         if (request.get(FORCE, false) && !request.get(WAIT_IF_ONGOING, true)) {
             throw SearchException.validation("wait_if_ongoing must be true for a force flush");
         }
-        return run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getFlushMethod(), TIMEOUT);
+        return run(request, ShardAdminServiceGrpc.getFlushMethod());
     }
 
     private RestResponse clearCache(RestRequest request) {
         return run(
                 request,
-                ShardBroadcast::request,
                 request.get(FILE, false)
                         ? ShardAdminServiceGrpc.getClearFileCacheMethod()
-                        : ShardAdminServiceGrpc.getClearCacheMethod(),
-                TIMEOUT);
+                        : ShardAdminServiceGrpc.getClearCacheMethod());
     }
 
     private RestResponse reloadAnalyzers(RestRequest request) {
-        List<IndexMetadata> indices =
-                IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN);
+        List<IndexMetadata> indices = resolve(request);
         ShardBroadcast.Result result = broadcast.run(
                 commands.state(),
                 indices,
@@ -170,8 +160,7 @@ final class MaintenanceEndpoint implements RestEndpoint {
                 + request.get(MAX_NUM_SEGMENTS, -1L) + "], onlyExpungeDeletes[" + expunge + "], flush["
                 + flushes + "], primaryOnly[" + primaryOnly + "]";
         return tasks.run(request, "indices:admin/forcemerge", description, json -> {}, task -> {
-            List<IndexMetadata> indices =
-                    IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN);
+            List<IndexMetadata> indices = resolve(request);
             RestResponse.JsonResponse merged = run(
                     indices,
                     primaryOnly,
@@ -190,14 +179,12 @@ final class MaintenanceEndpoint implements RestEndpoint {
         });
     }
 
-    private <Q> RestResponse run(
-            RestRequest request,
-            Function<List<ShardId>, Q> message,
-            MethodDescriptor<Q, ShardsResponse> method,
-            Duration timeout) {
-        List<IndexMetadata> indices =
-                IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN);
-        return run(indices, false, message, method, timeout);
+    private List<IndexMetadata> resolve(RestRequest request) {
+        return IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN);
+    }
+
+    private RestResponse run(RestRequest request, MethodDescriptor<ShardsRequest, ShardsResponse> method) {
+        return run(resolve(request), false, ShardBroadcast::request, method, TIMEOUT);
     }
 
     private <Q> RestResponse.JsonResponse run(
@@ -208,17 +195,12 @@ final class MaintenanceEndpoint implements RestEndpoint {
             Duration timeout) {
         ShardBroadcast.Result result = broadcast.run(
                 commands.state(), indices, primaryOnly ? Copies.PRIMARIES : Copies.ACTIVE, message, method, timeout);
-        return new RestResponse.JsonResponse(200, json -> {
-            json.writeStartObject();
-            writeShards(result, json);
-            json.writeEndObject();
-        });
+        return RestResponse.object(json -> writeShards(result, json));
     }
 
     /** Segments need no upgrade: the engine reads only its own format, and merges write it. */
     private RestResponse upgrade(RestRequest request) {
-        List<IndexMetadata> indices =
-                IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN);
+        List<IndexMetadata> indices = resolve(request);
         int shards = indices.stream().mapToInt(IndexMetadata::getNumberOfShards).sum();
         return RestResponse.object(json -> {
             writeShards(new ShardBroadcast.Result(shards, shards, List.of()), json);

@@ -23,7 +23,6 @@ import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.mapping.DerivedFieldJson;
 import io.diagon.dsl.mapping.MappingParser;
 import io.diagon.dsl.mapping.MappingWriter;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -93,7 +92,7 @@ final class MappingEndpoint implements RestEndpoint {
                 ? writeIndices(state, request)
                 : IndexParameters.resolve(state, request, IndexParameters.EXISTING);
         if (indices.isEmpty()) {
-            throw new SearchException(ErrorCode.INDEX_NOT_FOUND, "no such index [" + request.variable("index") + "]");
+            throw SearchException.noSuchIndex(request.variable("index"));
         }
         if (request.json().members().keySet().equals(Set.of("_doc"))) {
             throw invalid("Types cannot be provided in put mapping requests");

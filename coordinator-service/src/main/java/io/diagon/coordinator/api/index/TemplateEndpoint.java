@@ -15,7 +15,6 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.JsonMembers;
-import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
@@ -129,7 +128,7 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
                     isMissing ? 404 : 200,
                     json -> templates.forEach(template -> {
                         json.writeName(template.getName());
-                        TemplateJson.write(template, flat, json, RawJson::write);
+                        TemplateJson.write(template, flat, json);
                     }));
         }
         String member = kind == Kind.COMPONENT ? "component_template" : "index_template";
@@ -141,7 +140,7 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
             JsonMembers.writeObjects(json, member + "s", templates, template -> {
                 json.writeStringProperty("name", template.getName());
                 json.writeName(member);
-                TemplateJson.write(template, flat, json, RawJson::write);
+                TemplateJson.write(template, flat, json);
             });
         });
     }
@@ -175,8 +174,7 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
 
     private static void write(ClusterState state, IndexTemplate template, JsonGenerator json) {
         json.writeObjectPropertyStart("template");
-        TemplateJson.writeMembers(
-                IndexTemplates.compose(state, template), ByteString.EMPTY, true, false, json, RawJson::write);
+        TemplateJson.writeMembers(IndexTemplates.compose(state, template), ByteString.EMPTY, true, false, json);
         json.writeEndObject();
         json.writeArrayPropertyStart("overlapping");
         Stream.of(Kind.LEGACY, Kind.COMPOSABLE)

@@ -6,14 +6,13 @@ import io.diagon.coordinator.core.index.DefinitionParser;
 import io.diagon.coordinator.core.index.SettingsWriter;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
+import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.mapping.MappingWriter;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.IndexTemplate.Kind;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import tools.jackson.core.JsonGenerator;
 
 /** Parses and writes the JSON definitions of templates. */
@@ -87,11 +86,11 @@ public final class TemplateJson {
             return !name.equals("template");
         }
         if (name.equals("index_patterns") && (isLegacy || isComposable)) {
-            value.asList().forEach(pattern -> template.addIndexPatterns(pattern.asText()));
+            template.addAllIndexPatterns(value.asTexts());
         } else if (name.equals(isLegacy ? "order" : "priority") && (isLegacy || isComposable)) {
             template.setPriority(value.asLong());
         } else if (name.equals("composed_of") && isComposable) {
-            value.asList().forEach(component -> template.addComposedOf(component.asText()));
+            template.addAllComposedOf(value.asTexts());
         } else if (name.equals("version")) {
             template.setVersion(value.asLong());
         } else if (name.equals("_meta") && !isLegacy) {
@@ -122,10 +121,8 @@ public final class TemplateJson {
      * Writes the template without its name.
      *
      * @param flat whether settings are written flat
-     * @param raw writes JSON that is stored as bytes
      */
-    public static void write(
-            IndexTemplate template, boolean flat, JsonGenerator json, BiConsumer<JsonGenerator, ByteString> raw) {
+    public static void write(IndexTemplate template, boolean flat, JsonGenerator json) {
         json.writeStartObject();
         boolean isLegacy = template.getKind() == Kind.LEGACY;
         if (isLegacy) {
@@ -142,11 +139,10 @@ public final class TemplateJson {
                     mappings.isEmpty() ? ByteString.copyFromUtf8("{}") : mappings,
                     true,
                     flat,
-                    json,
-                    raw);
+                    json);
         } else if (template.hasDefinition()) {
             json.writeObjectPropertyStart("template");
-            writeMembers(template.getDefinition(), template.getMappingsJson(), false, flat, json, raw);
+            writeMembers(template.getDefinition(), template.getMappingsJson(), false, flat, json);
             json.writeEndObject();
         }
         if (template.getKind() == Kind.COMPOSABLE) {
@@ -169,7 +165,7 @@ public final class TemplateJson {
         }
         if (!template.getMeta().isEmpty()) {
             json.writeName("_meta");
-            raw.accept(json, template.getMeta());
+            RawJson.write(json, template.getMeta());
         }
         json.writeEndObject();
     }
@@ -185,29 +181,19 @@ public final class TemplateJson {
      * @param all whether empty settings and aliases are written too
      */
     public static void writeMembers(
-            IndexDefinition definition,
-            ByteString mappings,
-            boolean all,
-            boolean flat,
-            JsonGenerator json,
-            BiConsumer<JsonGenerator, ByteString> raw) {
+            IndexDefinition definition, ByteString mappings, boolean all, boolean flat, JsonGenerator json) {
         if (all || definition.getSettingsCount() + definition.getNullSettingsCount() > 0 || definition.hasAnalysis()) {
             json.writeName("settings");
             SettingsWriter.write(SettingsWriter.of(definition), flat, json);
         }
         if (!mappings.isEmpty()) {
-            raw.accept(json.writeName("mappings"), mappings);
+            RawJson.write(json.writeName("mappings"), mappings);
         } else if (definition.hasMapping()) {
             json.writeName("mappings");
-            MappingWriter.write(definition.getMapping(), json, raw);
+            MappingWriter.write(definition.getMapping(), json, RawJson::write);
         }
         if (all || definition.getAliasesCount() > 0) {
-            json.writeObjectPropertyStart("aliases");
-            new TreeMap<>(definition.getAliasesMap()).forEach((name, alias) -> {
-                json.writeName(name);
-                AliasJson.write(alias, json, raw);
-            });
-            json.writeEndObject();
+            AliasJson.writeAll(definition.getAliasesMap(), json);
         }
     }
 }

@@ -10,7 +10,6 @@ import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.index.AliasJson;
 import io.diagon.coordinator.core.index.IndexBlocks;
 import io.diagon.coordinator.core.index.IndexOptions;
-import io.diagon.coordinator.core.index.SettingsParser;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -19,7 +18,6 @@ import io.diagon.protocol.cluster.DeleteIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.RolloverCommand;
 import io.diagon.protocol.cluster.UpdateAliasesCommand;
-import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.shard.ForceMergeRequest;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.protocol.snapshot.Snapshot;
@@ -35,8 +33,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /** The actions of index policies. */
@@ -167,13 +163,7 @@ final class IndexActions {
     private static IndexAction settings(Map<String, String> settings) {
         IndexSettingRules.checkNew(settings);
         return (index, cluster) -> {
-            cluster.commands()
-                    .putSettings(
-                            List.of(index),
-                            new SettingsParser.Parsed(
-                                    new TreeMap<>(settings), new TreeSet<>(), AnalysisSettings.getDefaultInstance()),
-                            false,
-                            TIMEOUT);
+            cluster.commands().putSettings(List.of(index), settings, TIMEOUT);
             return true;
         };
     }

@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.index.CreateIndexParser;
 import io.diagon.coordinator.core.index.IndexBlocks;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.SettingsParser;
+import io.diagon.coordinator.core.index.WriteTarget;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -97,10 +98,7 @@ final class ResizeEndpoint implements RestEndpoint {
         if (source == null) {
             throw SearchException.noSuchIndex(request.variable("index"));
         }
-        if (source.getState() == IndexMetadata.State.CLOSED) {
-            throw SearchException.indexClosed(source.getName());
-        }
-        return source;
+        return WriteTarget.requireOpen(source);
     }
 
     private RestResponse resize(ResizeCommand.Type type, RestRequest request) {
@@ -114,11 +112,7 @@ final class ResizeEndpoint implements RestEndpoint {
         CreateIndexCommand.Builder target = CreateIndexParser.parse(name, body.with("max_shard_size", null));
         validate(type, target, body);
         request.access().checkCopy(source, name);
-        target.getAliasesMap()
-                .keySet()
-                .forEach(alias -> request.access()
-                        .checkAlias(
-                                alias, IndexMetadata.newBuilder().setName(name).build()));
+        request.access().checkAliasesOfNew(name, target.getAliasesMap().keySet());
         body.find("max_shard_size")
                 .ifPresent(size -> target.putSettings(
                         IndexSettings.SHARDS.name(),
@@ -175,13 +169,9 @@ final class ResizeEndpoint implements RestEndpoint {
     }
 
     private static RestResponse.JsonResponse done(String name, boolean isActive) {
-        return new RestResponse.JsonResponse(
-                200,
-                json -> json.writeStartObject()
-                        .writeBooleanProperty("acknowledged", true)
-                        .writeBooleanProperty("shards_acknowledged", isActive)
-                        .writeStringProperty("index", name)
-                        .writeEndObject());
+        return RestResponse.object(json -> json.writeBooleanProperty("acknowledged", true)
+                .writeBooleanProperty("shards_acknowledged", isActive)
+                .writeStringProperty("index", name));
     }
 
     private RestResponse splitInPlace(RestRequest request) {

@@ -11,7 +11,6 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.cluster.ClusterCommand;
-import io.diagon.protocol.cluster.IndexMetadata;
 import java.util.List;
 import org.springframework.stereotype.Component;
 
@@ -49,16 +48,10 @@ final class RolloverEndpoint implements RestEndpoint {
             request.access().checkName(commands.state(), plan.newIndex());
             request.access().to(Action.CREATE_INDEX).checkName(commands.state(), plan.newIndex());
         }
-        plan.command()
-                .getIndex()
-                .getAliasesMap()
-                .keySet()
-                .forEach(alias -> request.access()
-                        .checkAlias(
-                                alias,
-                                IndexMetadata.newBuilder()
-                                        .setName(plan.newIndex())
-                                        .build()));
+        request.access()
+                .checkAliasesOfNew(
+                        plan.newIndex(),
+                        plan.command().getIndex().getAliasesMap().keySet());
         boolean isDryRun = request.get(DRY_RUN, false);
         boolean rolls = plan.isDue() && !isDryRun;
         int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, 1);

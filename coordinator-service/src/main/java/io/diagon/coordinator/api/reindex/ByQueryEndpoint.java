@@ -306,11 +306,7 @@ final class ByQueryEndpoint implements RestEndpoint {
         long took = Duration.ofNanos(System.nanoTime() - start).toMillis();
         int status =
                 run.failures().stream().mapToInt(ByQueryWriter::status).max().orElse(200);
-        return new RestResponse.JsonResponse(status, json -> {
-            json.writeStartObject();
-            ByQueryWriter.write(run, took, impossible, json);
-            json.writeEndObject();
-        });
+        return RestResponse.object(status, json -> ByQueryWriter.write(run, took, impossible, json));
     }
 
     private static int slices(RestRequest request, DocumentSource source) {

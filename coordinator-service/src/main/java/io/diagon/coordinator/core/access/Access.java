@@ -10,6 +10,7 @@ import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchContext;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -130,6 +131,12 @@ public record Access(Identity user, String tenant, Action action, Consumer<Strin
                 throw to(each).denied(index.getName());
             }
         }
+    }
+
+    /** Checks the aliases of an index that does not exist yet. */
+    public void checkAliasesOfNew(String name, Set<String> aliases) {
+        IndexMetadata index = IndexMetadata.newBuilder().setName(name).build();
+        aliases.forEach(alias -> checkAlias(alias, index));
     }
 
     /**

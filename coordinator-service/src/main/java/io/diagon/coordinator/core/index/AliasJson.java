@@ -1,10 +1,10 @@
 package io.diagon.coordinator.core.index;
 
-import com.google.protobuf.ByteString;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
+import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
@@ -12,7 +12,7 @@ import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.mapping.IndexMapping;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.TreeMap;
 import tools.jackson.core.JsonGenerator;
 
 /** Parses and writes the JSON definition of an alias. */
@@ -80,12 +80,17 @@ public final class AliasJson {
         return true;
     }
 
-    /** @param raw writes JSON that is stored as bytes */
-    public static void write(AliasMetadata alias, JsonGenerator json, BiConsumer<JsonGenerator, ByteString> raw) {
-        json.writeStartObject();
+    /** Writes the member {@code aliases}, sorted by name. */
+    public static void writeAll(Map<String, AliasMetadata> aliases, JsonGenerator json) {
+        json.writeObjectPropertyStart("aliases");
+        new TreeMap<>(aliases).forEach((name, alias) -> write(name, alias, json));
+        json.writeEndObject();
+    }
+
+    private static void write(String name, AliasMetadata alias, JsonGenerator json) {
+        json.writeObjectPropertyStart(name);
         if (!alias.getFilter().isEmpty()) {
-            json.writeName("filter");
-            raw.accept(json, alias.getFilter());
+            RawJson.write(json.writeName("filter"), alias.getFilter());
         }
         JsonMembers.writeIfAny(json, "index_routing", alias.getIndexRouting());
         JsonMembers.writeIfAny(json, "search_routing", alias.getSearchRouting());

@@ -21,9 +21,13 @@ import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.cluster.UpdateAliasesCommand;
 import io.diagon.protocol.cluster.UpdateIndexSettingsCommand;
+import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -57,7 +61,7 @@ public final class IndexCommands {
                     "index [" + command.getName() + "/"
                             + state.indices().get(command.getName()).getUuid() + "] already exists");
         }
-        master.execute(ClusterCommand.newBuilder().setCreateIndex(command).build(), masterTimeout);
+        execute(ClusterCommand.newBuilder().setCreateIndex(command), masterTimeout);
         return awaitCopies(command.getName(), activeCopies, timeout);
     }
 
@@ -111,10 +115,8 @@ public final class IndexCommands {
     public void delete(List<IndexMetadata> indices, Duration timeout) {
         indices.forEach(index -> IndexBlocks.check(state(), index, IndexBlocks.Level.DELETE));
         if (!indices.isEmpty()) {
-            DeleteIndexCommand command = DeleteIndexCommand.newBuilder()
-                    .addAllIndexUuids(uuids(indices))
-                    .build();
-            master.execute(ClusterCommand.newBuilder().setDeleteIndex(command).build(), timeout);
+            DeleteIndexCommand.Builder command = DeleteIndexCommand.newBuilder().addAllIndexUuids(uuids(indices));
+            execute(ClusterCommand.newBuilder().setDeleteIndex(command), timeout);
         }
     }
 
@@ -122,23 +124,19 @@ public final class IndexCommands {
     public void changeState(List<IndexMetadata> indices, IndexMetadata.State to, Duration timeout) {
         indices.forEach(index -> IndexBlocks.check(state(), index, IndexBlocks.Level.METADATA));
         if (!indices.isEmpty()) {
-            ChangeIndexStateCommand command = ChangeIndexStateCommand.newBuilder()
+            ChangeIndexStateCommand.Builder command = ChangeIndexStateCommand.newBuilder()
                     .addAllIndexUuids(uuids(indices))
-                    .setState(to)
-                    .build();
-            master.execute(
-                    ClusterCommand.newBuilder().setChangeIndexState(command).build(), timeout);
+                    .setState(to);
+            execute(ClusterCommand.newBuilder().setChangeIndexState(command), timeout);
         }
     }
 
     /** Checks the metadata blocks, then waits until the master has merged the mapping into each index. */
     public void putMapping(List<IndexMetadata> indices, IndexMapping mapping, Duration timeout) {
         indices.forEach(index -> IndexBlocks.check(state(), index, IndexBlocks.Level.METADATA));
-        PutMappingCommand command = PutMappingCommand.newBuilder()
-                .addAllIndexUuids(uuids(indices))
-                .setMapping(mapping)
-                .build();
-        master.execute(ClusterCommand.newBuilder().setPutMapping(command).build(), timeout);
+        PutMappingCommand.Builder command =
+                PutMappingCommand.newBuilder().addAllIndexUuids(uuids(indices)).setMapping(mapping);
+        execute(ClusterCommand.newBuilder().setPutMapping(command), timeout);
     }
 
     /** Waits for the master. A metadata block rejects all settings except {@code index.blocks.*}. */
@@ -157,31 +155,34 @@ public final class IndexCommands {
         if (settings.analysis().getSerializedSize() > 0) {
             command.setAnalysis(settings.analysis());
         }
-        master.execute(
-                ClusterCommand.newBuilder().setUpdateIndexSettings(command).build(), timeout);
+        execute(ClusterCommand.newBuilder().setUpdateIndexSettings(command), timeout);
+    }
+
+    /** Sets these values, and replaces existing ones. */
+    public void putSettings(List<IndexMetadata> indices, Map<String, String> values, Duration timeout) {
+        SettingsParser.Parsed settings = new SettingsParser.Parsed(
+                new TreeMap<>(values), new TreeSet<>(), AnalysisSettings.getDefaultInstance());
+        putSettings(indices, settings, false, timeout);
     }
 
     /** Waits for the master, which applies all actions or none. */
     public void updateAliases(List<UpdateAliasesCommand.Action> actions, Duration timeout) {
-        UpdateAliasesCommand command =
-                UpdateAliasesCommand.newBuilder().addAllActions(actions).build();
-        master.execute(ClusterCommand.newBuilder().setUpdateAliases(command).build(), timeout);
+        UpdateAliasesCommand.Builder command = UpdateAliasesCommand.newBuilder().addAllActions(actions);
+        execute(ClusterCommand.newBuilder().setUpdateAliases(command), timeout);
     }
 
     /** @param create fails if the template exists */
     public void putTemplate(IndexTemplate template, boolean create, Duration timeout) {
-        PutTemplateCommand command = PutTemplateCommand.newBuilder()
-                .setTemplate(template)
-                .setCreate(create)
-                .build();
-        master.execute(ClusterCommand.newBuilder().setPutTemplate(command).build(), timeout);
+        PutTemplateCommand.Builder command =
+                PutTemplateCommand.newBuilder().setTemplate(template).setCreate(create);
+        execute(ClusterCommand.newBuilder().setPutTemplate(command), timeout);
     }
 
     /** @param name or a pattern */
     public void deleteTemplate(IndexTemplate.Kind kind, String name, Duration timeout) {
-        DeleteTemplateCommand command =
-                DeleteTemplateCommand.newBuilder().setKind(kind).setName(name).build();
-        master.execute(ClusterCommand.newBuilder().setDeleteTemplate(command).build(), timeout);
+        DeleteTemplateCommand.Builder command =
+                DeleteTemplateCommand.newBuilder().setKind(kind).setName(name);
+        execute(ClusterCommand.newBuilder().setDeleteTemplate(command), timeout);
     }
 
     /** Waits for the master. Fails with {@code ILLEGAL_ARGUMENT} if the id is too long. */
@@ -191,16 +192,15 @@ public final class IndexCommands {
             throw SearchException.invalid("id [" + code.getId() + "] exceeds maximum length of " + MAX_ID_BYTES
                     + " UTF-8 bytes (actual: " + bytes + " bytes)");
         }
-        master.execute(ClusterCommand.newBuilder().setPutCode(code).build(), timeout);
+        execute(ClusterCommand.newBuilder().setPutCode(code), timeout);
     }
 
     /** @param id for pipelines also a pattern */
     public void deleteCode(StoredCode.Kind kind, String id, Duration timeout) {
-        master.execute(
+        execute(
                 ClusterCommand.newBuilder()
                         .setDeleteCode(
-                                DeleteCodeCommand.newBuilder().setKind(kind).setId(id))
-                        .build(),
+                                DeleteCodeCommand.newBuilder().setKind(kind).setId(id)),
                 timeout);
     }
 
