@@ -62,20 +62,8 @@ final class IndexActions {
                         options,
                         settings(Map.of(IndexSettings.WRITE_BLOCK.name(), Boolean.toString(name.equals("read_only")))));
             case "remote_store" -> only(options, remoteStore(options), "repository", "data_locality");
-            case "replica_count" ->
-                only(
-                        options,
-                        settings(Map.of(
-                                IndexSettings.REPLICAS.name(),
-                                options.required("number_of_replicas").asText())),
-                        "number_of_replicas");
-            case "index_priority" ->
-                only(
-                        options,
-                        settings(Map.of(
-                                IndexSettings.PRIORITY.name(),
-                                options.required("priority").asText())),
-                        "priority");
+            case "replica_count" -> setting(IndexSettings.REPLICAS.name(), options, "number_of_replicas");
+            case "index_priority" -> setting(IndexSettings.PRIORITY.name(), options, "priority");
             case "force_merge" ->
                 only(
                         options,
@@ -158,6 +146,12 @@ final class IndexActions {
         }
         cluster.commands().execute(ClusterCommand.newBuilder().setDeleteIndex(command), TIMEOUT);
         return true;
+    }
+
+    /** Sets a setting to the only member of the options. */
+    private static IndexAction setting(String name, Json options, String member) {
+        String value = options.required(member).asText();
+        return only(options, settings(Map.of(name, value)), member);
     }
 
     private static IndexAction settings(Map<String, String> settings) {

@@ -6,7 +6,6 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.ManagedIndex;
 import io.diagon.protocol.lifecycle.Policy;
@@ -97,7 +96,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
 
     /** Parses the stored definition on every call. */
     public static IndexPolicy of(Policy policy) {
-        return parse(Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition()));
+        return parse(Policies.definition(policy));
     }
 
     /** Empty for a policy with malformed conditions, which version 1.0 has stored. It must not stop the others. */
@@ -111,10 +110,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
 
     /** A malformed policy keeps its indices away from the templates of other policies. */
     static List<Template> templatesOf(Policy policy) {
-        return each(
-                Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition()),
-                "ism_template",
-                IndexPolicy::template);
+        return each(Policies.definition(policy), "ism_template", IndexPolicy::template);
     }
 
     /** The state of the index. That of a malformed policy does nothing. */

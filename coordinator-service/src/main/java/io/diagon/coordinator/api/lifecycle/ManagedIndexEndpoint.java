@@ -66,13 +66,14 @@ final class ManagedIndexEndpoint implements RestEndpoint {
     }
 
     private RestResponse add(RestRequest request) {
-        request.json().allowOnly("add", "policy_id", "state", "start_time");
-        Policy policy = policy(request.json());
+        Json body = request.json();
+        body.allowOnly("add", "policy_id", "state", "start_time");
+        Policy policy = policy(body);
         IndexPolicy parsed = IndexPolicy.of(policy);
-        String state = request.json().find("state").map(Json::asText).orElse(parsed.defaultState());
+        String state = body.find("state").map(Json::asText).orElse(parsed.defaultState());
         parsed.state(state);
         long now = System.currentTimeMillis();
-        long start = request.json().find("start_time").map(Json::asLong).orElse(now);
+        long start = body.find("start_time").map(Json::asLong).orElse(now);
         resolve(request).forEach(index -> parsed.authorize(index, request.access()));
         return update(request, _ -> true, managed -> {
             require(

@@ -6,6 +6,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.lifecycle.Policy;
 import java.util.List;
@@ -27,6 +28,11 @@ public final class Policies {
             throw new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "Policy not found [" + name + "]");
         }
         return policy;
+    }
+
+    /** Parses the stored definition on every call. */
+    static Json definition(Policy policy) {
+        return Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition());
     }
 
     /** @param patterns of names; none: all */

@@ -9,8 +9,8 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.PolicyRun;
 import java.util.Comparator;
@@ -103,7 +103,7 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
         policies.put(
                 policy.getKind(),
                 policy.getName(),
-                SnapshotPolicy.enabled(Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition()), isEnabled),
+                SnapshotPolicy.enabled(Policies.definition(policy), isEnabled),
                 policy.getSeqNo());
         return RestResponse.acknowledged(true);
     }
@@ -117,19 +117,14 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
                         "policy_id", Comparator.comparing(Policy::getName),
                         "last_updated_time", Comparator.comparingLong(Policy::getUpdatedMillis),
                         "description",
-                                Comparator.comparing(
-                                        policy -> Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition())
-                                                .find("description")
-                                                .map(Json::asText)
-                                                .orElse(""))));
+                                Comparator.comparing(policy -> Policies.definition(policy)
+                                        .find("description")
+                                        .map(Json::asText)
+                                        .orElse(""))));
         List<Policy> page = ListParameters.page(request, all, 20);
         return RestResponse.object(json -> {
-            json.writeArrayPropertyStart("policies");
-            for (Policy policy : page) {
-                write(policy, false, json.writeStartObject());
-                json.writeEndObject();
-            }
-            json.writeEndArray().writeNumberProperty("total_policies", all.size());
+            JsonMembers.writeObjects(json, "policies", page, policy -> write(policy, false, json));
+            json.writeNumberProperty("total_policies", all.size());
         });
     }
 
@@ -144,7 +139,7 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
     /** @param isWrapped whether the definition is inside a second {@code policy} object */
     private static void write(Policy policy, boolean isWrapped, JsonGenerator json) {
         boolean isIndex = policy.getKind() == Policy.Kind.INDEX;
-        Json definition = Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition())
+        Json definition = Policies.definition(policy)
                 .with(isIndex ? "policy_id" : "name", Json.scalar(Json.Kind.STRING, policy.getName()))
                 .with("last_updated_time", Json.scalar(Json.Kind.INTEGER, Long.toString(policy.getUpdatedMillis())));
         if (!isIndex) {
@@ -158,33 +153,21 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
 
     private RestResponse explain(RestRequest request) {
         List<Policy> found = policies.matching(Policy.Kind.SNAPSHOT, request.variableList("name"));
-        return RestResponse.object(json -> {
-            json.writeArrayPropertyStart("policies");
-            for (Policy policy : found) {
-                SnapshotPolicy parsed = SnapshotPolicy.of(policy);
-                json.writeStartObject().writeStringProperty("name", policy.getName());
-                writeJob(
-                        "creation",
-                        parsed.creation().nextMillis(policy, policy.getCreation()),
-                        policy.getCreation(),
-                        json);
-                if (parsed.deletion() != null) {
-                    writeJob(
-                            "deletion",
-                            parsed.deletion().nextMillis(policy, policy.getDeletion()),
-                            policy.getDeletion(),
-                            json);
-                }
-                json.writeNumberProperty("policy_seq_no", policy.getSeqNo())
-                        .writeNumberProperty("policy_primary_term", 1)
-                        .writeBooleanProperty("enabled", parsed.isEnabled())
-                        .writeEndObject();
+        return RestResponse.object(json -> JsonMembers.writeObjects(json, "policies", found, policy -> {
+            SnapshotPolicy parsed = SnapshotPolicy.of(policy);
+            json.writeStringProperty("name", policy.getName());
+            writeJob("creation", parsed.creation(), policy, policy.getCreation(), json);
+            if (parsed.deletion() != null) {
+                writeJob("deletion", parsed.deletion(), policy, policy.getDeletion(), json);
             }
-            json.writeEndArray();
-        });
+            json.writeNumberProperty("policy_seq_no", policy.getSeqNo())
+                    .writeNumberProperty("policy_primary_term", 1)
+                    .writeBooleanProperty("enabled", parsed.isEnabled());
+        }));
     }
 
-    private static void writeJob(String name, long nextMillis, PolicyRun run, JsonGenerator json) {
+    private static void writeJob(
+            String name, SnapshotPolicy.Job job, Policy policy, PolicyRun run, JsonGenerator json) {
         boolean isRunning = run.getStatus() == PolicyRun.Status.IN_PROGRESS;
         json.writeObjectPropertyStart(name)
                 .writeStringProperty(
@@ -193,7 +176,7 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
                                 ? name.toUpperCase(Locale.ROOT) + "_START"
                                 : name.equals("creation") ? "CREATING" : "DELETING");
         json.writeObjectPropertyStart("trigger")
-                .writeNumberProperty("time", nextMillis)
+                .writeNumberProperty("time", job.nextMillis(policy, run))
                 .writeEndObject();
         if (run.getStatus() != PolicyRun.Status.NONE) {
             json.writeObjectPropertyStart("latest_execution")

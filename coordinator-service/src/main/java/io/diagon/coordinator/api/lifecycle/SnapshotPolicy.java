@@ -76,7 +76,7 @@ public record SnapshotPolicy(
      * to keep its snapshots during an accident.
      */
     public static Json keepingStop(Json configured, Policy stored) {
-        Json known = Json.parse(stored.getDefinition(), MemoryAccount.ofDefinition());
+        Json known = Policies.definition(stored);
         return known.members().containsKey(STOP_MARK) && !known.flag("enabled", true)
                 ? enabled(configured, false)
                 : configured;
@@ -84,7 +84,7 @@ public record SnapshotPolicy(
 
     /** Also for a malformed policy of version 1.0. It makes no snapshot, so its age must raise the alert. */
     static boolean isStarted(Policy policy) {
-        return Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition()).flag("enabled", true);
+        return Policies.definition(policy).flag("enabled", true);
     }
 
     /** The definition after {@code _start} or {@code _stop}. */
@@ -96,7 +96,7 @@ public record SnapshotPolicy(
 
     /** Parses the stored definition on every call. */
     public static SnapshotPolicy of(Policy policy) {
-        return parse(policy.getName(), Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition()));
+        return parse(policy.getName(), Policies.definition(policy));
     }
 
     /** Rejects unknown keys, {@code notification}, and a name or date format that gives invalid snapshot names. */

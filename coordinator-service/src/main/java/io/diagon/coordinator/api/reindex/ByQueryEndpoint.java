@@ -126,7 +126,7 @@ final class ByQueryEndpoint implements RestEndpoint {
     }
 
     private RestResponse delete(RestRequest request) {
-        Map<String, Json> body = body(request);
+        Map<String, Json> body = new HashMap<>(request.optionalJson().members());
         if (!body.containsKey("query") && !request.has(QueryStringParameters.QUERY)) {
             throw SearchException.validation("query is missing");
         }
@@ -134,7 +134,7 @@ final class ByQueryEndpoint implements RestEndpoint {
     }
 
     private RestResponse update(RestRequest request) {
-        Map<String, Json> body = body(request);
+        Map<String, Json> body = new HashMap<>(request.optionalJson().members());
         Script script = script(body.remove("script"));
         return writeMatches(request, body, WriteOperation.Type.INDEX, script);
     }
@@ -178,10 +178,6 @@ final class ByQueryEndpoint implements RestEndpoint {
                         copy -> ShardKey.of(copy.getShard()),
                         copy -> copy.getEngine().getMaxSeqNo(),
                         Math::max));
-    }
-
-    private static Map<String, Json> body(RestRequest request) {
-        return new HashMap<>(request.hasBody() ? request.json().members() : Map.of());
     }
 
     private static void checkSlicing(RestRequest request, Map<String, Json> members) {
@@ -288,7 +284,7 @@ final class ByQueryEndpoint implements RestEndpoint {
                         writes),
                 operations);
         String description = action.substring(action.lastIndexOf('/') + 1) + " from " + source.describe();
-        Task.Status status = json -> ByQueryWriter.writeStatus(run, Set.of(), json);
+        Task.Status status = new ByQueryWriter(run, Set.of())::writeStatus;
         return tasks.run(request, action, description, status, task -> run(run, source, task, refresh, impossible));
     }
 
@@ -306,7 +302,7 @@ final class ByQueryEndpoint implements RestEndpoint {
         long took = Duration.ofNanos(System.nanoTime() - start).toMillis();
         int status =
                 run.failures().stream().mapToInt(ByQueryWriter::status).max().orElse(200);
-        return RestResponse.object(status, json -> ByQueryWriter.write(run, took, impossible, json));
+        return RestResponse.object(status, json -> new ByQueryWriter(run, impossible).write(took, json));
     }
 
     private static int slices(RestRequest request, DocumentSource source) {

@@ -96,7 +96,7 @@ final class ByQueryRun {
                         .runPart(
                                 task,
                                 "slice [" + number + "]",
-                                json -> ByQueryWriter.writeSlice(this, number, Set.of(), json),
+                                json -> new ByQueryWriter(this, Set.of()).writeSlice(number, json),
                                 part -> new Slice(limit, progress.get(number))
                                         .run(source.slice(number, slices), part))));
             }

@@ -13,48 +13,52 @@ import tools.jackson.core.JsonGenerator;
 
 /** Writes the counts and failures of a {@link ByQueryRun}, for its response and for {@code _tasks}. */
 final class ByQueryWriter {
-    private ByQueryWriter() {}
+    private final ByQueryRun run;
+    private final Set<Outcome> impossible;
+
+    /** @param impossible the outcomes that this kind of run never has; the response has no count for them */
+    ByQueryWriter(ByQueryRun run, Set<Outcome> impossible) {
+        this.run = run;
+        this.impossible = impossible;
+    }
 
     static int status(ByQueryRun.FailedWrite failed) {
         return ErrorCode.of(failed.cause().getCode()).status();
     }
 
-    /** @param impossible the outcomes that this kind of run never has; the response has no count for them */
-    static void write(ByQueryRun run, long took, Set<Outcome> impossible, JsonGenerator json) {
+    void write(long took, JsonGenerator json) {
         json.writeNumberProperty("took", took);
         json.writeBooleanProperty("timed_out", false);
-        writeStatus(run, impossible, json);
+        writeStatus(json);
         if (run.isCancelled()) {
             json.writeStringProperty("canceled", "by user request");
         }
-        writeFailures(run, json);
+        writeFailures(json);
     }
 
     /** Writes how far the run is. */
-    static void writeStatus(ByQueryRun run, Set<Outcome> impossible, JsonGenerator json) {
-        writeSums(run.progress(), run.documentsPerSecond(), impossible, json);
+    void writeStatus(JsonGenerator json) {
+        writeSums(run.progress(), run.documentsPerSecond(), json);
         if (run.progress().size() > 1) {
             json.writeArrayPropertyStart("slices");
             for (int id = 0; id < run.progress().size(); id++) {
                 json.writeStartObject();
-                writeSlice(run, id, impossible, json);
+                writeSlice(id, json);
                 json.writeEndObject();
             }
             json.writeEndArray();
         }
     }
 
-    static void writeSlice(ByQueryRun run, int id, Set<Outcome> impossible, JsonGenerator json) {
+    void writeSlice(int id, JsonGenerator json) {
         json.writeNumberProperty("slice_id", id);
         writeSums(
                 List.of(run.progress().get(id)),
                 run.documentsPerSecond() / run.progress().size(),
-                impossible,
                 json);
     }
 
-    private static void writeSums(
-            List<SliceProgress> slices, double perSecond, Set<Outcome> impossible, JsonGenerator json) {
+    private void writeSums(List<SliceProgress> slices, double perSecond, JsonGenerator json) {
         json.writeNumberProperty("total", sum(slices, slice -> slice.total.get()));
         for (Outcome outcome : List.of(Outcome.UPDATED, Outcome.CREATED, Outcome.DELETED)) {
             if (!impossible.contains(outcome)) {
@@ -85,7 +89,7 @@ final class ByQueryWriter {
         return slices.stream().mapToLong(count).sum();
     }
 
-    private static void writeFailures(ByQueryRun run, JsonGenerator json) {
+    private void writeFailures(JsonGenerator json) {
         JsonMembers.writeObjects(json, "failures", run.failures(), failed -> {
             json.writeStringProperty("index", failed.index());
             json.writeStringProperty("id", failed.id());

@@ -29,9 +29,6 @@ record RemoteSource(RemoteHost host, List<String> indices, Json body) implements
     /** @param members of {@code source}, without {@code remote} and {@code index} */
     static RemoteSource parse(Json remote, List<String> indices, Map<String, Json> members, RemoteSettings settings) {
         ByQuerySearch.checkMembers(members);
-        if (indices.isEmpty() || indices.contains("")) {
-            throw SearchException.validation("use _all if you really want to copy from all existing indexes");
-        }
         Json body = Json.EMPTY_OBJECT
                 .with("size", number(ByQuerySearch.PAGE))
                 .with("sort", Json.scalar(Json.Kind.STRING, "_doc"));

@@ -115,8 +115,8 @@ public final class Authenticator implements AutoCloseable {
         Logins known = logins;
         if (known == null || known.resources != now) {
             // Internal users do not need the configuration, so they can log in to mend one that a snapshot has brought.
-            Supplier<AuthenticationConfig.Domains> domains = SingletonSupplier.of(() ->
-                    now.require(ResourceKind.CONFIG, SecuritySnapshot.CONFIG).domains())::obtain;
+            Supplier<AuthenticationConfig.Domains> domains =
+                    SingletonSupplier.of(() -> now.config().domains())::obtain;
             known = new Logins(
                     now,
                     domains,

@@ -77,17 +77,14 @@ final class DashboardsEndpoint implements RestEndpoint {
 
     /** Each change empties the caches of logins on all coordinators, so this stores the same configuration again. */
     private RestResponse flushCaches() {
-        store.change(known -> List.of(ResourceKind.CONFIG.change(
-                SecuritySnapshot.CONFIG, known.require(ResourceKind.CONFIG, SecuritySnapshot.CONFIG))));
+        store.change(known -> List.of(ResourceKind.CONFIG.change(SecuritySnapshot.CONFIG, known.config())));
         return SecurityApi.status(200, "Cache flushed successfully.");
     }
 
     private ObjectNode tenancy() {
         SecuritySnapshot known = store.current();
         Tenancy tenancy = known.tenancy();
-        JsonNode options = known.require(ResourceKind.CONFIG, SecuritySnapshot.CONFIG)
-                .dynamic()
-                .at("/kibana/sign_in_options");
+        JsonNode options = known.config().dynamic().at("/kibana/sign_in_options");
         return ResourceKind.JSON
                 .createObjectNode()
                 .put("multitenancy_enabled", tenancy.isEnabled())
@@ -155,9 +152,7 @@ final class DashboardsEndpoint implements RestEndpoint {
                 ResourceKind.JSON.valueToTree(ResourceKind.read(SecurityApi.body(request), TenancyChange.class));
         change.removeNulls();
         store.change(known -> {
-            JsonNode dynamic = known.require(ResourceKind.CONFIG, SecuritySnapshot.CONFIG)
-                    .dynamic()
-                    .deepCopy();
+            JsonNode dynamic = known.config().dynamic().deepCopy();
             dynamic.withObjectProperty("kibana").setAll(change);
             return List.of(ResourceKind.CONFIG.change(SecuritySnapshot.CONFIG, new AuthenticationConfig(dynamic)));
         });

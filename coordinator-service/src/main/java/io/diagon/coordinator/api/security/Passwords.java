@@ -64,12 +64,12 @@ public final class Passwords implements AutoCloseable {
     private volatile long lastCheckNanos;
 
     public Passwords(LongSupplier nanoClock) {
-        guesses = Caffeine.newBuilder()
-                .maximumSize(CACHED)
-                .ticker(nanoClock::getAsLong)
-                .expireAfterWrite(WINDOW)
-                .build();
-        failures = Caffeine.newBuilder()
+        guesses = expiringCache(nanoClock);
+        failures = expiringCache(nanoClock);
+    }
+
+    private static <V> Cache<String, V> expiringCache(LongSupplier nanoClock) {
+        return Caffeine.newBuilder()
                 .maximumSize(CACHED)
                 .ticker(nanoClock::getAsLong)
                 .expireAfterWrite(WINDOW)

@@ -8,6 +8,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.repository.IntegrityResponse;
@@ -101,10 +102,8 @@ final class RepositoryEndpoint implements RestEndpoint {
                     .writeNumberProperty("snapshots", result.getSnapshots())
                     .writeNumberProperty("blobs", result.getBlobs())
                     .writeNumberProperty("size_in_bytes", result.getBytes())
-                    .writeNumberProperty("unused_blobs", result.getUnusedBlobs())
-                    .writeArrayPropertyStart("anomalies");
-            result.getAnomaliesList().forEach(json::writeString);
-            json.writeEndArray();
+                    .writeNumberProperty("unused_blobs", result.getUnusedBlobs());
+            JsonMembers.writeTexts(json, "anomalies", result.getAnomaliesList());
         });
     }
 

@@ -12,6 +12,7 @@ import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.settings.HumanReadable;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 
@@ -175,19 +176,15 @@ final class SnapshotWriter {
 
     private static void stats(List<ShardSnapshot> shards, long startMillis, long endMillis, JsonGenerator json) {
         json.writeObjectPropertyStart("stats");
-        size(
-                "incremental",
-                shards.stream().mapToLong(ShardSnapshot::getNewFiles).sum(),
-                shards.stream().mapToLong(ShardSnapshot::getNewBytes).sum(),
-                json);
-        size(
-                "total",
-                shards.stream().mapToLong(ShardSnapshot::getFiles).sum(),
-                shards.stream().mapToLong(ShardSnapshot::getBytes).sum(),
-                json);
+        size("incremental", sum(shards, ShardSnapshot::getNewFiles), sum(shards, ShardSnapshot::getNewBytes), json);
+        size("total", sum(shards, ShardSnapshot::getFiles), sum(shards, ShardSnapshot::getBytes), json);
         json.writeNumberProperty("start_time_in_millis", startMillis)
                 .writeNumberProperty("time_in_millis", Math.max(0, endMillis - startMillis))
                 .writeEndObject();
+    }
+
+    private static long sum(List<ShardSnapshot> shards, ToLongFunction<ShardSnapshot> value) {
+        return shards.stream().mapToLong(value).sum();
     }
 
     private static void size(String name, long files, long bytes, JsonGenerator json) {

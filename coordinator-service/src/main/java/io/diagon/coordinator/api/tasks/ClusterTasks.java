@@ -186,8 +186,7 @@ public final class ClusterTasks {
         }
         Json running = find(id);
         Node node = nodeOf(id);
-        if (running != null
-                && !Objects.requireNonNull(running.members().get("cancellable")).asBoolean()) {
+        if (running != null && !running.required("cancellable").asBoolean()) {
             throw invalid("task [" + id + "] doesn't support this operation");
         }
         if (running != null && node != null) {
@@ -216,7 +215,6 @@ public final class ClusterTasks {
     }
 
     private static Map<String, Json> members(Json object, String name) {
-        Json member = object.members().get(name);
-        return member == null ? Map.of() : member.members();
+        return object.find(name).map(Json::members).orElse(Map.of());
     }
 }

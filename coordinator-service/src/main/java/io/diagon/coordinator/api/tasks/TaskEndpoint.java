@@ -150,9 +150,8 @@ final class TaskEndpoint implements RestEndpoint {
         json.writeEndObject();
     }
 
-    private static void write(String id, Json task, JsonGenerator json) {
-        json.writeName(id);
-        RawJson.copy(json, task.toBytes());
+    private static void write(String name, Json value, JsonGenerator json) {
+        RawJson.copy(json.writeName(name), value.toBytes());
     }
 
     /** With {@code wait_for_completion}, waits until the task has ended. */
@@ -174,8 +173,7 @@ final class TaskEndpoint implements RestEndpoint {
         if (task != null) {
             return RestResponse.object(json -> {
                 json.writeBooleanProperty("completed", false);
-                json.writeName("task");
-                RawJson.copy(json, task.toBytes());
+                write("task", task, json);
             });
         }
         ByteString result = results.find(id, request.memory());

@@ -2,12 +2,12 @@ package io.diagon.coordinator.core.access.resources;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.security.SecurityResource;
 import io.diagon.protocol.security.SecurityState;
-import java.security.GeneralSecurityException;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
@@ -21,8 +21,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /** One version of all resources, with the built-in ones. Immutable. */
 public final class SecuritySnapshot {
@@ -71,6 +69,11 @@ public final class SecuritySnapshot {
     /** All resources but the built-in ones. */
     public List<SecurityResource> stored() {
         return stored;
+    }
+
+    /** Fails with {@code RESOURCE_NOT_FOUND} before security is initialized. */
+    public AuthenticationConfig config() {
+        return require(ResourceKind.CONFIG, CONFIG);
     }
 
     /** {@code AuditFilter.NONE} if no filter is stored. */
@@ -124,12 +127,7 @@ public final class SecuritySnapshot {
      * The HMAC of a text by the secret of the cluster. It also serves as the key for the purpose that the text names.
      */
     public ByteString sign(String text) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(secret.toByteArray(), "HmacSHA256"));
-            return ByteString.copyFrom(mac.doFinal(text.getBytes(UTF_8)));
-        } catch (GeneralSecurityException unavailable) {
-            throw new IllegalStateException(unavailable);
-        }
+        return ByteString.copyFrom(
+                Hashing.hmacSha256(secret.toByteArray()).hashString(text, UTF_8).asBytes());
     }
 }
