@@ -39,7 +39,7 @@ import tools.jackson.core.JsonGenerator;
 final class MaintenanceEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> FORCE = Parameter.flag("force");
     private static final Parameter<Boolean> WAIT_IF_ONGOING = Parameter.flag("wait_if_ongoing");
-    private static final Parameter<Long> MAX_NUM_SEGMENTS = Parameter.number("max_num_segments");
+    private static final Parameter<Integer> MAX_NUM_SEGMENTS = Parameter.integer("max_num_segments");
     private static final Parameter<Boolean> ONLY_EXPUNGE_DELETES = Parameter.flag("only_expunge_deletes");
     private static final Parameter<Boolean> PRIMARY_ONLY = Parameter.flag("primary_only");
     private static final Parameter<Boolean> FLUSH = Parameter.flag("flush");
@@ -152,12 +152,12 @@ final class MaintenanceEndpoint implements RestEndpoint {
     }
 
     private RestResponse forceMerge(RestRequest request) {
-        int segments = (int) Math.max(0, request.get(MAX_NUM_SEGMENTS, 0L));
+        int segments = Math.max(0, request.get(MAX_NUM_SEGMENTS, 0));
         boolean expunge = request.get(ONLY_EXPUNGE_DELETES, false);
         boolean primaryOnly = request.get(PRIMARY_ONLY, false);
         boolean flushes = request.get(FLUSH, true);
         String description = "Force-merge indices " + request.variableList("index") + ", maxSegments["
-                + request.get(MAX_NUM_SEGMENTS, -1L) + "], onlyExpungeDeletes[" + expunge + "], flush["
+                + request.get(MAX_NUM_SEGMENTS, -1) + "], onlyExpungeDeletes[" + expunge + "], flush["
                 + flushes + "], primaryOnly[" + primaryOnly + "]";
         return tasks.run(request, "indices:admin/forcemerge", description, json -> {}, task -> {
             List<IndexMetadata> indices = resolve(request);
