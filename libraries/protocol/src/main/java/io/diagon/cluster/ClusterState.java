@@ -353,8 +353,7 @@ public record ClusterState(
     /** @param patterns of ids; none: all */
     public List<StoredCode> code(StoredCode.Kind kind, List<String> patterns) {
         return code(kind).stream()
-                .filter(code -> patterns.isEmpty()
-                        || patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, code.getId())))
+                .filter(code -> patterns.isEmpty() || Wildcards.matchesAny(patterns, code.getId()))
                 .toList();
     }
 }

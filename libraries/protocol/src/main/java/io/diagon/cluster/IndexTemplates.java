@@ -45,8 +45,7 @@ public final class IndexTemplates {
     /** A pattern that matches everything does not apply to hidden indices. */
     private static boolean matches(IndexTemplate template, String index, boolean isHidden) {
         List<String> patterns = template.getIndexPatternsList();
-        return !(isHidden && patterns.contains("*"))
-                && patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, index));
+        return !(isHidden && patterns.contains("*")) && Wildcards.matchesAny(patterns, index);
     }
 
     /** Whether an index name exists that both templates match. */

@@ -33,7 +33,7 @@ public record Request(Language language, Json body, int fetchSize, String scroll
      * opened it.
      */
     public static Request parse(Language language, Json json, MemoryAccount memory) {
-        String cursor = json.find("cursor").map(Json::asText).orElse("");
+        String cursor = json.textOr("cursor", "");
         if (cursor.isEmpty()) {
             return of(language, json, "", 0, System.currentTimeMillis());
         }

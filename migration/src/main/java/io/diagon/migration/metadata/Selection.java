@@ -60,6 +60,6 @@ public record Selection(List<String> indices, List<String> excluded, List<String
     }
 
     private static boolean matches(List<String> patterns, String name) {
-        return patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, name));
+        return Wildcards.matchesAny(patterns, name);
     }
 }

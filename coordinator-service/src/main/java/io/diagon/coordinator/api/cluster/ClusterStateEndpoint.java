@@ -265,8 +265,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeName("settings");
         SettingsWriter.write(SettingsWriter.of(index), flat, json);
         json.writeObjectPropertyStart("mappings");
-        json.writeName("_doc");
-        MappingWriter.write(index.getMapping(), json, RawJson::write);
+        MappingWriter.write(index.getMapping(), json.writeName("_doc"));
         json.writeEndObject();
         JsonMembers.writeTexts(
                 json, "aliases", new TreeSet<>(index.getAliasesMap().keySet()));

@@ -122,8 +122,9 @@ final class SearchShardsEndpoint implements RestEndpoint {
             List<Json> filters = index.aliasFilters().stream()
                     .map(filter -> QueryNormalizer.normalize(Json.parse(filter, MemoryAccount.ofDefinition())))
                     .toList();
-            json.writeName("filter");
-            RawJson.write(json, (filters.size() == 1 ? filters.getFirst() : QueryNormalizer.anyOf(filters)).toBytes());
+            RawJson.write(
+                    json.writeName("filter"),
+                    (filters.size() == 1 ? filters.getFirst() : QueryNormalizer.anyOf(filters)).toBytes());
         }
         json.writeEndObject();
     }

@@ -193,7 +193,7 @@ final class TermVectors {
             return false;
         }
         if (!options.fields().isEmpty()) {
-            return options.fields().stream().anyMatch(pattern -> Wildcards.matches(pattern, name));
+            return Wildcards.matchesAny(options.fields(), name);
         }
         ByteString stored = field.getOtherParametersOrDefault("term_vector", ByteString.copyFromUtf8("\"no\""));
         return isGiven || !stored.toStringUtf8().equals("\"no\"");

@@ -25,7 +25,6 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.JsonMembers;
-import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.mapping.MappingWriter;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -242,8 +241,7 @@ final class IndexEndpoint implements RestEndpoint {
     private static void index(IndexMetadata index, RestRequest request, JsonGenerator json) {
         json.writeObjectPropertyStart(index.getName());
         AliasJson.writeAll(index.getAliasesMap(), json);
-        json.writeName("mappings");
-        MappingWriter.write(index.getMapping(), json, RawJson::write);
+        MappingWriter.write(index.getMapping(), json.writeName("mappings"));
         json.writeName("settings");
         SortedMap<String, List<String>> settings = SettingsEndpoint.settings(index, request);
         boolean flat = request.get(FLAT_SETTINGS, false);

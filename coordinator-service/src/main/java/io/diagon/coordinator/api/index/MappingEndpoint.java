@@ -19,7 +19,6 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.FieldCatalog;
-import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.mapping.DerivedFieldJson;
 import io.diagon.dsl.mapping.MappingParser;
 import io.diagon.dsl.mapping.MappingWriter;
@@ -80,8 +79,7 @@ final class MappingEndpoint implements RestEndpoint {
         List<IndexMetadata> indices = resolve(request);
         return RestResponse.object(json -> indices.forEach(index -> {
             json.writeObjectPropertyStart(index.getName());
-            json.writeName("mappings");
-            MappingWriter.write(index.getMapping(), json, RawJson::write);
+            MappingWriter.write(index.getMapping(), json.writeName("mappings"));
             json.writeEndObject();
         }));
     }
@@ -145,14 +143,13 @@ final class MappingEndpoint implements RestEndpoint {
                                     name,
                                     () -> MappingWriter.writeField(
                                             request.get(INCLUDE_DEFAULTS, false) ? withDefaults(field) : field,
-                                            json.writeName(field.getName()),
-                                            RawJson::write));
+                                            json.writeName(field.getName())));
                         }
                     });
                     index.getMapping()
                             .getDerivedMap()
-                            .forEach((name, field) -> writers.put(
-                                    name, () -> DerivedFieldJson.write(field, json.writeName(name), RawJson::write)));
+                            .forEach((name, field) ->
+                                    writers.put(name, () -> DerivedFieldJson.write(field, json.writeName(name))));
                     writers.forEach((name, writer) -> {
                         if (Wildcards.matchesAny(patterns, name)) {
                             json.writeObjectPropertyStart(name)

@@ -164,8 +164,7 @@ public final class TemplateJson {
                     .writeEndObject();
         }
         if (!template.getMeta().isEmpty()) {
-            json.writeName("_meta");
-            RawJson.write(json, template.getMeta());
+            RawJson.write(json.writeName("_meta"), template.getMeta());
         }
         json.writeEndObject();
     }
@@ -189,8 +188,7 @@ public final class TemplateJson {
         if (!mappings.isEmpty()) {
             RawJson.write(json.writeName("mappings"), mappings);
         } else if (definition.hasMapping()) {
-            json.writeName("mappings");
-            MappingWriter.write(definition.getMapping(), json, RawJson::write);
+            MappingWriter.write(definition.getMapping(), json.writeName("mappings"));
         }
         if (all || definition.getAliasesCount() > 0) {
             AliasJson.writeAll(definition.getAliasesMap(), json);

@@ -95,8 +95,7 @@ final class PipelineEndpoint implements RestEndpoint, ResourceType.Owner {
         return RestResponse.object(
                 selected.isEmpty() ? 404 : 200,
                 json -> selected.forEach(pipeline -> {
-                    json.writeName(pipeline.getId());
-                    RawJson.write(json, pipeline.getDefinition());
+                    RawJson.write(json.writeName(pipeline.getId()), pipeline.getDefinition());
                 }));
     }
 

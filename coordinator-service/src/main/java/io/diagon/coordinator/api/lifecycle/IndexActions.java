@@ -168,7 +168,7 @@ final class IndexActions {
                 IndexSettings.REPOSITORY.name(),
                 options.required("repository").asText(),
                 IndexSettings.DATA_LOCALITY.name(),
-                options.find("data_locality").map(Json::asText).orElse("partial")));
+                options.textOr("data_locality", "partial")));
         return (index, cluster) -> move.run(index, cluster) && index.getUploadsCount() == index.getNumberOfShards();
     }
 

@@ -236,8 +236,8 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
                         .orElse(Long.MAX_VALUE),
                 retry.find("count").map(Json::asInt).orElse(3),
                 ValueType.choice("exponential", "constant", "linear")
-                        .parse(retry.find("backoff").map(Json::asText).orElse("exponential"), "backoff"),
-                TimeValues.millis(retry.find("delay").map(Json::asText).orElse("1m"), "delay"));
+                        .parse(retry.textOr("backoff", "exponential"), "backoff"),
+                TimeValues.millis(retry.textOr("delay", "1m"), "delay"));
     }
 
     private static Transition transition(Json transition) {

@@ -70,7 +70,7 @@ final class ManagedIndexEndpoint implements RestEndpoint {
         body.allowOnly("add", "policy_id", "state", "start_time");
         Policy policy = policy(body);
         IndexPolicy parsed = IndexPolicy.of(policy);
-        String state = body.find("state").map(Json::asText).orElse(parsed.defaultState());
+        String state = body.textOr("state", parsed.defaultState());
         parsed.state(state);
         long now = System.currentTimeMillis();
         long start = body.find("start_time").map(Json::asLong).orElse(now);
@@ -104,7 +104,7 @@ final class ManagedIndexEndpoint implements RestEndpoint {
         Policy policy = policy(body);
         IndexPolicy parsed = IndexPolicy.of(policy);
         resolve(request).forEach(index -> parsed.authorize(index, request.access()));
-        String state = body.find("state").map(Json::asText).orElse("");
+        String state = body.textOr("state", "");
         parsed.state(state.isEmpty() ? parsed.defaultState() : state);
         List<String> included = body.find("include").stream()
                 .flatMap(filters -> filters.asList().stream())

@@ -117,10 +117,8 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
                         "policy_id", Comparator.comparing(Policy::getName),
                         "last_updated_time", Comparator.comparingLong(Policy::getUpdatedMillis),
                         "description",
-                                Comparator.comparing(policy -> Policies.definition(policy)
-                                        .find("description")
-                                        .map(Json::asText)
-                                        .orElse(""))));
+                                Comparator.comparing(
+                                        policy -> Policies.definition(policy).textOr("description", ""))));
         List<Policy> page = ListParameters.page(request, all, 20);
         return RestResponse.object(json -> {
             JsonMembers.writeObjects(json, "policies", page, policy -> write(policy, false, json));

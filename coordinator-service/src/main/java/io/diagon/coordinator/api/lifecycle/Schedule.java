@@ -29,7 +29,7 @@ public interface Schedule {
 
     private static Schedule cron(Json cron) {
         cron.allowOnly("cron", "expression", "timezone");
-        ZoneId zone = ZoneId.of(cron.find("timezone").map(Json::asText).orElse("UTC"));
+        ZoneId zone = ZoneId.of(cron.textOr("timezone", "UTC"));
         ExecutionTime times =
                 ExecutionTime.forCron(new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX))
                         .parse(cron.required("expression").asText()));

@@ -141,7 +141,7 @@ public record SnapshotPolicy(
                         "date_format",
                         "timezone",
                         "date_format_timezone"),
-                DateFormat.of(config.find("date_format").map(Json::asText).orElse("yyyy-MM-dd'T'HH:mm:ss")),
+                DateFormat.of(config.textOr("date_format", "yyyy-MM-dd'T'HH:mm:ss")),
                 zone(config));
         SnapshotCommands.checkName(parsed.repository, parsed.snapshotName(name, 0));
         return parsed;

@@ -106,8 +106,8 @@ final class ExplainEndpoint implements RestEndpoint {
         json.writeNumberProperty("_primary_term", document.getPrimaryTerm());
         json.writeBooleanProperty("found", true);
         if (search.getFetch().getSource() && !document.getSource().isEmpty()) {
-            json.writeName("_source");
-            RawJson.write(json, new SourceFiltering(search.getSource()).apply(document.getSource()));
+            RawJson.write(
+                    json.writeName("_source"), new SourceFiltering(search.getSource()).apply(document.getSource()));
         }
         json.writeEndObject();
     }

@@ -188,7 +188,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
                 fields.put(name, new Field(index.getName(), "derived", false, true, Map.of()));
             }
             fields.forEach((name, field) -> {
-                if (patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))) {
+                if (Wildcards.matchesAny(patterns, name)) {
                     selected.computeIfAbsent(name, key -> new TreeMap<>())
                             .computeIfAbsent(field.type(), key -> new ArrayList<>())
                             .add(field);

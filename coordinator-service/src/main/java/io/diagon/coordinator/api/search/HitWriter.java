@@ -239,8 +239,8 @@ final class HitWriter {
     private void writeSource(FetchedDocument document, boolean isFiltered) {
         if (fetch.getSource() && !document.getSource().isEmpty()) {
             ByteString source = document.getSource();
-            json.writeName("_source");
-            RawJson.write(json, filtering == null || isFiltered ? source : filtering.apply(source));
+            RawJson.write(
+                    json.writeName("_source"), filtering == null || isFiltered ? source : filtering.apply(source));
         }
     }
 

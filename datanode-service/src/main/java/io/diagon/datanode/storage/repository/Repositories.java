@@ -129,7 +129,6 @@ public final class Repositories implements AutoCloseable {
      */
     private boolean isAllowed(String endpoint) {
         return s3Endpoints.contains(endpoint)
-                || (HOST_AND_PORT.matcher(endpoint).matches()
-                        && s3Endpoints.stream().anyMatch(allowed -> Wildcards.matches(allowed, endpoint)));
+                || (HOST_AND_PORT.matcher(endpoint).matches() && Wildcards.matchesAny(s3Endpoints, endpoint));
     }
 }

@@ -2,9 +2,9 @@ package io.diagon.dsl.mapping;
 
 import static io.diagon.dsl.json.JsonMembers.writeIfAny;
 
-import com.google.protobuf.ByteString;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.RawJson;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
 import io.diagon.protocol.mapping.DerivedField;
@@ -14,7 +14,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import tools.jackson.core.JsonGenerator;
 
@@ -72,12 +71,8 @@ public final class DerivedFieldJson {
         return FieldType.valueOf(name.toUpperCase(Locale.ROOT));
     }
 
-    /**
-     * Writes the definition of one field, without its name.
-     *
-     * @param raw writes JSON that is stored as bytes
-     */
-    public static void write(DerivedField field, JsonGenerator json, BiConsumer<JsonGenerator, ByteString> raw) {
+    /** Writes the definition of one field, without its name. */
+    public static void write(DerivedField field, JsonGenerator json) {
         json.writeStartObject().writeStringProperty("type", FieldTypes.name(field.getType()));
         Script script = field.getScript();
         json.writeObjectPropertyStart("script");
@@ -87,7 +82,7 @@ public final class DerivedFieldJson {
             json.writeStringProperty("source", script.getSource()).writeStringProperty("lang", script.getLang());
         }
         if (!script.getParams().isEmpty()) {
-            raw.accept(json.writeName("params"), script.getParams());
+            RawJson.write(json.writeName("params"), script.getParams());
         }
         json.writeEndObject();
         if (field.getPropertiesCount() > 0) {

@@ -6,6 +6,7 @@ import static io.diagon.dsl.json.JsonMembers.writeObjects;
 import static io.diagon.dsl.json.JsonMembers.writeTexts;
 
 import com.google.protobuf.ByteString;
+import io.diagon.dsl.json.RawJson;
 import io.diagon.index.FieldTypes;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.Dynamic;
@@ -18,31 +19,24 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes mappings in the form of OpenSearch: fields are sorted by name, and defaults are left out. */
 public final class MappingWriter {
     private final JsonGenerator json;
-    private final BiConsumer<JsonGenerator, ByteString> raw;
 
-    private MappingWriter(JsonGenerator json, BiConsumer<JsonGenerator, ByteString> raw) {
+    private MappingWriter(JsonGenerator json) {
         this.json = json;
-        this.raw = raw;
     }
 
-    /**
-     * Writes the mapping of an index as an object.
-     *
-     * @param raw writes JSON that is stored as bytes
-     */
-    public static void write(IndexMapping mapping, JsonGenerator json, BiConsumer<JsonGenerator, ByteString> raw) {
-        new MappingWriter(json, raw).mapping(mapping);
+    /** Writes the mapping of an index as an object. */
+    public static void write(IndexMapping mapping, JsonGenerator json) {
+        new MappingWriter(json).mapping(mapping);
     }
 
     /** Writes the definition of one field, without its name. */
-    public static void writeField(FieldMapping field, JsonGenerator json, BiConsumer<JsonGenerator, ByteString> raw) {
-        new MappingWriter(json, raw).field(field);
+    public static void writeField(FieldMapping field, JsonGenerator json) {
+        new MappingWriter(json).field(field);
     }
 
     private void mapping(IndexMapping mapping) {
@@ -83,7 +77,7 @@ public final class MappingWriter {
         if (mapping.getDerivedCount() > 0) {
             json.writeObjectPropertyStart("derived");
             new TreeMap<>(mapping.getDerivedMap())
-                    .forEach((name, field) -> DerivedFieldJson.write(field, json.writeName(name), raw));
+                    .forEach((name, field) -> DerivedFieldJson.write(field, json.writeName(name)));
             json.writeEndObject();
         }
         children("properties", mapping.getPropertiesList());
@@ -274,7 +268,6 @@ public final class MappingWriter {
     }
 
     private void raw(String name, ByteString value) {
-        json.writeName(name);
-        raw.accept(json, value);
+        RawJson.write(json.writeName(name), value);
     }
 }

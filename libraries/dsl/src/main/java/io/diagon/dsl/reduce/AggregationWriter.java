@@ -58,8 +58,7 @@ public final class AggregationWriter {
         json.writeStartObject();
         ByteString meta = aggregation.getMeta();
         if (!meta.isEmpty()) {
-            json.writeName("meta");
-            RawJson.write(json, meta);
+            RawJson.write(json.writeName("meta"), meta);
         }
         switch (aggregation.getKindCase()) {
             case TERMS -> buckets.terms(aggregation, partial);

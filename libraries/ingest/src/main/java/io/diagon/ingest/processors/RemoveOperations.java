@@ -92,9 +92,7 @@ final class RemoveOperations {
         requireValid(patterns, removes ? "field_pattern" : "exclude_field_pattern", options);
         return document -> {
             if (!patterns.isEmpty()) {
-                removeIf(
-                        document,
-                        name -> removes == patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, name)));
+                removeIf(document, name -> removes == Wildcards.matchesAny(patterns, name));
             }
         };
     }
