@@ -158,6 +158,8 @@ class DateRounding {
     } else {
       span.from = round_down(shifted, spec_.calendar_unit(), zone_);
       span.to = zone_.is_utc() ? add_units(span.from, spec_.calendar_unit(), 1) : shifted + 1;
+      // Clocks that go back soon after midnight return to the day before. Such a bucket has a hole, and is not cached.
+      if (zone_.offset_millis(span.from + kDayMillis) < zone_.offset_millis(span.from)) span.to = span.from;
     }
     span.from += spec_.offset_millis();
     span.to += spec_.offset_millis();
