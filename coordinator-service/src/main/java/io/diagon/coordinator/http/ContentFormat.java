@@ -55,7 +55,7 @@ enum ContentFormat {
     static ContentFormat of(Map<String, String> parameters) {
         String name = parameters.get(GlobalParameters.FORMAT.name());
         for (ContentFormat format : values()) {
-            if (name != null && format.parameter.equalsIgnoreCase(name)) {
+            if (format.parameter.equalsIgnoreCase(name)) {
                 return format;
             }
         }

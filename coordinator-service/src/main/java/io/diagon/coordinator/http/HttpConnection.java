@@ -216,7 +216,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         if (part instanceof LastHttpContent) {
             incoming = null;
             if (isClosing) {
-                var _ = context().close();
+                close();
             } else if (current != null && !isProcessing) {
                 process(current, null);
             }
@@ -301,7 +301,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     void stop() {
         context().executor().execute(() -> {
             if (isRefused || !isBusy()) {
-                var _ = context().close();
+                close();
             }
         });
     }
@@ -365,6 +365,6 @@ final class HttpConnection extends ChannelDuplexHandler {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        var _ = context().close(); // the client has disconnected or does not send HTTP
+        close(); // the client has disconnected or does not send HTTP
     }
 }

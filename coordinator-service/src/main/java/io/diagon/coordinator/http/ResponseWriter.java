@@ -4,7 +4,6 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -69,8 +68,7 @@ final class ResponseWriter {
                 ? ""
                 : parameters.getOrDefault(GlobalParameters.FILTER_PATH.name(), "");
         try (JsonGenerator generator = format.generator(context, out)) {
-            JsonGenerator target =
-                    paths.isEmpty() ? generator : PathFilter.filter(generator, List.of(paths.split(",", -1)));
+            JsonGenerator target = paths.isEmpty() ? generator : PathFilter.filter(generator, Parameter.split(paths));
             boolean human = isOn(GlobalParameters.HUMAN, parameters);
             response.body().write(human ? new HumanReadableValues(target) : target);
             target.flush();

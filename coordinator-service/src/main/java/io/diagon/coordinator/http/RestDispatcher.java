@@ -108,7 +108,7 @@ final class RestDispatcher {
             boolean isAllowedOrigin = cors.admit(request, out);
             if (rejection == null && isAllowedOrigin && Cors.isPreflight(request)) {
                 isAudited = true; // it has no credentials, and is no failed login
-                respond(new RestResponse.TextResponse(200, ""));
+                respond(RestResponse.text(""));
                 return;
             }
             Exception refusal = rejection == null ? login.refusal() : rejection;
@@ -120,7 +120,7 @@ final class RestDispatcher {
                 String uri = request.uri();
                 int mark = uri.indexOf('?');
                 String path = mark < 0 ? uri : uri.substring(0, mark);
-                query = parseQuery(mark < 0 ? null : uri.substring(mark + 1));
+                query = parseQuery(mark < 0 ? "" : uri.substring(mark + 1));
                 String format = ContentFormat.accepted(
                         request.headers().get(HttpHeaderNames.ACCEPT),
                         request.headers().get(HttpHeaderNames.CONTENT_TYPE));
@@ -341,15 +341,11 @@ final class RestDispatcher {
                 match.routes().keySet().stream().sorted().map(Enum::name).collect(Collectors.joining(", "));
         out.header("Allow", allowed.replace(", ", ","));
         if (method == RestMethod.OPTIONS) {
-            return new RestResponse.TextResponse(200, "");
+            return RestResponse.text("");
         }
-        return RestResponse.object(405, json -> {
-            json.writeStringProperty(
-                    "error",
-                    "Incorrect HTTP method for uri [" + uri + "] and method [" + method + "], allowed: [" + allowed
-                            + "]");
-            json.writeNumberProperty("status", 405);
-        });
+        return RestErrors.plain(
+                405,
+                "Incorrect HTTP method for uri [" + uri + "] and method [" + method + "], allowed: [" + allowed + "]");
     }
 
     private static void bind(RestRoute route, List<String> values, Map<String, String> parameters) {
@@ -379,9 +375,9 @@ final class RestDispatcher {
                 .toList();
     }
 
-    private static Map<String, String> parseQuery(@Nullable String rawQuery) {
+    private static Map<String, String> parseQuery(String rawQuery) {
         Map<String, String> parameters = new LinkedHashMap<>();
-        if (rawQuery == null || rawQuery.isEmpty()) {
+        if (rawQuery.isEmpty()) {
             return parameters;
         }
         for (String pair : rawQuery.split("&", -1)) {

@@ -46,16 +46,8 @@ public final class RestErrors {
         return switch (failure) {
             case SearchException exception -> RestResponse.error(exception);
             case StatusRuntimeException status -> RestResponse.error(GrpcFailures.fromStatus(status));
-            case NotAcceptableException rejected ->
-                RestResponse.object(406, json -> {
-                    json.writeStringProperty("error", rejected.getMessage());
-                    json.writeNumberProperty("status", 406);
-                });
-            case SocketTimeoutException late ->
-                RestResponse.object(408, json -> {
-                    json.writeStringProperty("error", "the request body did not arrive in time");
-                    json.writeNumberProperty("status", 408);
-                });
+            case NotAcceptableException rejected -> plain(406, rejected.getMessage());
+            case SocketTimeoutException late -> plain(408, "the request body did not arrive in time");
             case ZipException malformed -> RestResponse.error(invalid("request body is not gzip", malformed));
             case StackOverflowError deep -> RestResponse.error(invalid("request is nested too deeply", deep));
             default -> {
@@ -64,6 +56,14 @@ public final class RestErrors {
                         new SearchException(ErrorCode.INTERNAL, "unexpected failure [" + failure + "]", failure));
             }
         };
+    }
+
+    /** An error of the HTTP layer, whose member {@code error} is only a text. */
+    static RestResponse plain(int status, @Nullable String reason) {
+        return RestResponse.object(status, json -> {
+            json.writeStringProperty("error", reason);
+            json.writeNumberProperty("status", status);
+        });
     }
 
     /** Writes the whole response body: {@code {"error": …, "status": …}}. */
@@ -80,7 +80,7 @@ public final class RestErrors {
         json.writeArrayPropertyStart("root_cause");
         json.writeStartObject();
         SearchException root = rootCause(exception);
-        writeMembers(root, root.toFailure(), json);
+        writeMembers(root, json);
         writeSuppressed(root.toFailure(), json);
         json.writeEndObject();
         json.writeEndArray();
@@ -104,7 +104,7 @@ public final class RestErrors {
     }
 
     private static void writeWithCauses(SearchException exception, JsonGenerator json) {
-        writeMembers(exception, exception.toFailure(), json);
+        writeMembers(exception, json);
         SearchException cause = cause(exception);
         if (cause != null) {
             JsonMembers.writeObject(json, "caused_by", () -> writeWithCauses(cause, json));
@@ -114,9 +114,7 @@ public final class RestErrors {
 
     private static void writeSuppressed(Failure failure, JsonGenerator json) {
         if (failure.getSuppressedCount() > 0) {
-            JsonMembers.writeObjects(json, "suppressed", failure.getSuppressedList(), suppressed -> {
-                writeFailure(suppressed, json);
-            });
+            JsonMembers.writeObjects(json, "suppressed", failure.getSuppressedList(), each -> writeFailure(each, json));
         }
     }
 
@@ -125,7 +123,8 @@ public final class RestErrors {
         writeWithCauses(new SearchException(failure), json);
     }
 
-    private static void writeMembers(SearchException exception, Failure failure, JsonGenerator json) {
+    private static void writeMembers(SearchException exception, JsonGenerator json) {
+        Failure failure = exception.toFailure();
         ErrorCode code = exception.code();
         json.writeStringProperty("type", failure.getType().isEmpty() ? code.type() : failure.getType());
         json.writeStringProperty("reason", reason(exception, failure));

@@ -3,6 +3,7 @@ package io.diagon.coordinator.http;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -30,6 +31,11 @@ public record RestRequest(
     /** The state with only the indices that this request may use. */
     public ClusterState view(ClusterState state) {
         return access.view(state);
+    }
+
+    /** The caller of a search for this request. The time of the search starts with this call. */
+    public Caller newCaller() {
+        return Caller.of(access, memory, body);
     }
 
     /** The value of a URL parameter. */
@@ -98,9 +104,14 @@ public record RestRequest(
 
     /** Parses the body. Fails if there is none. */
     public Json anyJson() {
+        return Json.parse(requiredBody(), memory);
+    }
+
+    /** Returns the body. Fails if there is none. */
+    public ByteString requiredBody() {
         if (!hasBody()) {
             throw new SearchException(ErrorCode.PARSING, "request body is required");
         }
-        return Json.parse(body, memory);
+        return body;
     }
 }

@@ -8,7 +8,6 @@ import io.diagon.coordinator.core.admin.ClusterHealth;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.search.Searches;
-import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
 import io.diagon.coordinator.core.search.model.SearchOptions;
 import io.diagon.coordinator.http.IndexParameters;
@@ -124,7 +123,7 @@ final class CatIndicesEndpoint implements RestEndpoint {
 
     private RestResponse count(RestRequest request) {
         long count = searches.search(
-                        Caller.of(request.access(), request.memory(), request.body()),
+                        request.newCaller(),
                         request.variable("index", ""),
                         (body, _) -> body.getShardBuilder().setSize(0).setTrackTotalHitsUpTo(Long.MAX_VALUE),
                         SearchOptions.ALL_SHARDS

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.document;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.write.BulkExecutor;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
@@ -13,7 +14,6 @@ import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.write.Update;
 import io.diagon.protocol.write.WriteOperation;
@@ -74,20 +74,16 @@ final class DocumentEndpoint implements RestEndpoint {
     }
 
     private RestResponse update(RestRequest request) {
-        if (!request.hasBody()) {
-            throw new SearchException(ErrorCode.PARSING, "request body is required");
-        }
-        Update.Builder update = UpdateParser.parse(request.body(), SourceParameters.ofUpdate(request), request.memory())
+        ByteString body = request.requiredBody();
+        Update.Builder update = UpdateParser.parse(body, SourceParameters.ofUpdate(request), request.memory())
                 .setRetryOnConflict(request.get(RETRY_ON_CONFLICT, 0L).intValue());
         update.setDocAsUpsert(request.get(DOC_AS_UPSERT, update.getDocAsUpsert()));
         return write(request, operation(request, WriteOperation.Type.UPDATE).setUpdate(update));
     }
 
     private static WriteOperation.Builder document(RestRequest request, WriteOperation.Type type) {
-        if (!request.hasBody()) {
-            throw new SearchException(ErrorCode.PARSING, "request body is required");
-        }
-        return operation(request, type).setSource(request.body());
+        ByteString source = request.requiredBody();
+        return operation(request, type).setSource(source);
     }
 
     private static WriteOperation.Builder operation(RestRequest request, WriteOperation.Type type) {

@@ -6,7 +6,6 @@ import io.diagon.coordinator.core.admin.AnalyzeClient;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.search.Searches;
-import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.FieldCatalog;
@@ -250,7 +249,7 @@ final class TermVectors {
             Map<String, FieldTerms> terms,
             RestRequest rest) {
         TermStatistics statistics = searches.statistics(
-                Caller.of(rest.access(), rest.memory(), rest.body()),
+                rest.newCaller(),
                 index,
                 routing,
                 Query.newBuilder().setBool(clauses).build());

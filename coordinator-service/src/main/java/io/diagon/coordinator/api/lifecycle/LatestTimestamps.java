@@ -2,7 +2,6 @@ package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.search.Searches;
-import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
 import io.diagon.coordinator.core.search.model.SearchOptions;
 import io.diagon.coordinator.core.search.model.SearchResponse;
@@ -32,7 +31,7 @@ final class LatestTimestamps {
                 .setMax(ValueSource.newBuilder().setField(field))
                 .build();
         SearchResponse response = searches.search(
-                Caller.of(request.access(), request.memory(), request.body()),
+                request.newCaller(),
                 dataStream,
                 (body, _) -> body.addAggregations(latest)
                         .getShardBuilder()

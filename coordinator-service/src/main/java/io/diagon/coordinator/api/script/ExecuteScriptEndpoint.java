@@ -3,7 +3,6 @@ package io.diagon.coordinator.api.script;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
-import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
 import io.diagon.coordinator.core.search.model.SearchOptions;
 import io.diagon.coordinator.core.search.model.SearchRequest;
@@ -76,7 +75,7 @@ final class ExecuteScriptEndpoint implements RestEndpoint {
         setup.allowOnly("context_setup", "index", "document", "query");
         Json matching = setup.members().get("query");
         SearchRequest parsed = searches.prepare(
-                Caller.of(request.access(), request.memory(), request.body()),
+                request.newCaller(),
                 setup.required("index").asText(),
                 matching == null
                         ? SearchSource.DEFAULTS

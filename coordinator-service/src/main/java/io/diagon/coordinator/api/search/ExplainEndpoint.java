@@ -6,7 +6,6 @@ import io.diagon.coordinator.core.index.WriteTarget;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.SourceFiltering;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
-import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.http.ParameterSet;
@@ -56,7 +55,7 @@ final class ExplainEndpoint implements RestEndpoint {
             throw SearchException.validation("query is missing");
         }
         SearchRequest parsed = searches.prepare(
-                Caller.of(request.access(), request.memory(), request.body()),
+                request.newCaller(),
                 index,
                 source,
                 parameters.optionsWithoutPipeline().withPartialResults(false));

@@ -6,7 +6,6 @@ import io.diagon.coordinator.core.search.SearchContexts;
 import io.diagon.coordinator.core.search.SearchContexts.Kind;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
-import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
@@ -61,7 +60,7 @@ class PointInTimeEndpoint implements RestEndpoint {
         SearchParameters parameters = new SearchParameters(request.variable("index"), request.parameters());
         try {
             PointsInTime.Opened opened = searches.openPointInTime(
-                    Caller.of(request.access(), request.memory(), request.body()),
+                    request.newCaller(),
                     parameters.indices(),
                     parameters.options(null).withPartialResults(request.get(ALLOW_PARTIAL_PIT_CREATION, true)),
                     TimeValues.millis(keepAlive, "keep_alive"));

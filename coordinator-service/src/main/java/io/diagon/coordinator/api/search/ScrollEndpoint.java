@@ -53,7 +53,7 @@ class ScrollEndpoint implements RestEndpoint {
     }
 
     private RestResponse next(RestRequest request) {
-        Caller caller = Caller.of(request.access(), request.memory(), request.body());
+        Caller caller = request.newCaller();
         String id = String.join(",", request.list(SCROLL_IDS));
         String keepAlive = request.get(SearchParameters.SCROLL, "");
         if (request.hasBody()) {

@@ -63,7 +63,7 @@ class SearchEndpoint implements RestEndpoint {
     }
 
     private RestResponse search(RestRequest request, @Nullable Json body, boolean isTemplate) {
-        Caller caller = Caller.of(request.access(), request.memory(), request.body());
+        Caller caller = request.newCaller();
         SearchParameters parameters = new SearchParameters(request.variable("index", ""), request.parameters());
         SearchRequest search;
         try {
@@ -133,7 +133,7 @@ class SearchEndpoint implements RestEndpoint {
     }
 
     private RestResponse count(RestRequest request) {
-        Caller caller = Caller.of(request.access(), request.memory(), request.body());
+        Caller caller = request.newCaller();
         SearchParameters parameters = new SearchParameters(request.variable("index", ""), request.parameters());
         SearchRequest search = searches.prepare(
                 caller,

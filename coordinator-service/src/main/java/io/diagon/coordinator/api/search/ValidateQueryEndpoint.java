@@ -6,7 +6,6 @@ import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
-import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.http.IndexParameters;
@@ -75,7 +74,7 @@ final class ValidateQueryEndpoint implements RestEndpoint {
     private SearchRequest search(RestRequest request) {
         SearchParameters parameters = new SearchParameters(request.variable("index", ""), request.parameters());
         SearchRequest search = searches.prepare(
-                Caller.of(request.access(), request.memory(), request.body()),
+                request.newCaller(),
                 parameters.indices(),
                 JsonSearch.ofQuery(request, parameters),
                 parameters

@@ -74,9 +74,7 @@ public final class MasterClient implements AutoCloseable {
     /** The addresses to try: the leader in the cluster state, the other masters in it, then the configured ones. */
     private static List<String> addresses(ClusterState state, MasterAddresses configured) {
         Stream<String> known = Stream.concat(
-                        Stream.ofNullable(state.node(state.masterNodeId())),
-                        state.nodes().values().stream()
-                                .filter(node -> node.getRolesList().contains(NodeRole.MASTER)))
+                        Stream.ofNullable(state.node(state.masterNodeId())), state.nodesWith(NodeRole.MASTER).stream())
                 .filter(node -> node.getGrpcPort() > 0)
                 .map(node -> node.getHost() + ':' + node.getGrpcPort());
         return Stream.concat(known, configured.current().stream()).distinct().toList();

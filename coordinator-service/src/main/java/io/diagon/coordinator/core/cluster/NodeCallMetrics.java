@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,7 +63,7 @@ public final class NodeCallMetrics {
         nodes.entrySet().removeIf(entry -> {
             boolean gone = !present.contains(entry.getKey());
             if (gone) {
-                entry.getValue().remove(registry);
+                entry.getValue().remove();
             }
             return gone;
         });
@@ -117,12 +118,9 @@ public final class NodeCallMetrics {
                     .increment();
         }
 
-        void remove(MeterRegistry from) {
-            from.remove(calls);
-            from.remove(bulkheadRejections);
-            from.remove(breakerRejections);
-            from.remove(state);
-            failures.values().forEach(from::remove);
+        void remove() {
+            List.of(calls, bulkheadRejections, breakerRejections, state).forEach(registry::remove);
+            failures.values().forEach(registry::remove);
         }
 
         private double state() {

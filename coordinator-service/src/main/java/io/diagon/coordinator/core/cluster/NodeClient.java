@@ -173,9 +173,7 @@ public final class NodeClient {
         guards.keySet().removeIf(id -> state.node(id) == null);
         metrics.retain(state.nodes().values().stream().map(Node::getName).toList());
         load.retain(state.nodes().keySet());
-        load.setCoordinators((int) state.nodes().values().stream()
-                .filter(node -> node.getRolesList().contains(NodeRole.COORDINATOR))
-                .count());
+        load.setCoordinators(state.nodesWith(NodeRole.COORDINATOR).size());
     }
 
     private <Q, R> NodeCall<R> search(Node node, MethodDescriptor<Q, R> method, Q request) {

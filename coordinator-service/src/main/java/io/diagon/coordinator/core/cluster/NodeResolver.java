@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 
 /** Resolves the expressions by which requests select nodes: ids, names, addresses, roles and attributes. */
@@ -75,8 +74,7 @@ public final class NodeResolver {
 
     private static boolean hasAttribute(Node node, String name, String value) {
         return node.getAttributesMap().entrySet().stream()
-                .map(Map.Entry::getKey)
-                .anyMatch(attribute -> Wildcards.matches(name, attribute)
-                        && Wildcards.matches(value, node.getAttributesOrDefault(attribute, "")));
+                .anyMatch(attribute ->
+                        Wildcards.matches(name, attribute.getKey()) && Wildcards.matches(value, attribute.getValue()));
     }
 }

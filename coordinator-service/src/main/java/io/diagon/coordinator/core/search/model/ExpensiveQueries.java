@@ -77,10 +77,8 @@ public final class ExpensiveQueries {
                     }
                 }
             }
-            case NestedQuery nested -> throw forbidden("[joining] queries");
-            case HasChildQuery child -> throw forbidden("[joining] queries");
-            case HasParentQuery parent -> throw forbidden("[joining] queries");
-            case ParentIdQuery parent -> throw forbidden("[joining] queries");
+            case NestedQuery _, HasChildQuery _, HasParentQuery _, ParentIdQuery _ ->
+                throw forbidden("[joining] queries");
             case PercolateQuery percolate -> throw forbidden("[percolate] queries");
             case Query query when query.hasScript() -> throw forbidden("[script] queries");
             case FunctionScoreQuery score when score.getScriptScore() -> throw forbidden("[script score] queries");

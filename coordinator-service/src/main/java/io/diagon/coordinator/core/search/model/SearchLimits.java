@@ -14,6 +14,7 @@ import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.query.NestedQuery;
 import io.diagon.protocol.query.RegexpQuery;
 import io.diagon.protocol.query.TermsQuery;
+import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.InnerHits;
 import io.diagon.protocol.search.Rescore;
 import io.diagon.protocol.search.SearchBody;
@@ -68,9 +69,7 @@ public final class SearchLimits {
                 IndexSettings.MAX_RESULT_WINDOW,
                 settings,
                 "pagination_depth must be less than or equal to: [%2$d] but was [%1$d]. This limit");
-        body.getFetch()
-                .getInnerHitsList()
-                .forEach(hits -> checkInner(hits, "Inner", "the inner hit definition's", settings));
+        checkInnerHits(body.getFetch(), settings);
         body.getShard().getAggregationsList().forEach(aggregation -> checkAggregation(aggregation, settings));
 
         check(
@@ -158,9 +157,11 @@ public final class SearchLimits {
                 type + " result window is too large, " + owner + " ["
                         + hits.getName().replace("%", "%%")
                         + "]'s from + size must be less than or equal to: [%2$d] but was [%1$d]. This limit");
-        hits.getFetch()
-                .getInnerHitsList()
-                .forEach(inner -> checkInner(inner, "Inner", "the inner hit definition's", settings));
+        checkInnerHits(hits.getFetch(), settings);
+    }
+
+    private static void checkInnerHits(FetchSpec fetch, Map<String, String> settings) {
+        fetch.getInnerHitsList().forEach(hits -> checkInner(hits, "Inner", "the inner hit definition's", settings));
     }
 
     private static void check(long requested, Setting<Integer> setting, Map<String, String> settings, String refusal) {
