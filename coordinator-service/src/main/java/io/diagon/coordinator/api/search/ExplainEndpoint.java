@@ -49,7 +49,7 @@ final class ExplainEndpoint implements RestEndpoint {
     private RestResponse explain(RestRequest request) {
         String index = request.variable("index");
         String id = request.variable("id");
-        SearchParameters parameters = new SearchParameters(index, request.parameters());
+        SearchParameters parameters = SearchParameters.of(request);
         JsonSearch source = JsonSearch.ofQuery(request, parameters);
         if (!request.has(QueryStringParameters.QUERY) && !source.has("query")) {
             throw SearchException.validation("query is missing");

@@ -105,18 +105,15 @@ final class FieldCapsEndpoint implements RestEndpoint {
                         .stream()
                         .filter(index -> index.getState() == IndexMetadata.State.OPEN)
                         .toList();
-        if (request.hasBody()) {
-            for (Map.Entry<String, Json> member : request.json().members().entrySet()) {
-                switch (member.getKey()) {
-                    case "fields" -> member.getValue().asList().forEach(field -> patterns.add(field.asText()));
-                    case "index_filter" ->
-                        indices = indices.stream()
-                                .filter(index -> hasMatch(index, member.getValue(), request))
-                                .toList();
-                    default ->
-                        throw member.getValue()
-                                .malformed("[field_caps_request] unknown field [" + member.getKey() + "]");
-                }
+        for (Map.Entry<String, Json> member : request.optionalJson().members().entrySet()) {
+            Json value = member.getValue();
+            switch (member.getKey()) {
+                case "fields" -> patterns.addAll(value.asTexts());
+                case "index_filter" ->
+                    indices = indices.stream()
+                            .filter(index -> hasMatch(index, value, request))
+                            .toList();
+                default -> throw value.malformed("[field_caps_request] unknown field [" + member.getKey() + "]");
             }
         }
         if (patterns.isEmpty()) {
@@ -239,9 +236,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
             return;
         }
         json.writeObjectPropertyStart("meta");
-        values.forEach((name, all) -> {
-            JsonMembers.writeTexts(json, name, all);
-        });
+        values.forEach((name, all) -> JsonMembers.writeTexts(json, name, all));
         json.writeEndObject();
     }
 

@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.search.model.Suggestion;
 import io.diagon.dsl.format.FieldValueWriter;
 import io.diagon.dsl.format.ValueFormatter;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.common.ValueFormat;
@@ -90,7 +91,7 @@ final class HitWriter {
         TopHits top = hits.getTopHits();
         json.writeObjectPropertyStart("hits");
         SearchResponseWriter.writeTotal(top.getTotalHits(), false, style.totalAsInteger(), json);
-        SearchResponseWriter.writeMaxScore(top.hasMaxScore() ? top.getMaxScore() : Float.NaN, json);
+        SearchResponseWriter.writeScore("max_score", top.hasMaxScore() ? top.getMaxScore() : Float.NaN, json);
         json.writeArrayPropertyStart("hits");
         for (int i = from; i < Math.min(hits.getDocumentsCount(), from + size); i++) {
             FetchedDocument document = hits.getDocuments(i);
@@ -129,16 +130,12 @@ final class HitWriter {
         }
         writeNested(document.getNestedList());
         writeVersion(document);
-        if (Float.isNaN(score)) {
-            json.writeNullProperty("_score");
-        } else {
-            json.writeNumberProperty("_score", score);
-        }
+        SearchResponseWriter.writeScore("_score", score, json);
         if (!document.getRouting().isEmpty() && !fetch.getWithoutIds()) {
             json.writeStringProperty("_routing", document.getRouting());
         }
         if (document.getIgnoredFieldsCount() > 0 && !fetch.getWithoutIds()) {
-            writeStrings("_ignored", document.getIgnoredFieldsList());
+            JsonMembers.writeTexts(json, "_ignored", document.getIgnoredFieldsList());
         }
         writeSource(document, hit != null && hit.isEdited());
         fieldValues.write(document.getFieldsList());
@@ -161,7 +158,7 @@ final class HitWriter {
             return;
         }
         if (!fetch.getNamedQueryScores()) {
-            writeStrings("matched_queries", names);
+            JsonMembers.writeTexts(json, "matched_queries", names);
             return;
         }
         json.writeObjectPropertyStart("matched_queries");
@@ -210,9 +207,7 @@ final class HitWriter {
         json.writeStringProperty("_index", suggestion.index());
         json.writeStringProperty("_id", document.getId());
         writeVersion(document);
-        if (!document.getRouting().isEmpty()) {
-            json.writeStringProperty("_routing", document.getRouting());
-        }
+        JsonMembers.writeIfAny(json, "_routing", document.getRouting());
         json.writeNumberProperty("_score", suggestion.option().getScore());
         writeSource(document, false);
         if (suggestion.option().getContextsCount() > 0) {
@@ -220,7 +215,7 @@ final class HitWriter {
             suggestion
                     .option()
                     .getContextsList()
-                    .forEach(context -> writeStrings(context.getName(), context.getValuesList()));
+                    .forEach(context -> JsonMembers.writeTexts(json, context.getName(), context.getValuesList()));
             json.writeEndObject();
         }
         json.writeEndObject();
@@ -250,15 +245,9 @@ final class HitWriter {
         }
         json.writeObjectPropertyStart("highlight");
         for (HighlightedField field : document.getHighlightsList()) {
-            writeStrings(field.getField(), field.getFragmentsList());
+            JsonMembers.writeTexts(json, field.getField(), field.getFragmentsList());
         }
         json.writeEndObject();
-    }
-
-    private void writeStrings(String name, List<String> values) {
-        json.writeArrayPropertyStart(name);
-        values.forEach(json::writeString);
-        json.writeEndArray();
     }
 
     /** Writes {@code sort}: the sort values of a hit, in the format that {@code search_after} accepts. */

@@ -16,7 +16,6 @@ import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestErrors;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -69,12 +68,9 @@ class MultiSearchEndpoint implements RestEndpoint {
     public void register(RestRoutes routes) {
         ParameterSet parameters =
                 ParameterSet.of(SearchParameters.SHARED, IndexParameters.OPTIONS, MAX_CONCURRENT_SEARCHES);
-        for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
-            for (String path : List.of("/_msearch", "/{index}/_msearch")) {
-                routes.on(method, path, Action.MULTI_SEARCH, request -> search(request, false), parameters);
-                routes.on(
-                        method, path + "/template", Action.MULTI_SEARCH, request -> search(request, true), parameters);
-            }
+        for (String path : List.of("/_msearch", "/{index}/_msearch")) {
+            routes.getOrPost(path, Action.MULTI_SEARCH, request -> search(request, false), parameters);
+            routes.getOrPost(path + "/template", Action.MULTI_SEARCH, request -> search(request, true), parameters);
         }
     }
 
@@ -159,8 +155,7 @@ class MultiSearchEndpoint implements RestEndpoint {
         }
         line.parameters().requireExactTotal(search.body());
         try {
-            SearchResponseWriter.Style style = new SearchResponseWriter.Style(
-                    line.parameters().totalAsInteger(), line.parameters().typedKeys(), "");
+            SearchResponseWriter.Style style = line.parameters().style("");
             return new Item.Success(searches.start(search).finish(), style);
         } catch (SearchPhaseException failure) {
             return new Item.ShardsFailed(failure);
@@ -191,11 +186,7 @@ class MultiSearchEndpoint implements RestEndpoint {
                 json.writeNumberProperty("status", 200);
                 json.writeEndObject();
             }
-            case Item.ShardsFailed failed -> {
-                json.writeStartObject();
-                ShardFailureWriter.writeMembers(failed.failure(), json);
-                json.writeEndObject();
-            }
+            case Item.ShardsFailed failed -> ShardFailureWriter.writeBody(failed.failure(), json);
             case Item.Rejected rejected -> RestErrors.writeBody(rejected.failure(), json);
         }
     }

@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Parses the body of {@code _msearch}: a header line and a body line for each search. */
 final class MultiSearchParser {
@@ -41,7 +40,7 @@ final class MultiSearchParser {
             byte[] header = Arrays.copyOfRange(lines, position, end);
             position = end + 1;
             if (position >= lines.length) {
-                if (new String(header, StandardCharsets.UTF_8).isBlank()) {
+                if (isBlank(header)) {
                     break;
                 }
                 throw invalid("msearch header without a body");
@@ -65,45 +64,38 @@ final class MultiSearchParser {
     private static SearchParameters parameters(
             byte[] header, String indices, ParameterValues shared, MemoryAccount memory) {
         Map<String, String> values = new HashMap<>();
-        String[] expression = {indices};
-        if (!new String(header, StandardCharsets.UTF_8).isBlank()) {
-            Json.parse(UnsafeByteOperations.unsafeWrap(header), memory)
-                    .members()
-                    .forEach((key, value) -> {
-                        if (value.isNull()) {
-                            return;
-                        }
-                        switch (key) {
-                            case "index", "indices" -> expression[0] = joined(value);
-                            case "search_type",
-                                    "searchType",
-                                    "preference",
-                                    "routing",
-                                    "expand_wildcards",
-                                    "ignore_unavailable",
-                                    "allow_no_indices",
-                                    "ignore_throttled",
-                                    "request_cache",
-                                    "requestCache",
-                                    "allow_partial_search_results",
-                                    "cancel_after_time_interval",
-                                    "ccs_minimize_roundtrips" ->
-                                values.put(
-                                        switch (key) {
-                                            case "searchType" -> "search_type";
-                                            case "requestCache" -> "request_cache";
-                                            default -> key;
-                                        },
-                                        joined(value));
-                            default ->
-                                throw value.invalid("key [" + key + "] is not supported in the metadata section");
-                        }
-                    });
+        String expression = indices;
+        Json parsed = isBlank(header) ? Json.EMPTY_OBJECT : Json.parse(UnsafeByteOperations.unsafeWrap(header), memory);
+        for (Map.Entry<String, Json> member : parsed.members().entrySet()) {
+            String key = member.getKey();
+            Json value = member.getValue();
+            if (value.isNull()) {
+                continue;
+            }
+            switch (key) {
+                case "index", "indices" -> expression = joined(value);
+                case "search_type", "searchType" -> values.put("search_type", joined(value));
+                case "request_cache", "requestCache" -> values.put("request_cache", joined(value));
+                case "preference",
+                        "routing",
+                        "expand_wildcards",
+                        "ignore_unavailable",
+                        "allow_no_indices",
+                        "ignore_throttled",
+                        "allow_partial_search_results",
+                        "cancel_after_time_interval",
+                        "ccs_minimize_roundtrips" -> values.put(key, joined(value));
+                default -> throw value.invalid("key [" + key + "] is not supported in the metadata section");
+            }
         }
-        return new SearchParameters(expression[0], shared.with(values));
+        return new SearchParameters(expression, shared.with(values));
+    }
+
+    private static boolean isBlank(byte[] line) {
+        return new String(line, StandardCharsets.UTF_8).isBlank();
     }
 
     private static String joined(Json value) {
-        return value.asList().stream().map(Json::asText).collect(Collectors.joining(","));
+        return String.join(",", value.asTexts());
     }
 }

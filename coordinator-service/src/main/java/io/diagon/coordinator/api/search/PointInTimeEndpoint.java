@@ -16,7 +16,6 @@ import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchContext;
 import io.diagon.settings.TimeValues;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +56,7 @@ class PointInTimeEndpoint implements RestEndpoint {
         if (keepAlive.isEmpty()) {
             throw SearchException.validation("keep alive not specified");
         }
-        SearchParameters parameters = new SearchParameters(request.variable("index"), request.parameters());
+        SearchParameters parameters = SearchParameters.of(request);
         try {
             PointsInTime.Opened opened = searches.openPointInTime(
                     request.newCaller(),
@@ -67,7 +66,11 @@ class PointInTimeEndpoint implements RestEndpoint {
             return RestResponse.object(json -> {
                 json.writeStringProperty("pit_id", searches.idOf(opened));
                 SearchResponseWriter.writeShards(
-                        opened.shards(), opened.shards() - opened.failures().size(), opened.failures(), json);
+                        opened.shards(),
+                        opened.shards() - opened.failures().size(),
+                        /* skipped= */ 0,
+                        opened.failures(),
+                        json);
                 json.writeNumberProperty("creation_time", opened.context().getCreatedMillis());
             });
         } catch (SearchPhaseException failure) {
@@ -76,11 +79,8 @@ class PointInTimeEndpoint implements RestEndpoint {
     }
 
     private RestResponse close(RestRequest request) {
-        List<String> ids = new ArrayList<>();
         Json id = request.json().members().get("pit_id");
-        if (id != null) {
-            id.asList().forEach(each -> ids.add(each.asText()));
-        }
+        List<String> ids = id == null ? List.of() : id.asTexts();
         if (ids.isEmpty()) {
             throw SearchException.validation("no pit ids specified");
         }
@@ -96,14 +96,10 @@ class PointInTimeEndpoint implements RestEndpoint {
         Map<String, Boolean> closed = new LinkedHashMap<>();
         ids.forEach((id, context) -> closed.put(id, pointsInTime.close(List.of(context)) > 0));
         return RestResponse.object(closed.isEmpty() || closed.containsValue(true) ? 200 : 404, json -> {
-            json.writeArrayPropertyStart("pits");
-            closed.forEach((id, successful) -> {
-                json.writeStartObject();
-                json.writeBooleanProperty("successful", successful);
-                json.writeStringProperty("pit_id", id);
-                json.writeEndObject();
+            JsonMembers.writeObjects(json, "pits", closed.entrySet(), pit -> {
+                json.writeBooleanProperty("successful", pit.getValue());
+                json.writeStringProperty("pit_id", pit.getKey());
             });
-            json.writeEndArray();
         });
     }
 

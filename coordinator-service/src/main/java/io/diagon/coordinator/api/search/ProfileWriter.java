@@ -53,9 +53,7 @@ final class ProfileWriter {
 
     private void writeParts(
             String name, List<ProfiledPart> parts, Function<ProfiledPart, String> type, boolean isAggregation) {
-        json.writeArrayPropertyStart(name);
-        for (ProfiledPart part : parts) {
-            json.writeStartObject();
+        JsonMembers.writeObjects(json, name, parts, part -> {
             json.writeStringProperty("type", type.apply(part));
             json.writeStringProperty("description", part.getDescription());
             json.writeNumberProperty(
@@ -81,9 +79,7 @@ final class ProfileWriter {
             if (part.getChildrenCount() > 0) {
                 writeParts("children", part.getChildrenList(), type, isAggregation);
             }
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+        });
     }
 
     private static String queryType(ProfiledPart part) {

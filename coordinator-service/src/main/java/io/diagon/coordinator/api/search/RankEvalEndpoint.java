@@ -63,7 +63,7 @@ final class RankEvalEndpoint implements RestEndpoint {
         Json body = request.json();
         body.allowOnly("rank_eval", "requests", "metric", "templates", "max_concurrent_searches");
         RankMetric metric = RankMetric.parse(body.required("metric"));
-        SearchParameters parameters = new SearchParameters(request.variable("index", ""), request.parameters());
+        SearchParameters parameters = SearchParameters.of(request);
         Map<String, Evaluation> evaluations = new LinkedHashMap<>();
         Map<String, Consumer<JsonGenerator>> failures = new LinkedHashMap<>();
         for (Json rated : body.required("requests").asList()) {
@@ -85,10 +85,7 @@ final class RankEvalEndpoint implements RestEndpoint {
                         .toList();
                 evaluations.put(id, new Evaluation(response, found, metric.score(found, ratings.values())));
             } catch (SearchPhaseException failure) {
-                failures.put(id, json -> {
-                    ShardFailureWriter.writeMembers(failure, json.writeStartObject());
-                    json.writeEndObject();
-                });
+                failures.put(id, json -> ShardFailureWriter.writeBody(failure, json));
             } catch (SearchException failure) {
                 failures.put(id, json -> RestErrors.writeBody(failure, json));
             }

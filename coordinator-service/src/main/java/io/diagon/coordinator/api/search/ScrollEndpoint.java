@@ -12,7 +12,6 @@ import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -44,10 +43,8 @@ class ScrollEndpoint implements RestEndpoint {
     public void register(RestRoutes routes) {
         ParameterSet parameters = ParameterSet.of(
                 SCROLL_IDS, SearchParameters.SCROLL, SearchParameters.TOTAL_AS_INTEGER, SearchParameters.TYPED_KEYS);
-        for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
-            routes.on(method, "/_search/scroll", Action.SCROLL, this::next, parameters);
-            routes.on(method, "/_search/scroll/{scroll_id}", Action.SCROLL, this::next, parameters);
-        }
+        routes.getOrPost("/_search/scroll", Action.SCROLL, this::next, parameters);
+        routes.getOrPost("/_search/scroll/{scroll_id}", Action.SCROLL, this::next, parameters);
         routes.delete("/_search/scroll", Action.CLEAR_SCROLL, this::clear, SCROLL_IDS);
         routes.delete("/_search/scroll/{scroll_id}", Action.CLEAR_SCROLL, this::clear);
     }
@@ -56,16 +53,11 @@ class ScrollEndpoint implements RestEndpoint {
         Caller caller = request.newCaller();
         String id = String.join(",", request.list(SCROLL_IDS));
         String keepAlive = request.get(SearchParameters.SCROLL, "");
-        if (request.hasBody()) {
-            for (Map.Entry<String, Json> member : request.json().members().entrySet()) {
-                switch (member.getKey()) {
-                    case "scroll_id" -> id = member.getValue().asText();
-                    case "scroll" -> keepAlive = member.getValue().asText();
-                    default ->
-                        throw member.getValue()
-                                .invalid("Unknown parameter [" + member.getKey()
-                                        + "] in request body or parameter is of the wrong type");
-                }
+        for (Map.Entry<String, Json> member : request.optionalJson().members().entrySet()) {
+            switch (member.getKey()) {
+                case "scroll_id" -> id = member.getValue().asText();
+                case "scroll" -> keepAlive = member.getValue().asText();
+                default -> throw unknownMember(member.getKey(), member.getValue());
             }
         }
         if (id.isEmpty()) {
@@ -77,10 +69,14 @@ class ScrollEndpoint implements RestEndpoint {
         try {
             SearchResponse page = searches.nextPage(caller, id, millis, SearchOptions.DEFAULT);
             SearchResponseWriter.Style style = new SearchResponseWriter.Style(totalAsInteger, typedKeys, id);
-            return RestResponse.json(json -> SearchResponseWriter.write(page, style, json));
+            return RestResponse.object(json -> SearchResponseWriter.writeMembers(page, style, json));
         } catch (SearchPhaseException failure) {
             return ShardFailureWriter.response(failure);
         }
+    }
+
+    private static SearchException unknownMember(String name, Json value) {
+        return value.invalid("Unknown parameter [" + name + "] in request body or parameter is of the wrong type");
     }
 
     private RestResponse clear(RestRequest request) {
@@ -89,8 +85,7 @@ class ScrollEndpoint implements RestEndpoint {
             ids.clear(); // the body overrides the URL
             request.json().members().forEach((key, value) -> {
                 if (!key.equals("scroll_id")) {
-                    throw value.invalid(
-                            "Unknown parameter [" + key + "] in request body or parameter is of the wrong type");
+                    throw unknownMember(key, value);
                 }
                 ids.addAll(value.asTexts());
             });

@@ -42,16 +42,12 @@ class SearchEndpoint implements RestEndpoint {
         for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
             routes.onNonBlocking(method, "/_search", Action.SEARCH, this::search, SearchParameters.ALL);
             routes.onNonBlocking(method, "/{index}/_search", Action.SEARCH, this::search, SearchParameters.ALL);
-            routes.on(method, "/_search/template", Action.SEARCH_TEMPLATE, this::searchTemplate, SearchParameters.ALL);
-            routes.on(
-                    method,
-                    "/{index}/_search/template",
-                    Action.SEARCH_TEMPLATE,
-                    this::searchTemplate,
-                    SearchParameters.ALL);
             routes.onNonBlocking(method, "/_count", Action.SEARCH, this::count, COUNT_PARAMETERS);
             routes.onNonBlocking(method, "/{index}/_count", Action.SEARCH, this::count, COUNT_PARAMETERS);
         }
+        routes.getOrPost("/_search/template", Action.SEARCH_TEMPLATE, this::searchTemplate, SearchParameters.ALL);
+        routes.getOrPost(
+                "/{index}/_search/template", Action.SEARCH_TEMPLATE, this::searchTemplate, SearchParameters.ALL);
     }
 
     private RestResponse search(RestRequest request) {
@@ -64,7 +60,7 @@ class SearchEndpoint implements RestEndpoint {
 
     private RestResponse search(RestRequest request, @Nullable Json body, boolean isTemplate) {
         Caller caller = request.newCaller();
-        SearchParameters parameters = new SearchParameters(request.variable("index", ""), request.parameters());
+        SearchParameters parameters = SearchParameters.of(request);
         SearchRequest search;
         try {
             search = searches.prepare(
@@ -92,8 +88,7 @@ class SearchEndpoint implements RestEndpoint {
 
     private static RestResponse render(
             SearchResponse response, SearchParameters parameters, String scrollId, boolean withStatus) {
-        SearchResponseWriter.Style style =
-                new SearchResponseWriter.Style(parameters.totalAsInteger(), parameters.typedKeys(), scrollId);
+        SearchResponseWriter.Style style = parameters.style(scrollId);
         return RestResponse.object(json -> {
             SearchResponseWriter.writeMembers(response, style, json);
             if (withStatus) {
@@ -134,7 +129,7 @@ class SearchEndpoint implements RestEndpoint {
 
     private RestResponse count(RestRequest request) {
         Caller caller = request.newCaller();
-        SearchParameters parameters = new SearchParameters(request.variable("index", ""), request.parameters());
+        SearchParameters parameters = SearchParameters.of(request);
         SearchRequest search = searches.prepare(
                 caller,
                 parameters.indices(),

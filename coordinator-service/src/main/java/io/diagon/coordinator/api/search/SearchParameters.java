@@ -10,6 +10,7 @@ import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.ParameterValues;
+import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
@@ -75,6 +76,10 @@ final class SearchParameters {
                 atLeast(1, values.get(CONCURRENT_SHARDS, defaults.shardsPerNode()), "maxConcurrentShardRequests"));
     }
 
+    static SearchParameters of(RestRequest request) {
+        return new SearchParameters(request.variable("index", ""), request.parameters());
+    }
+
     private static int atLeast(int minimum, int value, String name) {
         if (value < minimum) {
             throw invalid(name + " must be >= " + minimum);
@@ -126,12 +131,13 @@ final class SearchParameters {
         };
     }
 
-    boolean totalAsInteger() {
+    private boolean totalAsInteger() {
         return values.get(TOTAL_AS_INTEGER, false);
     }
 
-    boolean typedKeys() {
-        return values.get(TYPED_KEYS, false);
+    /** @param scrollId empty: none */
+    SearchResponseWriter.Style style(String scrollId) {
+        return new SearchResponseWriter.Style(totalAsInteger(), values.get(TYPED_KEYS, false), scrollId);
     }
 
     @Nullable

@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.search;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.SearchResponse;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.reduce.AggregationWriter;
 import io.diagon.protocol.search.InnerHits;
 import io.diagon.protocol.search.SearchBody;
@@ -23,21 +24,11 @@ final class SearchResponseWriter {
 
     private SearchResponseWriter() {}
 
-    static void write(SearchResponse response, Style style, JsonGenerator json) {
-        json.writeStartObject();
-        writeMembers(response, style, json);
-        json.writeEndObject();
-    }
-
     /** Writes the members of the response object. */
     static void writeMembers(SearchResponse response, Style style, JsonGenerator json) {
         SearchBody body = response.plan().body();
-        if (!style.scrollId().isEmpty()) {
-            json.writeStringProperty("_scroll_id", style.scrollId());
-        }
-        if (!body.getPitId().isEmpty()) {
-            json.writeStringProperty("pit_id", body.getPitId());
-        }
+        JsonMembers.writeIfAny(json, "_scroll_id", style.scrollId());
+        JsonMembers.writeIfAny(json, "pit_id", body.getPitId());
         json.writeNumberProperty("took", response.tookMillis());
         json.writeBooleanProperty("timed_out", response.timedOut());
         if (body.getShard().getTerminateAfter() > 0) {
@@ -69,10 +60,8 @@ final class SearchResponseWriter {
             json.writeNumberProperty("total", -1);
         }
         boolean hasPage = response.plan().body().getShard().getSize() > 0;
-        writeMaxScore(hasPage ? response.hits().maxScore() : Float.NaN, json);
-        json.writeArrayPropertyStart("hits");
-        response.hits().hits().forEach(writer::write);
-        json.writeEndArray();
+        writeScore("max_score", hasPage ? response.hits().maxScore() : Float.NaN, json);
+        JsonMembers.writeArray(json, "hits", response.hits().hits(), writer::write);
         json.writeEndObject();
     }
 
@@ -81,12 +70,7 @@ final class SearchResponseWriter {
         writeShards(plan.totalShards(), response.successfulShards(), plan.skipped(), response.failures(), json);
     }
 
-    static void writeShards(int total, int successful, List<ShardFailure> failures, JsonGenerator json) {
-        writeShards(total, successful, 0, failures, json);
-    }
-
-    private static void writeShards(
-            int total, int successful, int skipped, List<ShardFailure> failures, JsonGenerator json) {
+    static void writeShards(int total, int successful, int skipped, List<ShardFailure> failures, JsonGenerator json) {
         json.writeObjectPropertyStart("_shards");
         json.writeNumberProperty("total", total);
         json.writeNumberProperty("successful", successful);
@@ -118,11 +102,11 @@ final class SearchResponseWriter {
     }
 
     /** @param score NaN: unknown */
-    static void writeMaxScore(float score, JsonGenerator json) {
+    static void writeScore(String name, float score, JsonGenerator json) {
         if (Float.isNaN(score)) {
-            json.writeNullProperty("max_score");
+            json.writeNullProperty(name);
         } else {
-            json.writeNumberProperty("max_score", score);
+            json.writeNumberProperty(name, score);
         }
     }
 }

@@ -66,20 +66,15 @@ final class ShardFailureWriter {
 
     /** The response to a search that failed. */
     static RestResponse response(SearchPhaseException exception) {
-        return RestResponse.json(exception.status(), (RestResponse.ErrorBody) json -> {
-            json.writeStartObject();
-            writeMembers(exception, json);
-            json.writeEndObject();
-        });
+        return RestResponse.json(exception.status(), (RestResponse.ErrorBody) json -> writeBody(exception, json));
     }
 
-    /** Writes {@code error} and {@code status}. */
-    static void writeMembers(SearchPhaseException exception, JsonGenerator json) {
+    /** Writes an object with {@code error} and {@code status}. */
+    static void writeBody(SearchPhaseException exception, JsonGenerator json) {
         List<ShardFailure> failures = distinct(exception.failures());
+        json.writeStartObject();
         json.writeObjectPropertyStart("error");
-        JsonMembers.writeObjects(json, "root_cause", failures, failure -> {
-            writeReason(failure, json);
-        });
+        JsonMembers.writeObjects(json, "root_cause", failures, failure -> writeReason(failure, json));
         json.writeStringProperty("type", "search_phase_execution_exception");
         json.writeStringProperty("reason", String.valueOf(exception.getMessage()));
         json.writeStringProperty("phase", exception.phase());
@@ -90,5 +85,6 @@ final class ShardFailureWriter {
         }
         json.writeEndObject();
         json.writeNumberProperty("status", exception.status());
+        json.writeEndObject();
     }
 }

@@ -72,7 +72,7 @@ final class ValidateQueryEndpoint implements RestEndpoint {
     }
 
     private SearchRequest search(RestRequest request) {
-        SearchParameters parameters = new SearchParameters(request.variable("index", ""), request.parameters());
+        SearchParameters parameters = SearchParameters.of(request);
         SearchRequest search = searches.prepare(
                 request.newCaller(),
                 parameters.indices(),
@@ -94,7 +94,7 @@ final class ValidateQueryEndpoint implements RestEndpoint {
     private static RestResponse valid(boolean explains, SearchRequest search, SearchResponse response) {
         return RestResponse.object(json -> {
             SearchResponseWriter.writeShards(
-                    response.plan().totalShards(), response.successfulShards(), List.of(), json);
+                    response.plan().totalShards(), response.successfulShards(), /* skipped= */ 0, List.of(), json);
             json.writeBooleanProperty("valid", true);
             if (explains) {
                 JsonMembers.writeObjects(json, "explanations", search.targets(), target -> {
