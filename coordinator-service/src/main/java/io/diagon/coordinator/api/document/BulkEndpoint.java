@@ -12,6 +12,7 @@ import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.JsonMembers;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.stereotype.Component;
@@ -59,9 +60,7 @@ final class BulkEndpoint implements RestEndpoint {
                 json.writeNumberProperty("ingest_took", bulk.ingestMillis());
             }
             json.writeBooleanProperty("errors", responses.stream().anyMatch(BulkItemResponse::hasFailed));
-            json.writeArrayPropertyStart("items");
-            responses.forEach(response -> WriteResponseWriter.writeItem(response, json));
-            json.writeEndArray();
+            JsonMembers.writeArray(json, "items", responses, response -> WriteResponseWriter.writeItem(response, json));
         });
     }
 }

@@ -81,19 +81,19 @@ final class GetEndpoint implements RestEndpoint {
         return read(request, true, result -> {
             GetResponse.Document document = result.orThrow();
             if (!document.getFound()) {
-                throw new SearchException(
-                        ErrorCode.RESOURCE_NOT_FOUND,
-                        "Document not found [" + result.index() + "]/["
-                                + result.item().document().getId() + "]");
+                throw notFound("Document", result);
             }
             if (document.getSource().isEmpty()) {
-                throw new SearchException(
-                        ErrorCode.RESOURCE_NOT_FOUND,
-                        "Source not found [" + result.index() + "]/["
-                                + result.item().document().getId() + "]");
+                throw notFound("Source", result);
             }
             return RestResponse.json(json -> source.write(document.getSource(), json));
         });
+    }
+
+    private static SearchException notFound(String part, GetResult result) {
+        String id = result.item().document().getId();
+        return new SearchException(
+                ErrorCode.RESOURCE_NOT_FOUND, part + " not found [" + result.index() + "]/[" + id + "]");
     }
 
     private RestResponse read(RestRequest request, boolean includeSource, Function<GetResult, RestResponse> answer) {

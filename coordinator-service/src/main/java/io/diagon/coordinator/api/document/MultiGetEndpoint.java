@@ -107,27 +107,20 @@ final class MultiGetEndpoint implements RestEndpoint {
     private static List<Item> items(RestRequest request) {
         List<Item> items = new ArrayList<>();
         SourceParameters source = SourceParameters.read(request);
-        Json body = request.json();
-        for (Map.Entry<String, Json> member : body.members().entrySet()) {
-            switch (member.getKey()) {
-                case "docs" ->
-                    member.getValue().asList().forEach(document -> items.add(item(document, request, source)));
-                case "ids" ->
-                    member.getValue()
-                            .asList()
-                            .forEach(id -> items.add(new Item(
-                                    getItem(
-                                            request.variable("index", ""),
-                                            id.asText(),
-                                            request.get(WriteParameters.ROUTING, ""),
-                                            source.needsSource()),
-                                    source)));
+        String index = request.variable("index", "");
+        String routing = request.get(WriteParameters.ROUTING, "");
+        request.json().members().forEach((name, value) -> {
+            switch (name) {
+                case "docs" -> value.asList().forEach(document -> items.add(item(document, request, source)));
+                case "ids" -> {
+                    for (Json id : value.asList()) {
+                        items.add(new Item(GetItem.of(index, routing, id.asText(), source.needsSource()), source));
+                    }
+                }
                 default ->
-                    throw member.getValue()
-                            .malformed(
-                                    "unknown key [" + member.getKey() + "] for a multi get, expected [docs] or [ids]");
+                    throw value.malformed("unknown key [" + name + "] for a multi get, expected [docs] or [ids]");
             }
-        }
+        });
         return items;
     }
 
@@ -160,12 +153,5 @@ final class MultiGetEndpoint implements RestEndpoint {
                 new GetItem(
                         index, routing, document.setSource(source.needsSource()).build()),
                 source);
-    }
-
-    private static GetItem getItem(String index, String id, String routing, boolean source) {
-        return new GetItem(
-                index,
-                routing,
-                GetRequest.Document.newBuilder().setId(id).setSource(source).build());
     }
 }

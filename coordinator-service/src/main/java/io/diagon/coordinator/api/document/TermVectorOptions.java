@@ -92,37 +92,28 @@ record TermVectorOptions(
 
     /** Replaces the options that a request has in its body. */
     TermVectorOptions with(Map<String, Json> members) {
-        TermVectorOptions all = this;
+        List<String> fields = this.fields;
+        boolean positions = this.positions;
+        boolean offsets = this.offsets;
+        boolean fieldStatistics = this.fieldStatistics;
+        boolean termStatistics = this.termStatistics;
+        Map<String, String> analyzers = this.analyzers;
+        Filter filter = this.filter;
         for (Map.Entry<String, Json> member : members.entrySet()) {
-            all = all.with(member.getKey(), member.getValue());
+            Json value = member.getValue();
+            switch (member.getKey()) {
+                case "fields" -> fields = value.asTexts();
+                case "positions" -> positions = value.asBoolean();
+                case "offsets" -> offsets = value.asBoolean();
+                case "payloads" -> value.asBoolean(); // only validated, because terms have no payloads
+                case "field_statistics" -> fieldStatistics = value.asBoolean();
+                case "term_statistics" -> termStatistics = value.asBoolean();
+                case "per_field_analyzer" -> analyzers = texts(value);
+                case "filter" -> filter = Filter.parse(value);
+                default -> throw value.malformed("unknown parameter [" + member.getKey() + "] for term vectors");
+            }
         }
-        return all;
-    }
-
-    private TermVectorOptions with(String name, Json value) {
-        boolean flag =
-                switch (name) {
-                    case "positions", "offsets", "payloads", "field_statistics", "term_statistics" -> value.asBoolean();
-                    default -> false;
-                };
-        return new TermVectorOptions(
-                name.equals("fields") ? value.asTexts() : fields,
-                name.equals("positions") ? flag : positions,
-                name.equals("offsets") ? flag : offsets,
-                name.equals("field_statistics") ? flag : fieldStatistics,
-                name.equals("term_statistics") ? flag : termStatistics,
-                name.equals("per_field_analyzer") ? texts(value) : analyzers,
-                switch (name) {
-                    case "filter" -> Filter.parse(value);
-                    case "fields",
-                            "positions",
-                            "offsets",
-                            "payloads",
-                            "field_statistics",
-                            "term_statistics",
-                            "per_field_analyzer" -> filter;
-                    default -> throw value.malformed("unknown parameter [" + name + "] for term vectors");
-                });
+        return new TermVectorOptions(fields, positions, offsets, fieldStatistics, termStatistics, analyzers, filter);
     }
 
     private static Map<String, String> texts(Json object) {

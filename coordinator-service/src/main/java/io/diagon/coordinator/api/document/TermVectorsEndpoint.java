@@ -13,7 +13,6 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
-import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,8 +62,7 @@ final class TermVectorsEndpoint implements RestEndpoint {
 
     private RestResponse one(RestRequest request) {
         TermVectorOptions options = TermVectorOptions.of(request);
-        Json body = request.hasBody() ? request.json() : null;
-        Item item = item(body == null ? Map.of() : body.members(), request, options);
+        Item item = item(request.optionalJson().members(), request, options);
         Response response = read(item, request);
         return RestResponse.object(response::write);
     }
@@ -72,23 +70,15 @@ final class TermVectorsEndpoint implements RestEndpoint {
     private RestResponse many(RestRequest request) {
         TermVectorOptions options = TermVectorOptions.of(request);
         List<Item> items = new ArrayList<>();
-        for (String id : request.list(IDS)) {
-            items.add(new Item(
-                    request.variable("index", ""), id, request.get(WriteParameters.ROUTING, ""), null, options));
-        }
-        Map<String, Json> members = request.hasBody() ? request.json().members() : Map.of();
+        String index = request.variable("index", "");
+        String routing = request.get(WriteParameters.ROUTING, "");
+        request.list(IDS).forEach(id -> items.add(new Item(index, id, routing, null, options)));
+        Map<String, Json> members = request.optionalJson().members();
         Json parameters = members.get("parameters");
         TermVectorOptions shared = parameters == null ? options : options.with(parameters.members());
         members.forEach((name, value) -> {
             switch (name) {
-                case "ids" ->
-                    value.asTexts()
-                            .forEach(id -> items.add(new Item(
-                                    request.variable("index", ""),
-                                    id,
-                                    request.get(WriteParameters.ROUTING, ""),
-                                    null,
-                                    shared)));
+                case "ids" -> value.asTexts().forEach(id -> items.add(new Item(index, id, routing, null, shared)));
                 case "docs" -> value.asList().forEach(doc -> items.add(item(doc.members(), request, shared)));
                 case "parameters" -> {}
                 default -> throw value.malformed("unknown parameter [" + name + "]");
@@ -99,19 +89,13 @@ final class TermVectorsEndpoint implements RestEndpoint {
         }
         List<Response> responses = new ArrayList<>(items.size());
         for (Item item : items) {
-            Response response;
             try {
-                response = read(item, request);
+                responses.add(read(item, request));
             } catch (SearchException failure) {
-                response = new Response(item, item.index, 0, false, 0, Map.of(), failure);
+                responses.add(new Response(item, item.index, 0, false, 0, Map.of(), failure));
             }
-            responses.add(response);
         }
-        return RestResponse.object(json -> {
-            JsonMembers.writeObjects(json, "docs", responses, response -> {
-                response.write(json);
-            });
-        });
+        return RestResponse.object(json -> JsonMembers.writeObjects(json, "docs", responses, each -> each.write(json)));
     }
 
     private static Item item(Map<String, Json> members, RestRequest request, TermVectorOptions shared) {
@@ -170,16 +154,8 @@ final class TermVectorsEndpoint implements RestEndpoint {
         Json document = item.document;
         long version = 0;
         if (document == null) {
-            GetResult result = reader.read(
-                            List.of(new GetItem(
-                                    item.index,
-                                    item.routing,
-                                    GetRequest.Document.newBuilder()
-                                            .setId(item.id)
-                                            .setSource(true)
-                                            .build())),
-                            GetEndpoint.options(request),
-                            request.memory())
+            GetItem get = GetItem.of(item.index, item.routing, item.id, true);
+            GetResult result = reader.read(List.of(get), GetEndpoint.options(request), request.memory())
                     .getFirst();
             GetResponse.Document stored = result.orThrow();
             index = result.index();

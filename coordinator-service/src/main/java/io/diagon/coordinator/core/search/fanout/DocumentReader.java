@@ -88,7 +88,14 @@ public final class DocumentReader {
      * @param index the name of an index, or of an alias of one index
      * @param routing empty: the id is the routing
      */
-    public record GetItem(String index, String routing, GetRequest.Document document) {}
+    public record GetItem(String index, String routing, GetRequest.Document document) {
+        /** Reads the document with this id in any version. */
+        public static GetItem of(String index, String routing, String id, boolean withSource) {
+            GetRequest.Document.Builder document =
+                    GetRequest.Document.newBuilder().setId(id);
+            return new GetItem(index, routing, document.setSource(withSource).build());
+        }
+    }
 
     /**
      * The result for an item.
