@@ -40,7 +40,7 @@ public final class Membership {
                     .setLeaving(known.getLeaving())
                     .setDraining(known.getDraining())
                     .build();
-            return same.equals(known) ? Decision.NOTHING : new Decision(List.of(Decision.put(same)));
+            return same.equals(known) ? Decision.NOTHING : Decision.of(Decision.put(same));
         }
         List<ClusterRecord> records = new ArrayList<>();
         state.nodes().values().stream()

@@ -177,7 +177,9 @@ final class NewIncarnation {
     /** An entry that both clusters have stays as it is in this one. */
     private Decision global(ClusterState state) {
         RecordBatch.Builder batch = RecordBatch.newBuilder();
-        absent(earlier.nodes(), state.nodes()).forEach(node -> batch.addRecords(Decision.put(node)));
+        earlier.nodes().values().stream()
+                .filter(node -> !state.nodes().containsKey(node.getId()))
+                .forEach(node -> batch.addRecords(Decision.put(node)));
 
         earlier.objects()
                 .all()
@@ -193,12 +195,6 @@ final class NewIncarnation {
                 .removeTransient(ClusterSettings.MASTERS.name())
                 .putAllTransient(state.transientSettings());
         return new Decision(batch.getRecordsList());
-    }
-
-    private static <K, V> Stream<V> absent(Map<K, V> earlier, Map<K, V> present) {
-        return earlier.entrySet().stream()
-                .filter(entry -> !present.containsKey(entry.getKey()))
-                .map(Map.Entry::getValue);
     }
 
     /** An index whose name is taken stays on the data nodes as a dangling index. */

@@ -10,7 +10,6 @@ import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.LocalShard;
 import io.diagon.protocol.cluster.Node;
-import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.RegisterRequest;
 import io.diagon.protocol.cluster.ShardRouting;
 import java.time.Duration;
@@ -158,7 +157,7 @@ public final class NodeRegistry {
         List<String> silent = new ArrayList<>();
         Set<String> steady = new HashSet<>();
         for (Node node : state.nodes().values()) {
-            if (!node.getRolesList().contains(NodeRole.DATA) || node.getSearchOnly()) {
+            if (!NewIncarnation.hasDisk(node)) {
                 continue;
             }
             Heartbeat last = heartbeats.getOrDefault(node.getId(), noHeartbeat(now));

@@ -8,10 +8,8 @@ import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
-import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.NodeShutdownCommand;
 import io.diagon.protocol.cluster.ShardRouting;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -55,31 +53,26 @@ public final class ShutdownDecider {
                         && copy.getPrimary()
                         && copy.getFailedAllocations() == 0
                         && isReplicaExpected(state, index, copy)) {
-                    throw rejected("no other node can take an idle shard [" + node.getName() + "] [" + index.getName()
-                            + "][" + copy.getShard() + "]");
+                    throw rejected("no other node can take an idle shard", node, index, copy);
                 }
                 if (isIdle || !copy.getNodeId().equals(node.getId()) || !canServe(index, copy)) {
                     continue;
                 }
                 if (isLastCopy(state, index, copy) && isReplicaExpected(state, index, copy)) {
-                    throw rejected("node has the last started copy of a shard [" + node.getName() + "] ["
-                            + index.getName() + "][" + copy.getShard() + "]");
+                    throw rejected("node has the last started copy of a shard", node, index, copy);
                 }
                 if (isOtherCopyMissing(state, index, copy)) {
-                    throw rejected("another copy of a shard is not started yet [" + node.getName() + "] ["
-                            + index.getName() + "][" + copy.getShard() + "]");
+                    throw rejected("another copy of a shard is not started yet", node, index, copy);
                 }
             }
         }
-        return new Decision(
-                List.of(Decision.put(node.toBuilder().setLeaving(true).build())));
+        return Decision.of(Decision.put(node.toBuilder().setLeaving(true).build()));
     }
 
     private static Decision startDrain(Node node) {
         return node.getDraining()
                 ? Decision.NOTHING
-                : new Decision(
-                        List.of(Decision.put(node.toBuilder().setDraining(true).build())));
+                : Decision.of(Decision.put(node.toBuilder().setDraining(true).build()));
     }
 
     private static Decision finishDrain(ClusterState state, Node node, long nowMillis) {
@@ -89,8 +82,7 @@ public final class ShutdownDecider {
                             || (copy.getLastNodeId().equals(node.getId()) && needsFiles(state, index, copy)))
                     .findFirst();
             if (left.isPresent()) {
-                throw rejected("node still has a copy of a shard [" + node.getName() + "] [" + index.getName() + "]["
-                        + left.get().getShard() + "]");
+                throw rejected("node still has a copy of a shard", node, index, left.get());
             }
         }
         return Membership.stopped(state, node.getId(), nowMillis);
@@ -144,9 +136,7 @@ public final class ShutdownDecider {
      */
     private static boolean isReplicaExpected(ClusterState state, IndexMetadata index, ShardRouting copy) {
         boolean otherNodes = state.nodes().values().stream()
-                .anyMatch(node -> node.getRolesList().contains(NodeRole.DATA)
-                        && !node.getSearchOnly()
-                        && !node.getId().equals(copy.getNodeId()));
+                .anyMatch(node -> NewIncarnation.hasDisk(node) && !node.getId().equals(copy.getNodeId()));
         return otherNodes
                 || state.shards(index.getUuid()).stream()
                         .anyMatch(other -> other.getShard() == copy.getShard()
@@ -156,5 +146,9 @@ public final class ShutdownDecider {
 
     private static SearchException rejected(String reason) {
         return new SearchException(ErrorCode.UNAVAILABLE_SHARDS, reason);
+    }
+
+    private static SearchException rejected(String reason, Node node, IndexMetadata index, ShardRouting copy) {
+        return rejected(reason + " [" + node.getName() + "] [" + index.getName() + "][" + copy.getShard() + "]");
     }
 }

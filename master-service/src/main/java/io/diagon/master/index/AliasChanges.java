@@ -75,9 +75,7 @@ public final class AliasChanges {
                     }
                     indices.remove(index.getUuid());
                     names.remove(index.getName());
-                    records.add(ClusterRecord.newBuilder()
-                            .setIndexRemoved(index.getUuid())
-                            .build());
+                    records.add(Decision.remove(index));
                 }
                 case UNRECOGNIZED -> throw invalid("unknown alias action");
             }

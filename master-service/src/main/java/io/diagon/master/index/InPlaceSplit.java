@@ -149,10 +149,7 @@ public final class InPlaceSplit {
             return Optional.of("a primary of the index has moved or failed");
         }
         for (ShardRouting copy : state.shards(target.getUuid())) {
-            String parentNode = state.primary(
-                            source.getUuid(),
-                            DocumentRouter.overlapping(target, copy.getShard(), source)
-                                    .getFirst())
+            String parentNode = state.primary(source.getUuid(), sourceShard(source, target, copy.getShard()))
                     .map(ShardRouting::getNodeId)
                     .orElse("");
             if (Snapshots.hasFailedForGood(target, copy)) {
@@ -174,11 +171,11 @@ public final class InPlaceSplit {
         int[] has = activeCopies(state, target);
         return IntStream.range(0, has.length)
                 .allMatch(shard -> has[shard]
-                        >= Math.min(
-                                target.getNumberOfReplicas() + 1,
-                                had[
-                                        DocumentRouter.overlapping(target, shard, source)
-                                                .getFirst()]));
+                        >= Math.min(target.getNumberOfReplicas() + 1, had[sourceShard(source, target, shard)]));
+    }
+
+    private static int sourceShard(IndexMetadata source, IndexMetadata target, int targetShard) {
+        return DocumentRouter.overlapping(target, targetShard, source).getFirst();
     }
 
     private static int[] activeCopies(ClusterState state, IndexMetadata index) {

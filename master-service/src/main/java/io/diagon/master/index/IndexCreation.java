@@ -52,11 +52,10 @@ public final class IndexCreation {
         }
         ClusterBlocks.check(state, ClusterBlocks.Level.CREATE);
         Optional<IndexTemplate> forStreams = DataStreams.template(state, name);
+        checkFreeName(state, name);
         if (command.getDataStream() || (command.getAutoCreate() && forStreams.isPresent())) {
-            checkFreeName(state, name);
             return DataStreamChanges.addIndex(state, name, uuid, nowMillis);
         }
-        checkFreeName(state, name);
         if (forStreams.isPresent()) {
             throw invalid("cannot create index with name [" + name + "], because it matches with template ["
                     + forStreams.get().getName()

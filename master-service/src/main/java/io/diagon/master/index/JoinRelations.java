@@ -1,6 +1,5 @@
 package io.diagon.master.index;
 
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.JoinRelation;
@@ -18,7 +17,8 @@ final class JoinRelations {
     /** Checks that the field is at the top of the mapping, and that no kind of documents has several parents. */
     static void check(String path, FieldMapping field) {
         if (path.indexOf('.') >= 0) {
-            throw parsingError("join field [" + path + "] cannot be added inside an object or in a multi-field");
+            throw MappingRules.parsingError(
+                    "join field [" + path + "] cannot be added inside an object or in a multi-field");
         }
         Set<String> known = new HashSet<>();
         List<String> conflicts = field.getRelationsList().stream()
@@ -27,7 +27,7 @@ final class JoinRelations {
                 .map(child -> "[" + child + "] cannot have multiple parents")
                 .toList();
         if (!conflicts.isEmpty()) {
-            throw parsingError("invalid definition for join field [" + path + "]:\n" + conflicts);
+            throw MappingRules.parsingError("invalid definition for join field [" + path + "]:\n" + conflicts);
         }
     }
 
@@ -65,9 +65,5 @@ final class JoinRelations {
             relations.put(relation.getParent(), relation.getChildrenList());
         }
         return relations;
-    }
-
-    private static SearchException parsingError(String reason) {
-        return new SearchException(ErrorCode.MAPPER_PARSING, "Failed to parse mapping [_doc]: " + reason);
     }
 }

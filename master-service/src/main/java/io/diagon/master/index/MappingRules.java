@@ -220,7 +220,7 @@ public final class MappingRules {
         return parsingError("Field [" + path + "] is defined more than once");
     }
 
-    private static SearchException parsingError(String reason) {
+    static SearchException parsingError(String reason) {
         return new SearchException(ErrorCode.MAPPER_PARSING, "Failed to parse mapping [_doc]: " + reason);
     }
 }

@@ -88,9 +88,7 @@ public final class StateLimits {
         count(state);
         AllocationSettings settings = AllocationSettings.of(state, configured.get());
         Size added = added(state, decision);
-        long dataNodes = state.nodes().values().stream()
-                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
-                .count();
+        long dataNodes = state.nodesWith(NodeRole.DATA).size();
         long maxCopies = dataNodes * settings.get(ClusterSettings.MAX_SHARDS_PER_NODE);
         // As in OpenSearch, indices may be created before the first data node joins.
         if (added.openCopies > 0 && dataNodes > 0 && total.openCopies + added.openCopies > maxCopies) {
@@ -203,6 +201,6 @@ public final class StateLimits {
     }
 
     private static SearchException exceeded(String reason) {
-        return new SearchException(ErrorCode.VALIDATION, "Validation Failed: 1: " + reason + ";");
+        return SearchException.validation(ErrorCode.VALIDATION, List.of(reason));
     }
 }

@@ -121,8 +121,8 @@ public final class MasterCollector implements MultiCollector {
 
     private static void addNodes(Samples samples, ClusterState state) {
         for (NodeRole role : List.of(NodeRole.MASTER, NodeRole.DATA, NodeRole.COORDINATOR)) {
-            long count = state.nodes().values().stream()
-                    .filter(node -> node.getRolesList().contains(role) && !node.getSearchOnly())
+            long count = state.nodesWith(role).stream()
+                    .filter(node -> !node.getSearchOnly())
                     .count();
             String name = role == NodeRole.DATA ? "data-node" : role.name().toLowerCase(Locale.ROOT);
             samples.gauge("diagon_cluster_nodes", "registered nodes", count, "role", name);
@@ -199,9 +199,9 @@ public final class MasterCollector implements MultiCollector {
     private void addDisks(Samples samples, ClusterState state) {
         ClusterReports reports = registry.reports();
         AllocationSettings settings = AllocationSettings.of(state, configured.get());
-        for (Node node : state.nodes().values()) {
+        for (Node node : state.nodesWith(NodeRole.DATA)) {
             DiskUsage disk = reports.disks().getOrDefault(node.getId(), DiskUsage.UNKNOWN);
-            if (node.getRolesList().contains(NodeRole.DATA) && disk.total() > 0) {
+            if (disk.total() > 0) {
                 String[] labels = {"data_node", node.getName()};
                 samples.gauge("diagon_node_disk_total_bytes", "size of the data node's disk", disk.total(), labels);
                 samples.gauge("diagon_node_disk_free_bytes", "free space on the disk", disk.free(), labels);

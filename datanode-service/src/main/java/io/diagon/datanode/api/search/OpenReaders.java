@@ -183,10 +183,7 @@ public final class OpenReaders {
 
     /** Returns the ids of the closed readers. Points in time stay open. */
     public List<String> closeScrolls() {
-        return close(readers.entrySet().stream()
-                .filter(entry -> entry.getValue().pointInTime.isEmpty())
-                .map(Map.Entry::getKey)
-                .toList());
+        return closeIf(reader -> reader.pointInTime.isEmpty());
     }
 
     /** Closes scrolls and points in time. Returns the ids of the closed readers. */
@@ -205,8 +202,12 @@ public final class OpenReaders {
     /** Closes expired readers and the readers of deleted indices. */
     public void closeExpired() {
         long now = nanoTime.getAsLong();
-        close(readers.entrySet().stream()
-                .filter(entry -> entry.getValue().expired(now) || !hasIndex(entry.getValue()))
+        closeIf(reader -> reader.expired(now) || !hasIndex(reader));
+    }
+
+    private List<String> closeIf(Predicate<OpenReader> condition) {
+        return close(readers.entrySet().stream()
+                .filter(entry -> condition.test(entry.getValue()))
                 .map(Map.Entry::getKey)
                 .toList());
     }
