@@ -111,6 +111,11 @@ public final class IngestDocument {
         return has(path) ? get(path) : null;
     }
 
+    /** Whether the field exists and is not null. */
+    public boolean hasValue(FieldPath path) {
+        return has(path) && get(path) != null;
+    }
+
     /** True also for a field whose value is null. False for a position outside of a list. */
     public boolean has(FieldPath path) {
         return has(path, false);

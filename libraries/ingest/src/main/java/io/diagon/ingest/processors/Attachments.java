@@ -65,11 +65,7 @@ final class Attachments {
                         "properties", "Unknown field option [" + property + "]. Valid values are " + PROPERTIES);
             }
         }
-        return document -> {
-            String encoded = field.text(document, "cannot parse.");
-            if (encoded == null) {
-                return;
-            }
+        return field.onText("cannot parse.", (document, encoded) -> {
             Integer own = charactersField == null
                     ? null
                     : Field.of(charactersField, true).integer(document);
@@ -85,7 +81,7 @@ final class Attachments {
             found.computeIfPresent("content_length", (_, length) -> Long.valueOf(length.toString()));
             found.keySet().retainAll(properties);
             document.set(FieldPath.parse(target), found);
-        };
+        });
     }
 
     private Map<String, @Nullable Object> extract(byte[] file, int characters) {

@@ -106,9 +106,9 @@ final class DateOperations {
     static Operation dateIndexName(ProcessorOptions options) {
         ZoneId zone = zone(options.text("timezone", "Z"));
         Locale locale = locale(options.text("locale", "en"));
-        List<String> given = options.optionalTexts("date_formats");
-        List<DateReader> readers = (given == null ? List.of("yyyy-MM-dd'T'HH:mm:ss.SSSXX") : given)
-                .stream().map(format -> new DateReader(format, zone, locale)).toList();
+        List<DateReader> readers = options.texts("date_formats", List.of("yyyy-MM-dd'T'HH:mm:ss.SSSXX")).stream()
+                .map(format -> new DateReader(format, zone, locale))
+                .toList();
         Field field = Field.of(options.text("field"), false);
         FieldName prefix = options.template(options.text("index_name_prefix", ""));
         FieldName rounding = options.field("date_rounding");

@@ -5,8 +5,10 @@ import static io.diagon.error.SearchException.invalid;
 import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.document.Values;
+import io.diagon.ingest.pipeline.Operation;
 import io.diagon.ingest.pipeline.ProcessorOptions;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +25,24 @@ record Field(String name, @Nullable FieldPath path, boolean ignoresMissing) {
         return new Field(name, name.isEmpty() ? null : FieldPath.parse(name), ignoresMissing);
     }
 
+    /** The option {@code target_field}; without it, the field itself. */
+    Field target(ProcessorOptions options) {
+        String target = options.optionalText("target_field");
+        return target == null ? this : new Field(target, FieldPath.parse(target), false);
+    }
+
     FieldPath validPath() {
         return path == null ? FieldPath.parse(name) : path;
+    }
+
+    /** An operation that gives the text of this field to the action. It skips an ignored missing value. */
+    Operation onText(String purpose, BiConsumer<IngestDocument, String> action) {
+        return document -> {
+            String text = text(document, purpose);
+            if (text != null) {
+                action.accept(document, text);
+            }
+        };
     }
 
     /** The value; null if it is null, or if it is missing and may be. */
@@ -77,7 +95,8 @@ record Field(String name, @Nullable FieldPath path, boolean ignoresMissing) {
         return find(document, Integer.class, "java.lang.Integer");
     }
 
-    private void requireIgnored(String purpose) {
+    /** Call this for a null value. It fails unless missing values are ignored. */
+    void requireIgnored(String purpose) {
         if (!ignoresMissing) {
             throw invalid("field [" + name + "] is null, " + purpose);
         }

@@ -24,7 +24,7 @@ final class FieldOperations {
         boolean ignoresEmpty = options.flag("ignore_empty_value", false) && value instanceof ValueTemplate.TextTemplate;
         return document -> {
             FieldPath path = field.path(document);
-            if (overrides || !document.has(path) || document.get(path) == null) {
+            if (overrides || !document.hasValue(path)) {
                 Object rendered = value.render(document);
                 if (!ignoresEmpty || !"".equals(rendered)) {
                     document.set(path, rendered);

@@ -71,11 +71,9 @@ final class GeoIp {
         boolean firstOnly = options.flag("first_only", true);
         return document -> {
             Object value = field.find(document);
-            if (value == null && field.ignoresMissing()) {
-                return;
-            }
             if (value == null) {
-                throw invalid("field [" + field.name() + "] is null, cannot extract geoip information.");
+                field.requireIgnored("cannot extract geoip information.");
+                return;
             }
             List<@Nullable Object> places = new ArrayList<>();
             for (Object address : value instanceof List<?> list ? list : List.of(value)) {

@@ -40,9 +40,7 @@ final class KeyValues implements Operation {
         brackets = options.flag("strip_brackets", false) ? new Regex("strip_brackets", BRACKETS, options) : null;
         List<String> included = options.optionalTexts("include_keys");
         Set<String> excluded = Set.copyOf(options.texts("exclude_keys", List.of()));
-        filter = included == null
-                ? key -> !excluded.contains(key)
-                : key -> included.contains(key) && !excluded.contains(key);
+        filter = key -> (included == null || included.contains(key)) && !excluded.contains(key);
         ignoresMissing = options.flag("ignore_missing", false);
     }
 

@@ -24,16 +24,11 @@ final class ListOperations {
     static Operation split(ProcessorOptions options) {
         Field field = Field.of(options);
         int limit = options.flag("preserve_trailing", false) ? -1 : 0;
-        FieldPath target = TextOperations.target(field, options);
+        Field target = field.target(options);
         Regex separator = separator(options);
-        return document -> {
-            String text = field.text(document, "cannot split.");
-            if (text != null) {
-                document.set(
-                        target == null ? field.validPath() : target,
-                        new ArrayList<>(List.of(separator.split(text, limit))));
-            }
-        };
+        return field.onText("cannot split.", (document, text) -> {
+            document.set(target.validPath(), new ArrayList<>(List.of(separator.split(text, limit))));
+        });
     }
 
     static Operation splitToFields(ProcessorOptions options) {
@@ -42,15 +37,12 @@ final class ListOperations {
         List<FieldPath> targets =
                 options.texts("target_fields").stream().map(FieldPath::parse).toList();
         int limit = options.flag("preserve_trailing", false) ? -1 : 0;
-        return document -> {
-            String text = field.text(document, "cannot split.");
-            if (text != null) {
-                String[] parts = separator.split(text, limit);
-                for (int i = 0; i < Math.min(parts.length, targets.size()); i++) {
-                    document.set(targets.get(i), parts[i]);
-                }
+        return field.onText("cannot split.", (document, text) -> {
+            String[] parts = separator.split(text, limit);
+            for (int i = 0; i < Math.min(parts.length, targets.size()); i++) {
+                document.set(targets.get(i), parts[i]);
             }
-        };
+        });
     }
 
     private static Regex separator(ProcessorOptions options) {
@@ -60,13 +52,13 @@ final class ListOperations {
     static Operation join(ProcessorOptions options) {
         Field field = Field.of(options.text("field"), false);
         String separator = options.text("separator");
-        FieldPath target = TextOperations.target(field, options);
+        Field target = field.target(options);
         return document -> {
             List<?> list = field.list(document, "cannot join.");
             if (list != null) {
                 document.reserve((long) separator.length() * list.size());
                 document.set(
-                        target == null ? field.validPath() : target,
+                        target.validPath(),
                         list.stream().map(ListOperations::joined).collect(Collectors.joining(separator)));
             }
         };
@@ -81,7 +73,7 @@ final class ListOperations {
 
     static Operation sort(ProcessorOptions options) {
         Field field = Field.of(options.text("field"), false);
-        FieldPath target = TextOperations.target(field, options);
+        Field target = field.target(options);
         String order = options.text("order", "asc");
         if (!order.equals("asc") && !order.equals("desc")) {
             throw options.error(
@@ -94,7 +86,7 @@ final class ListOperations {
             if (list != null) {
                 List<Object> sorted = new ArrayList<>(list);
                 sorted.sort(comparator);
-                document.set(target == null ? field.validPath() : target, sorted);
+                document.set(target.validPath(), sorted);
             }
         };
     }

@@ -117,19 +117,16 @@ public final class Patterns {
                 WATCHDOG,
                 options.memory(),
                 reason -> options.error("patterns", reason));
-        return document -> {
-            String text = field.text(document, "cannot process it.");
-            if (text != null) {
-                Map<String, Object> captures = grok.captures(text);
-                if (captures == null) {
-                    throw invalid("Provided Grok expressions do not match field value: [" + text + "]");
-                }
-                captures.forEach((name, value) -> document.set(FieldPath.parse(name), value));
-                if (traces) {
-                    traceMatch(document, patterns.size());
-                }
+        return field.onText("cannot process it.", (document, text) -> {
+            Map<String, Object> captures = grok.captures(text);
+            if (captures == null) {
+                throw invalid("Provided Grok expressions do not match field value: [" + text + "]");
             }
-        };
+            captures.forEach((name, value) -> document.set(FieldPath.parse(name), value));
+            if (traces) {
+                traceMatch(document, patterns.size());
+            }
+        });
     }
 
     /**
@@ -183,12 +180,9 @@ public final class Patterns {
         } catch (DissectException invalid) {
             throw options.error("pattern", String.valueOf(invalid.getMessage()));
         }
-        return document -> {
-            String text = field.text(document, "cannot process it.");
-            if (text != null) {
-                parse(parser, text).forEach((name, value) -> document.set(FieldPath.parse(name), value));
-            }
-        };
+        return field.onText("cannot process it.", (document, text) -> {
+            parse(parser, text).forEach((name, value) -> document.set(FieldPath.parse(name), value));
+        });
     }
 
     private static Map<String, String> parse(DissectParser parser, String text) {

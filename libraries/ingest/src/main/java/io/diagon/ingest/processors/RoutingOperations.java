@@ -3,7 +3,6 @@ package io.diagon.ingest.processors;
 import io.diagon.date.DateFormat;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.FieldPath;
-import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.document.Metadata;
 import io.diagon.ingest.pipeline.Operation;
 import io.diagon.ingest.pipeline.ProcessorOptions;
@@ -89,7 +88,7 @@ final class RoutingOperations {
         boolean overrides = options.flag("override_existing", true);
         FieldPath path = FieldPath.parse(target);
         return document -> {
-            if (overrides || !isSet(document, path)) {
+            if (overrides || !document.hasValue(path)) {
                 Object value = field.find(document);
                 if (value != null) {
                     document.set(path, routing.apply(value.toString()));
@@ -98,9 +97,5 @@ final class RoutingOperations {
                 }
             }
         };
-    }
-
-    private static boolean isSet(IngestDocument document, FieldPath path) {
-        return document.has(path) && document.get(path) != null;
     }
 }

@@ -4,7 +4,6 @@ import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.document.Values;
 import io.diagon.ingest.pipeline.Operation;
@@ -22,7 +21,6 @@ import java.util.Locale;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.lucene.analysis.charfilter.HTMLStripCharFilter;
-import org.jspecify.annotations.Nullable;
 
 /** The processors that change a text, or each text of a list. */
 final class TextOperations {
@@ -72,7 +70,7 @@ final class TextOperations {
 
     static Operation replace(ProcessorOptions options) {
         Field field = Field.of(options);
-        FieldPath target = target(field, options);
+        Field target = field.target(options);
         String pattern = options.text("pattern");
         String replacement = options.text("replacement");
         Regex regex = new Regex("pattern", pattern, options);
@@ -81,26 +79,17 @@ final class TextOperations {
 
     private static Operation each(ProcessorOptions options, Function<String, Object> change) {
         Field field = Field.of(options);
-        return each(field, target(field, options), (text, document) -> change.apply(text));
+        return each(field, field.target(options), (text, document) -> change.apply(text));
     }
 
-    /** The option {@code target_field}; without it, the field itself. */
-    static @Nullable FieldPath target(Field field, ProcessorOptions options) {
-        String target = options.optionalText("target_field");
-        return target == null ? field.path() : FieldPath.parse(target);
-    }
-
-    private static Operation each(
-            Field field, @Nullable FieldPath target, BiFunction<String, IngestDocument, Object> change) {
+    private static Operation each(Field field, Field target, BiFunction<String, IngestDocument, Object> change) {
         return document -> {
             Object value = field.find(document);
             if (value == null) {
-                if (!field.ignoresMissing()) {
-                    throw invalid("field [" + field.name() + "] is null, cannot process it.");
-                }
+                field.requireIgnored("cannot process it.");
                 return;
             }
-            document.set(target == null ? field.validPath() : target, changed(field, value, change, document));
+            document.set(target.validPath(), changed(field, value, change, document));
         };
     }
 

@@ -58,10 +58,9 @@ final class UserAgents {
         Field field = Field.of(options);
         FieldPath target = FieldPath.parse(options.text("target_field", "user_agent"));
         UserAgentPatterns patterns = patterns(options);
-        List<String> given = options.optionalTexts("properties");
-        List<String> properties = given == null
-                ? PROPERTIES
-                : given.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList();
+        List<String> properties = options.texts("properties", PROPERTIES).stream()
+                .map(name -> name.toUpperCase(Locale.ROOT))
+                .toList();
         for (String property : properties) {
             if (!PROPERTIES.contains(property)) {
                 throw options.error(
@@ -69,21 +68,18 @@ final class UserAgents {
             }
         }
         boolean isEcs = options.flag("ecs", true);
-        return document -> {
-            String text = field.text(document, "cannot parse user-agent.");
-            if (text != null) {
-                UserAgent agent = patterns.find(text);
-                Map<String, Object> details = new LinkedHashMap<>();
-                for (String property : properties) {
-                    if (isEcs) {
-                        add(property, text, agent, details);
-                    } else {
-                        flat(property, agent).ifPresent(value -> details.put(property.toLowerCase(Locale.ROOT), value));
-                    }
+        return field.onText("cannot parse user-agent.", (document, text) -> {
+            UserAgent agent = patterns.find(text);
+            Map<String, Object> details = new LinkedHashMap<>();
+            for (String property : properties) {
+                if (isEcs) {
+                    add(property, text, agent, details);
+                } else {
+                    flat(property, agent).ifPresent(value -> details.put(property.toLowerCase(Locale.ROOT), value));
                 }
-                document.set(target, details);
             }
-        };
+            document.set(target, details);
+        });
     }
 
     private static void add(String property, String text, UserAgent agent, Map<String, Object> details) {

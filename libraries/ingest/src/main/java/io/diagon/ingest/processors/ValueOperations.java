@@ -53,7 +53,7 @@ final class ValueOperations {
         if (conversion == null) {
             throw options.error("type", "type [" + type + "] not supported, cannot convert field.");
         }
-        FieldPath target = TextOperations.target(field, options);
+        Field target = field.target(options);
         return document -> {
             Object value = field.find(document);
             if (value == null) {
@@ -70,7 +70,7 @@ final class ValueOperations {
             } else {
                 converted = conversion.apply(value);
             }
-            document.set(target == null ? field.validPath() : target, converted);
+            document.set(target.validPath(), converted);
         };
     }
 
