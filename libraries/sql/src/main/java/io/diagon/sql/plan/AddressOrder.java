@@ -54,9 +54,6 @@ public record AddressOrder(ExpressionPlanner planner) {
 
     RexNode extreme(Expr.Call call) {
         List<Expr> keys = List.of(key(call.arguments().getFirst()));
-        return Expressions.call(
-                "ip of key",
-                planner.plan(new Expr.Call(
-                        call.name(), keys, call.isDistinct(), call.filter(), call.window(), call.offset())));
+        return Expressions.call("ip of key", planner.plan(call.withArguments(keys)));
     }
 }

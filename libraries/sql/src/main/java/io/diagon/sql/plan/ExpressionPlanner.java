@@ -85,6 +85,15 @@ public record ExpressionPlanner(
         return Expressions.condition(plan(expression));
     }
 
+    /** Returns the value of an expression. Fails if it is null or not constant. */
+    public Object constant(Expr expression) {
+        Object value = RelTypes.constant(plan(expression));
+        if (value == null) {
+            throw invalid(expression, "expected a constant");
+        }
+        return value;
+    }
+
     /** Returns one node for each expression, in the same order, as an unmodifiable list. */
     public List<RexNode> plan(List<Expr> expressions) {
         return expressions.stream().map(this::plan).toList();

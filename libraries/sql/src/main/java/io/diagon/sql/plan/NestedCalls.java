@@ -65,11 +65,7 @@ record NestedCalls(ExpressionPlanner planner) {
                     default ->
                         throw planner.invalid(call, "[nested] takes a field and its path, or a path and a condition");
                 };
-        int column = planner.scope().find(name);
-        if (column < 0) {
-            throw planner.scope().unknown(name);
-        }
-        return column;
+        return planner.scope().position(name);
     }
 
     /** The nested objects around the field, from the outside in. */

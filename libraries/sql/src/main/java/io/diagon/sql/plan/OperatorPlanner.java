@@ -63,10 +63,7 @@ public record OperatorPlanner(Pushdown pushdown) {
         Optional<Pending> pending = pending(node);
         if (pending.isPresent()) {
             Pending rows = pending.get();
-            return (rows.conditions().isEmpty() && pushdown != Pushdown.NONE
-                            ? rows.with(rows.search().limitedTo(maxRows))
-                            : rows)
-                    .toOperator();
+            return (pushdown == Pushdown.NONE ? rows : rows.limitedTo(maxRows)).toOperator();
         }
         return switch (node) {
             case LogicalFilter filter -> new Filter(operator(filter.getInput()), filter.getCondition());
@@ -132,10 +129,7 @@ public record OperatorPlanner(Pushdown pushdown) {
                 (long) offset + Math.min(maxRows, sort.fetch == null ? maxRows : RexLiteral.intValue(sort.fetch)));
         List<RelFieldCollation> keys = sort.getCollation().getFieldCollations();
         Operator rows = sorted(sort)
-                .map(input -> (input.conditions().isEmpty()
-                                ? input.with(input.search().limitedTo(end))
-                                : input)
-                        .toOperator())
+                .map(input -> input.limitedTo(end).toOperator())
                 .orElseGet(() -> keys.isEmpty()
                         ? operator(sort.getInput(), end)
                         : new Sort(operator(sort.getInput()).limitedTo(keys, end), keys, end));

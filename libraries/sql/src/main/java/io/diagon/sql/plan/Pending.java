@@ -58,6 +58,11 @@ record Pending(Search search, List<RexNode> conditions, List<RexNode> columns) {
         return new Pending(other, conditions, columns);
     }
 
+    /** Limits the search, unless conditions still filter its rows afterwards. */
+    Pending limitedTo(int rows) {
+        return conditions.isEmpty() ? with(search.limitedTo(rows)) : this;
+    }
+
     /** The scan reads only the fields that are still needed. */
     Operator toOperator() {
         List<Integer> used = RelOptUtil.InputFinder.bits(columns, RexUtil.composeConjunction(RelTypes.REX, conditions))

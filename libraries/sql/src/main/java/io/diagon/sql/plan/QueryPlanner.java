@@ -136,11 +136,8 @@ public record QueryPlanner(Planning planning, Map<String, Supplier<Relation>> na
                 IntStream.range(0, width)
                         .mapToObj(i -> {
                             Relation.Column first = sides.getFirst().columns().get(i);
-                            String label = first.label()
-                                            .equals(sides.getLast()
-                                                    .columns()
-                                                    .get(i)
-                                                    .label())
+                            Relation.Column last = sides.getLast().columns().get(i);
+                            String label = first.label().equals(last.label())
                                     ? first.label()
                                     : types.get(i).toString();
                             return new Relation.Column("", first.name(), first.title(), label, true);

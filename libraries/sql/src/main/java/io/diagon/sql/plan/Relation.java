@@ -31,6 +31,11 @@ public record Relation(RelNode node, List<Column> columns) {
      * @param label the name of its type in a response
      */
     public record Column(String table, String name, String title, String label, boolean isInStar) {
+        /** Returns this column with another name and title. */
+        public Column renamed(String newName, boolean inStar) {
+            return new Column(table, newName, newName, label, inStar);
+        }
+
         boolean hasQualifiedName(String text) {
             return text.endsWith(title) && table.lines().anyMatch(alias -> text.equals(alias + "." + title));
         }
@@ -78,6 +83,14 @@ public record Relation(RelNode node, List<Column> columns) {
             }
         }
         return filtered;
+    }
+
+    /** A key for {@link #sort}. Columns count from 0. */
+    public static RelFieldCollation sortKey(int column, boolean isDescending, boolean hasNullsFirst) {
+        return new RelFieldCollation(
+                column,
+                isDescending ? RelFieldCollation.Direction.DESCENDING : RelFieldCollation.Direction.ASCENDING,
+                hasNullsFirst ? RelFieldCollation.NullDirection.FIRST : RelFieldCollation.NullDirection.LAST);
     }
 
     /** @param limit -1: none */

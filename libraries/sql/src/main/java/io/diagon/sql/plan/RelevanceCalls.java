@@ -3,7 +3,6 @@ package io.diagon.sql.plan;
 import io.diagon.sql.search.Highlights;
 import io.diagon.sql.search.Relevance;
 import io.diagon.sql.syntax.Expr;
-import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.util.List;
@@ -12,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 
 /**
@@ -130,12 +128,7 @@ record RelevanceCalls(ExpressionPlanner planner) {
 
     /** A name stands for its text. */
     private Object constant(Expr expression) {
-        Object value = expression instanceof Expr.Name name
-                ? name.toString()
-                : planner.plan(expression) instanceof RexLiteral literal ? RelTypes.valueOf(literal) : null;
-        if (value == null) {
-            throw planner.invalid(expression, "expected a constant");
-        }
+        Object value = expression instanceof Expr.Name name ? name.toString() : planner.constant(expression);
         return Type.of(value).isTemporal() ? Values.toText(value) : value;
     }
 }

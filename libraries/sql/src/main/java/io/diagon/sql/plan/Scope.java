@@ -69,6 +69,15 @@ public final class Scope {
         return -1;
     }
 
+    /** Like {@link #find}, and fails if no column has the name. */
+    public int position(Expr.Name name) {
+        int column = find(name);
+        if (column < 0) {
+            throw unknown(name);
+        }
+        return column;
+    }
+
     /** Plans the body of a lambda. Its variables hide the fields with their names. */
     public RexNode with(Map<String, RexNode> more, Supplier<RexNode> body) {
         Map<String, RexNode> before = variables;

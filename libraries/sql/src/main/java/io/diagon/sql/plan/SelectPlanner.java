@@ -169,14 +169,7 @@ final class SelectPlanner {
             }
             keys.computeIfAbsent(
                     values.indexOf(key),
-                    column -> new RelFieldCollation(
-                            column,
-                            order.isDescending()
-                                    ? RelFieldCollation.Direction.DESCENDING
-                                    : RelFieldCollation.Direction.ASCENDING,
-                            order.hasNullsFirst()
-                                    ? RelFieldCollation.NullDirection.FIRST
-                                    : RelFieldCollation.NullDirection.LAST));
+                    column -> Relation.sortKey(column, order.isDescending(), order.hasNullsFirst()));
         }
         return List.copyOf(keys.values());
     }

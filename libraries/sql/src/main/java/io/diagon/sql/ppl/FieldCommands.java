@@ -96,22 +96,15 @@ final class FieldCommands {
                 .forEach(name -> pipe.positions(
                                 column -> column.name().equals(name) || Projection.isMember(column, name))
                         .forEach(i -> columns.set(i, Pipe.column("", ""))));
-        names.forEach((position, name) -> pipe.positions(
-                        column -> Projection.isMember(column, old.get(position).name()))
-                .forEach(i -> {
-                    String path = name
-                            + old.get(i)
-                                    .name()
-                                    .substring(old.get(position).name().length());
-                    columns.set(
-                            i,
-                            new Column(
-                                    old.get(i).table(), path, path, old.get(i).label(), false));
-                }));
-        names.forEach((position, name) -> columns.set(
-                position,
-                new Column(
-                        old.get(position).table(), name, name, old.get(position).label(), true)));
+        names.forEach((position, name) -> {
+            String oldName = old.get(position).name();
+            pipe.positions(column -> Projection.isMember(column, oldName)).forEach(i -> {
+                Column member = old.get(i);
+                columns.set(i, member.renamed(name + member.name().substring(oldName.length()), false));
+            });
+        });
+        names.forEach(
+                (position, name) -> columns.set(position, old.get(position).renamed(name, true)));
         return pipe.with(pipe.node(), columns);
     }
 

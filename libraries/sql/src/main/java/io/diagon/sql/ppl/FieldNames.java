@@ -2,7 +2,6 @@ package io.diagon.sql.ppl;
 
 import io.diagon.index.Wildcards;
 import io.diagon.sql.plan.Relation.Column;
-import io.diagon.sql.plan.Scope;
 import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
@@ -20,12 +19,7 @@ final class FieldNames {
     private FieldNames() {}
 
     static int position(Pipe pipe, Expr.Name name) {
-        Scope scope = pipe.planner().scope();
-        int position = scope.find(name);
-        if (position < 0) {
-            throw scope.unknown(name);
-        }
-        return position;
+        return pipe.planner().scope().position(name);
     }
 
     /** Empty for a field at the top. */

@@ -139,15 +139,9 @@ final class Foreach {
         return switch (expression) {
             case Expr.Name name -> names.apply(name);
             case Expr.Call call ->
-                new Expr.Call(
-                        call.name(),
-                        call.arguments().stream()
-                                .map(each -> substitute(each, names))
-                                .toList(),
-                        call.isDistinct(),
-                        call.filter(),
-                        call.window(),
-                        call.offset());
+                call.withArguments(call.arguments().stream()
+                        .map(each -> substitute(each, names))
+                        .toList());
             default -> expression;
         };
     }

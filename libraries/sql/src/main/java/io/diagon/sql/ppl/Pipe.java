@@ -253,10 +253,7 @@ record Pipe(
     }
 
     static RelFieldCollation collation(int column, boolean isDescending) {
-        return new RelFieldCollation(
-                column,
-                isDescending ? RelFieldCollation.Direction.DESCENDING : RelFieldCollation.Direction.ASCENDING,
-                isDescending ? RelFieldCollation.NullDirection.LAST : RelFieldCollation.NullDirection.FIRST);
+        return Relation.sortKey(column, isDescending, !isDescending);
     }
 
     Pipe head(int offset, int count) {

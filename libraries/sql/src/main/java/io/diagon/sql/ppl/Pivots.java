@@ -25,7 +25,6 @@ import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rex.RexCall;
-import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 
 /** The commands that turn rows into columns. They read their input while the query is planned. */
@@ -132,8 +131,7 @@ final class Pivots {
                 conditions.flatMap(each -> each instanceof RexCall call
                                 && Set.of("<", "<=", "between")
                                         .contains(call.getOperator().getName())
-                                && call.getOperands().getLast() instanceof RexLiteral bound
-                                && RelTypes.valueOf(bound) instanceof LocalDateTime time
+                                && RelTypes.constant(call.getOperands().getLast()) instanceof LocalDateTime time
                         ? Stream.of(time)
                         : Stream.empty()));
     }

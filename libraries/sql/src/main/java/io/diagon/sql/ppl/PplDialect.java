@@ -123,11 +123,7 @@ record PplDialect(Lambdas lambdas) implements Dialect {
     }
 
     private static String constant(ExpressionPlanner planner, Expr expression) {
-        Object value = planner.plan(expression) instanceof RexLiteral literal ? RelTypes.valueOf(literal) : null;
-        if (value == null) {
-            throw planner.invalid(expression, "expected a constant");
-        }
-        return Values.toText(value);
+        return Values.toText(planner.constant(expression));
     }
 
     private static String castType(Expr.Call call) {

@@ -89,7 +89,7 @@ record Conditions(Search search) {
         }
         List<Object> values = new ArrayList<>();
         for (RexNode operand : call.getOperands().subList(1, call.getOperands().size())) {
-            Object value = operand instanceof RexLiteral literal ? RelTypes.valueOf(literal) : null;
+            Object value = RelTypes.constant(operand);
             if (value == null) {
                 return Optional.empty();
             }
@@ -118,11 +118,7 @@ record Conditions(Search search) {
         return holds.filter(_ -> search.hasCompleteTwin(field))
                 .map(query -> wanted
                         ? query
-                        : Query.newBuilder()
-                                .setBool(BoolQuery.newBuilder()
-                                        .addFilter(exists(field))
-                                        .addMustNot(query))
-                                .build());
+                        : bool(BoolQuery.newBuilder().addFilter(exists(field)).addMustNot(query)));
     }
 
     /** Also works for a twin that lacks long values, if the wanted ones are short. */
@@ -259,22 +255,20 @@ record Conditions(Search search) {
     }
 
     private static Query not(Query query) {
-        return Query.newBuilder()
-                .setBool(BoolQuery.newBuilder().addMustNot(query))
-                .build();
+        return bool(BoolQuery.newBuilder().addMustNot(query));
     }
 
     private static Query all(List<Query> queries) {
-        return Query.newBuilder()
-                .setBool(BoolQuery.newBuilder().addAllMust(queries))
-                .build();
+        return bool(BoolQuery.newBuilder().addAllMust(queries));
     }
 
     private static Query any(List<Query> queries) {
         return queries.isEmpty()
                 ? Queries.matchNone()
-                : Query.newBuilder()
-                        .setBool(BoolQuery.newBuilder().addAllShould(queries))
-                        .build();
+                : bool(BoolQuery.newBuilder().addAllShould(queries));
+    }
+
+    private static Query bool(BoolQuery.Builder clauses) {
+        return Query.newBuilder().setBool(clauses).build();
     }
 }

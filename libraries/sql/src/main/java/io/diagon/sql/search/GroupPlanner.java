@@ -99,8 +99,7 @@ public final class GroupPlanner {
         }
         double percent = call.getArgList().size() == 1
                 ? 0
-                : columns.get(call.getArgList().getLast()) instanceof RexLiteral literal
-                                && RelTypes.valueOf(literal) instanceof Number number
+                : RelTypes.constant(columns.get(call.getArgList().getLast())) instanceof Number number
                         ? number.doubleValue()
                         : -1;
         isPossible &= percent >= 0 && percent <= 100 && !(isExtreme && search.form(operand) == Form.IP);

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.calcite.rex.RexCall;
-import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
@@ -71,9 +70,9 @@ final class TimeComputations {
                         ? floor(all.number(first), all.number(operands.get(1)))
                         : RelTypes.typeOf(first) != Type.TIMESTAMP
                                 ? UNSUPPORTED
-                                : floor(all.millis(first), constant(operands.get(1)), spanUnit(last), null);
+                                : floor(all.millis(first), RelTypes.constant(operands.get(1)), spanUnit(last), null);
             case "span from" ->
-                floor(all.millis(first), constant(operands.get(1)), spanUnit(operands.get(2)), all.time(last));
+                floor(all.millis(first), RelTypes.constant(operands.get(1)), spanUnit(operands.get(2)), all.time(last));
             case "datediff" ->
                 Computation.of(
                         Op.SUBTRACT,
@@ -115,7 +114,7 @@ final class TimeComputations {
             case "span" -> Set.of("M", "q", "y").contains(text(operands.getLast())) ? DAY : 1;
             case "date_format" ->
                 FORMATS.stream()
-                        .filter(format -> constant(operands.getLast()) instanceof String text
+                        .filter(format -> RelTypes.constant(operands.getLast()) instanceof String text
                                 && format.getKey().matcher(text).matches())
                         .mapToLong(Map.Entry::getValue)
                         .findFirst()
@@ -162,11 +161,7 @@ final class TimeComputations {
         return width.step().getConstant() > 0 ? number.floorTo(width.step().getConstant()) : UNSUPPORTED;
     }
 
-    private static @Nullable Object constant(RexNode operand) {
-        return operand instanceof RexLiteral literal ? RelTypes.valueOf(literal) : null;
-    }
-
     private static String text(RexNode operand) {
-        return String.valueOf(constant(operand));
+        return String.valueOf(RelTypes.constant(operand));
     }
 }

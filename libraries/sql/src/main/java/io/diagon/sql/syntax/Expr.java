@@ -43,6 +43,11 @@ public sealed interface Expr {
         public Call(String name, List<Expr> arguments, int offset) {
             this(name, arguments, false, null, null, offset);
         }
+
+        /** Returns the same call with other arguments. */
+        public Call withArguments(List<Expr> others) {
+            return new Call(name, others, isDistinct, filter, window, offset);
+        }
     }
 
     /** @param operand that of {@code IN}; null: the query is that of {@code EXISTS}, or a value */

@@ -138,4 +138,9 @@ public final class RelTypes {
                 };
         };
     }
+
+    /** Returns the value of a literal; null for {@code NULL} and for any other expression. */
+    public static @Nullable Object constant(RexNode expression) {
+        return expression instanceof RexLiteral literal ? valueOf(literal) : null;
+    }
 }
