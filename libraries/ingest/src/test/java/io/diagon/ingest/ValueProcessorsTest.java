@@ -44,6 +44,8 @@ class ValueProcessorsTest {
         {'foreach': {'field': 'a', 'processor': {'uppercase': {'field': '_ingest._value'}}}} | {'a':['x','y']} | {'a':['X','Y']}
         {'foreach': {'field': 'a', 'processor': {'remove': {'field': '_ingest._value.b'}}}} | {'a':[{'b':1,'c':2}]} | {'a':[{'c':2}]}
         {'foreach': {'field': 'a', 'processor': {'drop': {}}}}              | {'a':['x','y']}     | dropped
+        {'foreach': {'field': 'a', 'processor': {'set': {'field': 'b', 'value': 1}}}} | {'a':[null]} | {'a':[null],'b':1}
+        {'csv': {'field': 'a', 'separator': ' ', 'trim': true, 'target_fields': ['b', 'c', 'd']}} | {'a':'x  y'} | {'a':'x  y','b':'x','d':'y'}
         {'json': {'field': 'a'}}                                            | {'a':'{}'}          | {'a':{}}
         {'json': {'field': 'a', 'add_to_root': true}}                       | {'a':'5'}           | cannot add non-map fields to root of document
         """)

@@ -75,7 +75,7 @@ final class CsvLine implements Operation {
         }
     }
 
-    private static int skipSpaces(String line, int from) {
+    private int skipSpaces(String line, int from) {
         int at = from;
         while (at < line.length() && isSpace(line.charAt(at))) {
             at++;
@@ -83,8 +83,8 @@ final class CsvLine implements Operation {
         return at;
     }
 
-    private static boolean isSpace(char c) {
-        return c == ' ' || c == '\t';
+    private boolean isSpace(char c) {
+        return c != separator && (c == ' ' || c == '\t');
     }
 
     /** Returns the start of the next column; beyond the end of the line if there is none. */

@@ -115,7 +115,7 @@ final class ListOperations {
         return document -> {
             List<?> list = field.list(document, "cannot loop over its elements.");
             if (list != null) {
-                document.set(field.validPath(), forEach(document, step, List.copyOf(list)));
+                document.set(field.validPath(), forEach(document, step, new ArrayList<>(list)));
             }
         };
     }
