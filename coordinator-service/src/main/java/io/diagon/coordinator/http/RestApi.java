@@ -54,7 +54,12 @@ enum RestApi {
         if (rest.isEmpty()) {
             return SEARCH;
         }
-        return rest.getFirst().equals("scroll") ? SCROLL : POINT_IN_TIME;
+        return switch (rest.getFirst()) {
+            case "scroll" -> SCROLL;
+            case "point_in_time" -> POINT_IN_TIME;
+            case "template" -> SEARCH;
+            default -> OTHER;
+        };
     }
 
     private static RestApi document(RestMethod method) {

@@ -117,7 +117,7 @@ class SearchEndpoint implements RestEndpoint {
         if (body.getShard().getRescoresCount() > 0) {
             throw SearchException.validation("using [rescore] is not allowed in a scroll context");
         }
-        if (search.options().requestCache() != null) {
+        if (Boolean.TRUE.equals(search.options().requestCache())) {
             throw SearchException.validation("[request_cache] cannot be used in a scroll context");
         }
         if (!body.getPitId().isEmpty()) {

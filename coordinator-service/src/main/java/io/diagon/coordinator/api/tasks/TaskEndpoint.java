@@ -22,6 +22,7 @@ import io.diagon.protocol.cluster.Node;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
@@ -78,6 +79,10 @@ final class TaskEndpoint implements RestEndpoint {
     }
 
     private RestResponse list(RestRequest request, boolean cancels) {
+        String grouping = request.get(GROUP_BY, "nodes");
+        if (!List.of("nodes", "parents", "none").contains(grouping)) {
+            throw SearchException.invalid("[group_by] must be [nodes, parents, none], got [" + grouping + "]");
+        }
         Map<Node, Map<String, Json>> byNode = tasks.select(request, cancels);
         long start = System.nanoTime();
         byNode.values()
@@ -87,7 +92,7 @@ final class TaskEndpoint implements RestEndpoint {
                         await(id, request, start);
                     }
                 }));
-        return RestResponse.object(json -> write(watcher.current(), byNode, request.get(GROUP_BY, "nodes"), json));
+        return RestResponse.object(json -> write(watcher.current(), byNode, grouping, json));
     }
 
     private static void write(
@@ -112,15 +117,12 @@ final class TaskEndpoint implements RestEndpoint {
                 });
                 json.writeEndObject();
             }
-            case "none" -> {
+            default ->
                 JsonMembers.writeArray(
                         json,
                         "tasks",
                         byNode.values(),
                         own -> own.values().forEach(task -> RawJson.copy(json, task.toBytes())));
-            }
-            default ->
-                throw SearchException.invalid("[group_by] must be [nodes, parents, none], got [" + grouping + "]");
         }
     }
 

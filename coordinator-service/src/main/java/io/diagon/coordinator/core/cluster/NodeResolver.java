@@ -35,7 +35,9 @@ public final class NodeResolver {
                     if (hasRole(node, name)) {
                         var _ = Boolean.parseBoolean(value) ? resolved.add(node) : resolved.remove(node);
                     }
-                } else if (colon >= 0 ? hasAttribute(node, name, value) : isCalled(state, node, expression, localId)) {
+                } else if (colon >= 0
+                        ? hasAttribute(node, expression.substring(0, colon), value)
+                        : isCalled(state, node, expression, localId)) {
                     resolved.add(node);
                 }
             }
