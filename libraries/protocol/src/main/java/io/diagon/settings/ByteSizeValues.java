@@ -2,6 +2,7 @@ package io.diagon.settings;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.common.primitives.Doubles;
 import io.diagon.error.SearchException;
 import java.util.Locale;
 
@@ -41,7 +42,7 @@ public final class ByteSizeValues {
             size = Long.parseLong(number);
         } catch (NumberFormatException notWhole) {
             throw invalid(
-                    factor > 1 && TimeValues.isDecimal(number)
+                    factor > 1 && Doubles.tryParse(number) != null
                             ? "Failed to parse bytes value [" + text
                                     + "]. Fractional bytes values are not supported, found for setting [" + setting
                                     + "]"

@@ -2,29 +2,25 @@ package io.diagon.settings;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.common.primitives.Doubles;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** Parses durations such as {@code 100ms}, {@code 30s} or {@code 1m}. Like OpenSearch it accepts only whole numbers. */
 public final class TimeValues {
-    private enum Unit {
-        NANOS("nanos", TimeUnit.NANOSECONDS),
-        MICROS("micros", TimeUnit.MICROSECONDS),
-        MILLIS("ms", TimeUnit.MILLISECONDS),
-        SECONDS("s", TimeUnit.SECONDS),
-        MINUTES("m", TimeUnit.MINUTES),
-        HOURS("h", TimeUnit.HOURS),
-        DAYS("d", TimeUnit.DAYS);
+    private record Unit(String suffix, TimeUnit unit) {}
 
-        private final String suffix;
-        private final TimeUnit unit;
-
-        Unit(String suffix, TimeUnit unit) {
-            this.suffix = suffix;
-            this.unit = unit;
-        }
-    }
+    /** A suffix comes before those with which it ends. */
+    private static final List<Unit> UNITS = List.of(
+            new Unit("nanos", TimeUnit.NANOSECONDS),
+            new Unit("micros", TimeUnit.MICROSECONDS),
+            new Unit("ms", TimeUnit.MILLISECONDS),
+            new Unit("s", TimeUnit.SECONDS),
+            new Unit("m", TimeUnit.MINUTES),
+            new Unit("h", TimeUnit.HOURS),
+            new Unit("d", TimeUnit.DAYS));
 
     private TimeValues() {}
 
@@ -35,9 +31,9 @@ public final class TimeValues {
     public static Duration parse(String text, String setting) {
         String stripped = text.strip();
         String value = stripped.toLowerCase(Locale.ROOT);
-        for (Unit unit : Unit.values()) {
+        for (Unit unit : UNITS) {
             // An upper-case M would mean months.
-            if (value.endsWith(unit.suffix) && !(unit == Unit.MINUTES && stripped.endsWith("M"))) {
+            if (value.endsWith(unit.suffix) && !(unit.unit == TimeUnit.MINUTES && stripped.endsWith("M"))) {
                 String number = value.substring(0, value.length() - unit.suffix.length());
                 return Duration.ofNanos(unit.unit.toNanos(number(number.strip(), text, setting)));
             }
@@ -64,7 +60,7 @@ public final class TimeValues {
         } catch (NumberFormatException notWhole) {
             throw invalid(
                     "failed to parse [" + text + "]"
-                            + (isDecimal(number) ? ", fractional time values are not supported" : ""),
+                            + (Doubles.tryParse(number) != null ? ", fractional time values are not supported" : ""),
                     notWhole);
         }
         if (parsed < -1) {
@@ -72,14 +68,5 @@ public final class TimeValues {
                     + "] as a time value: negative durations are not supported");
         }
         return parsed;
-    }
-
-    static boolean isDecimal(String number) {
-        try {
-            Double.parseDouble(number);
-            return true;
-        } catch (NumberFormatException malformed) {
-            return false;
-        }
     }
 }
