@@ -1,17 +1,13 @@
 package io.diagon.coordinator.config;
 
-import io.diagon.cluster.BuildVersion;
 import io.diagon.coordinator.core.admin.ClusterMetrics;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.metrics.ServiceCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -25,14 +21,8 @@ class MetricsConfiguration {
             @Value("${diagon.node.name:coordinator}") String name,
             Environment environment,
             ObjectProvider<PrometheusRegistry> prometheus) {
-        ServiceCollector collector = new ServiceCollector(
-                new ServiceCollector.Labelled(cluster, name, "coordinator"),
-                BuildVersion.CURRENT,
-                Binder.get(environment)
-                        .bind("diagon", Bindable.mapOf(String.class, String.class))
-                        .orElseGet(Map::of));
-        prometheus.ifAvailable(registry -> registry.register(collector));
-        return collector;
+        return ServiceCollector.register(
+                new ServiceCollector.Labelled(cluster, name, "coordinator"), environment, prometheus);
     }
 
     @Bean

@@ -1,6 +1,5 @@
 package io.diagon.datanode.config;
 
-import io.diagon.cluster.BuildVersion;
 import io.diagon.datanode.DataNode;
 import io.diagon.datanode.lifecycle.kubernetes.PodAttributes;
 import io.diagon.datanode.lifecycle.kubernetes.StatefulSetScale;
@@ -24,8 +23,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
@@ -101,14 +98,8 @@ class DataNodeConfiguration {
             @Value("${diagon.cluster.name:diagon}") String cluster,
             Environment environment,
             ObjectProvider<PrometheusRegistry> prometheus) {
-        ServiceCollector collector = new ServiceCollector(
-                new ServiceCollector.Labelled(cluster, node.name(), "data-node"),
-                BuildVersion.CURRENT,
-                Binder.get(environment)
-                        .bind("diagon", Bindable.mapOf(String.class, String.class))
-                        .orElseGet(Map::of));
-        prometheus.ifAvailable(registry -> registry.register(collector));
-        return collector;
+        return ServiceCollector.register(
+                new ServiceCollector.Labelled(cluster, node.name(), "data-node"), environment, prometheus);
     }
 
     /** UP when the node is in the cluster, has reopened the copies from its disk, and is not shutting down. */

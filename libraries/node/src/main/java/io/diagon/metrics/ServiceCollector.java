@@ -2,7 +2,9 @@ package io.diagon.metrics;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import io.diagon.cluster.BuildVersion;
 import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -11,6 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
 
 /** Reports the version, the configuration hash and the memory of a service to Prometheus. */
 public final class ServiceCollector implements MultiCollector {
@@ -30,10 +36,21 @@ public final class ServiceCollector implements MultiCollector {
     }
 
     /** @param configuration the settings under {@code diagon} that the service started with */
-    public ServiceCollector(Labelled self, String version, Map<String, String> configuration) {
+    private ServiceCollector(Labelled self, String version, Map<String, String> configuration) {
         this.self = self;
         this.version = version;
         this.configurationHash = configurationHash(configuration);
+    }
+
+    /** Creates the collector of this process, and adds it to the registry if there is one. */
+    public static ServiceCollector register(
+            Labelled self, Environment environment, ObjectProvider<PrometheusRegistry> prometheus) {
+        Map<String, String> configuration = Binder.get(environment)
+                .bind("diagon", Bindable.mapOf(String.class, String.class))
+                .orElseGet(Map::of);
+        ServiceCollector collector = new ServiceCollector(self, BuildVersion.CURRENT, configuration);
+        prometheus.ifAvailable(registry -> registry.register(collector));
+        return collector;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.diagon.master.config;
 
-import io.diagon.cluster.BuildVersion;
 import io.diagon.master.allocation.Allocator;
 import io.diagon.master.discovery.NodeRegistry;
 import io.diagon.master.metrics.MasterCollector;
@@ -10,10 +9,7 @@ import io.diagon.metrics.ServiceCollector;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -40,14 +36,7 @@ class MetricsConfiguration {
     @Bean
     ServiceCollector serviceCollector(
             ServiceCollector.Labelled self, Environment environment, ObjectProvider<PrometheusRegistry> prometheus) {
-        ServiceCollector collector = new ServiceCollector(
-                self,
-                BuildVersion.CURRENT,
-                Binder.get(environment)
-                        .bind("diagon", Bindable.mapOf(String.class, String.class))
-                        .orElseGet(Map::of));
-        prometheus.ifAvailable(registry -> registry.register(collector));
-        return collector;
+        return ServiceCollector.register(self, environment, prometheus);
     }
 
     @Bean
