@@ -70,10 +70,7 @@ public final class Allocator {
      */
     public List<Change> allocateUnassigned(ClusterState state, ClusterReports reports, long nowMillis) {
         Set<String> uuids = new TreeSet<>(state.table().recovering());
-        if (state.nodes().values().stream()
-                        .filter(node -> node.getRolesList().contains(NodeRole.DATA))
-                        .count()
-                > 1) {
+        if (state.nodesWith(NodeRole.DATA).stream().count() > 1) {
             uuids.addAll(state.table().lackingReplicas());
         }
         List<IndexMetadata> indices =

@@ -58,7 +58,7 @@ public final class HandoffDecider {
                                 .setState(ShardRouting.State.STARTED)
                                 .build())
                 : promoteReplica(shards, primary, target, command.getRequiredFreeBytes() > 0, nowMillis);
-        return new Decision(List.of(Decision.put(after.build()), Decision.put(RoutingChanges.routing(index, routing))));
+        return Decision.of(Decision.put(after.build()), Decision.put(RoutingChanges.routing(index, routing)));
     }
 
     /**

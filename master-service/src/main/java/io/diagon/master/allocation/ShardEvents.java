@@ -86,8 +86,7 @@ public final class ShardEvents {
         }
         IndexMetadata.Builder changed = index.get().toBuilder().setInSync(number, after);
         RoutingChanges.removeFromRecoverySource(changed, number);
-        return new Decision(
-                List.of(Decision.put(changed.build()), Decision.put(RoutingChanges.routing(index.get(), routing))));
+        return Decision.of(Decision.put(changed.build()), Decision.put(RoutingChanges.routing(index.get(), routing)));
     }
 
     private static ShardRouting startedCopy(ShardRouting copy) {

@@ -32,11 +32,11 @@ public final class ClusterSettingsChange {
         if (!repository.isEmpty()) {
             UploadChanges.requireWritable(state, ClusterSettings.DEFAULT_REPOSITORY, repository);
         }
-        return new Decision(List.of(ClusterRecord.newBuilder()
+        return Decision.of(ClusterRecord.newBuilder()
                 .setSettingsPut(io.diagon.protocol.record.ClusterSettings.newBuilder()
                         .putAllPersistent(persistent)
                         .putAllTransient(transientSettings))
-                .build()));
+                .build());
     }
 
     private static Map<String, String> withChanges(

@@ -173,9 +173,7 @@ public final class LeaderDuties implements AutoCloseable {
         // elsewhere meanwhile.
         if (leads && term != leaderTerm) {
             registry.reset(raft.stateMachine().current().nodes().keySet());
-            raft.stateMachine().current().nodes().values().stream()
-                    .filter(node -> node.getRolesList().contains(NodeRole.DATA))
-                    .forEach(this::probe);
+            raft.stateMachine().current().nodesWith(NodeRole.DATA).stream().forEach(this::probe);
             execute(state -> Decision.inSequence(
                     state,
                     List.of(

@@ -6,7 +6,6 @@ import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.security.SecurityChange;
 import io.diagon.protocol.security.SecurityResource;
 import io.diagon.protocol.security.SecurityState;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -26,8 +25,7 @@ public final class SecurityChanges {
         if (apply(state, change).getSerializedSize() > MAX_BYTES) {
             throw SearchException.invalid("the security configuration would have more than [" + MAX_BYTES + "] bytes");
         }
-        return new Decision(
-                List.of(ClusterRecord.newBuilder().setSecurityChanged(change).build()));
+        return Decision.of(ClusterRecord.newBuilder().setSecurityChanged(change).build());
     }
 
     static SecurityState apply(SecurityState state, SecurityChange change) {

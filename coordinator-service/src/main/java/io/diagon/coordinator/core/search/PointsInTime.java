@@ -259,9 +259,7 @@ public final class PointsInTime {
     }
 
     private List<Node> dataNodes() {
-        return state.get().nodes().values().stream()
-                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
-                .toList();
+        return state.get().nodesWith(NodeRole.DATA);
     }
 
     /** A point in time that is open. */

@@ -53,8 +53,7 @@ public final class PeerCaches {
     public Set<String> openBlobs(String prefix) {
         CachedFilesRequest request =
                 CachedFilesRequest.newBuilder().setBlobPrefix(prefix).build();
-        return state.get().nodes().values().stream()
-                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
+        return state.get().nodesWith(NodeRole.DATA).stream()
                 .flatMap(node -> (node.getId().equals(nodeId)
                                 ? cache.files(request)
                                 : client.list(node, request, TIMEOUT))

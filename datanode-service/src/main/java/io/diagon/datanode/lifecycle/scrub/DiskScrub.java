@@ -81,8 +81,7 @@ record DiskScrub(Scrubber.Context node, LocalFiles local) {
         ClusterState state = node.state().get();
         return attempt(() -> copyFromRepository(name), failures)
                 || (state.featureLevel() >= Uploads.SCRUB_LEVEL
-                        && state.nodes().values().stream()
-                                .filter(peer -> peer.getRolesList().contains(NodeRole.DATA))
+                        && state.nodesWith(NodeRole.DATA).stream()
                                 .filter(peer -> !peer.getId().equals(node.nodeId()))
                                 .anyMatch(peer -> attempt(() -> copyFrom(peer, name), failures)));
     }

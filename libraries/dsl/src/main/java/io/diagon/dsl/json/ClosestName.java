@@ -3,6 +3,7 @@ package io.diagon.dsl.json;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Guesses which known name a user meant, for error messages. */
 public final class ClosestName {
@@ -23,10 +24,7 @@ public final class ClosestName {
 
     /** The Levenshtein distance. */
     private static int distance(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j <= b.length(); j++) {
-            row[j] = j;
-        }
+        int[] row = IntStream.rangeClosed(0, b.length()).toArray();
         for (int i = 1; i <= a.length(); i++) {
             int diagonal = row[0];
             row[0] = i;

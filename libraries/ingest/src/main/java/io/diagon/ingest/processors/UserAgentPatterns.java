@@ -2,6 +2,7 @@ package io.diagon.ingest.processors;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.base.Suppliers;
 import io.diagon.error.SearchException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -78,10 +80,8 @@ final class UserAgentPatterns {
     }
 
     /** Loads the expressions when the first pipeline needs them. */
-    private static final class Loaded {
-        private static final UserAgentPatterns INSTANCE =
-                new UserAgentPatterns(Objects.requireNonNull(UserAgentPatterns.class.getResourceAsStream(RESOURCE)));
-    }
+    private static final Supplier<UserAgentPatterns> BUILT_IN = Suppliers.memoize(
+            () -> new UserAgentPatterns(Objects.requireNonNull(UserAgentPatterns.class.getResourceAsStream(RESOURCE))));
 
     private final List<Rule> browsers = new ArrayList<>();
     private final List<Rule> systems = new ArrayList<>();
@@ -105,7 +105,7 @@ final class UserAgentPatterns {
     }
 
     static UserAgentPatterns get() {
-        return Loaded.INSTANCE;
+        return BUILT_IN.get();
     }
 
     static UserAgentPatterns read(Path file) {
