@@ -55,8 +55,8 @@ public record ThreadPools(
         int processors = Runtime.getRuntime().availableProcessors();
         int half = Math.max(2, processors / 2);
         WorkerPool remoteSearch =
-                new WorkerPool("remote_search", REMOTE_THREADS + 2 * processors, limits.searchQueue());
-        WorkerPool remoteWrite = new WorkerPool("remote_write", REMOTE_THREADS + processors, limits.writeQueue());
+                WorkerPool.scaling("remote_search", REMOTE_THREADS + 2 * processors, limits.searchQueue());
+        WorkerPool remoteWrite = WorkerPool.scaling("remote_write", REMOTE_THREADS + processors, limits.writeQueue());
         return new ThreadPools(
                 WorkerPool.withSpareThreads("search", limits.searchThreads(), limits.searchQueue())
                         .withRemote(remoteSearch),
@@ -70,7 +70,7 @@ public record ThreadPools(
                 new WorkerPool("warmer", 2, SHARD_TASKS),
                 new WorkerPool("verify", half, SHARD_TASKS).withRemote(remoteWrite),
                 new WorkerPool("shard_start", 4, SHARD_TASKS),
-                new WorkerPool("remote_start", REMOTE_THREADS, SHARD_TASKS),
+                WorkerPool.scaling("remote_start", REMOTE_THREADS, SHARD_TASKS),
                 new WorkerPool("recovery", 4, SHARD_TASKS),
                 new WorkerPool("snapshot", 4, SHARD_TASKS),
                 new WorkerPool("restore", 4, SHARD_TASKS),

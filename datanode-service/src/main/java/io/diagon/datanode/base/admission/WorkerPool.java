@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A fixed number of platform threads with a bounded queue, for native calls: these would pin the carrier of a virtual
+ * A limited number of platform threads with a bounded queue, for native calls: these would pin the carrier of a virtual
  * thread. The threads are never interrupted.
  */
 public final class WorkerPool implements AutoCloseable {
@@ -33,6 +33,16 @@ public final class WorkerPool implements AutoCloseable {
      */
     public static WorkerPool withSpareThreads(String name, int threads, int queueCapacity) {
         return new WorkerPool(name, threads, threads, queueCapacity, platformThreads(name));
+    }
+
+    /**
+     * A pool of many threads that mostly wait for a repository. A thread ends after an idle minute, which frees its
+     * stack and its buffers. A new one costs far less than a request to the repository.
+     */
+    static WorkerPool scaling(String name, int threads, int queueCapacity) {
+        WorkerPool pool = new WorkerPool(name, threads, queueCapacity);
+        pool.executor.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /** A pool whose threads may run the code of users. */
