@@ -181,7 +181,7 @@ public final class IndexChanges {
                 .toList());
     }
 
-    /** Nobody has read the blobs of a closed index. So its primaries check them, and read its word files again. */
+    /** An index may lose blobs while it is closed. Its primaries check them, and its shards reload word files. */
     private static IndexMetadata.Builder opened(ClusterState state, IndexMetadata index) {
         IndexMetadata.Builder opened = (index.getAnalysis().getSerializedSize() > 0
                         ? withAnalysis(index, index.getAnalysis())
