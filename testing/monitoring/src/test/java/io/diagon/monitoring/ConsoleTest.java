@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The console in a real browser, on a cluster of three data nodes. */
+/**
+ * The console in a real browser, on a cluster of three data nodes. The file has over 400 lines because its cases share
+ * this cluster, whose start is slow.
+ */
 class ConsoleTest {
     private static final String ZONE = "--diagon.node.attributes.zone=";
     private static LocalCluster cluster;
