@@ -1,11 +1,9 @@
 #include "aggregate/background.h"
 
-#include <algorithm>
-#include <array>
 #include <memory>
 
+#include "aggregate/alias_docs.h"
 #include "query/compiler.h"
-#include "query/scorers/window_scorer.h"
 
 namespace diagon {
 
@@ -31,17 +29,12 @@ Background::Background(const v1::Significance& spec, const ValuesSource& source,
     if (reader.live_docs() != nullptr) {
       for (size_t w = 0; w < documents.word_count(); ++w) documents.words()[w] &= reader.live_docs()->words()[w];
     }
-    if (column == nullptr) size_ += documents.count();
-    for (uint32_t from = 0; column != nullptr && from < reader.max_doc(); from += kBatch) {
-      if (context.deadline->expired()) return;
-      std::array<uint32_t, kBatch> docs;
-      uint32_t words = std::min(kBatch, reader.max_doc() - from + 63) / 64;
-      uint32_t count = list_bits(documents.words() + from / 64, words, from, docs.data());
-      size_ += count;  // after a timeout, the size and the counts describe the same documents
-      each_value(
-          column, {docs.data(), count},
-          [&](size_t, int64_t value) { ++counts_.counts[counts_.find_or_add(0, keys.key_of(value))]; }, [](size_t) {});
-    }
+    auto count = [&](size_t, int64_t value) { ++counts_.counts[counts_.find_or_add(0, keys.key_of(value))]; };
+    each_live_batch(&documents, reader.max_doc(), *context.deadline, [&](std::span<const uint32_t> docs) {
+      size_ += docs.size();  // after a timeout, the size and the counts describe the same documents
+      each_value(column, docs, count, [](size_t) {});
+    });
+    if (context.deadline->was_noticed()) return;
   }
 }
 

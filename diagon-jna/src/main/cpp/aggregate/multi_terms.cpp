@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <array>
 
 #include "aggregate/aggregator.h"
 #include "aggregate/alias_docs.h"
@@ -103,18 +102,13 @@ class MultiTermsAggregator final : public Aggregator {
   void find_live_keys() {
     AliasDocs aliases(context_);
     has_live_keys_ = true;
-    std::array<uint32_t, kBatch> docs;
     for (size_t segment = 0; segment < context_.snapshot.segment_count(); ++segment) {
       const SegmentReader& reader = context_.snapshot.segment(segment);
       const BitSet* live = aliases.live_docs(segment);
       keys_.begin_segment(segment);
-      for (uint32_t from = 0; from < reader.max_doc() && !context_.deadline->expired(); from += kBatch) {
-        uint32_t count = 0;
-        for (uint32_t doc = from; doc < std::min(from + kBatch, reader.max_doc()); ++doc) {
-          if (live == nullptr || live->get(doc)) docs[count++] = doc;
-        }
-        keys_.each_key({docs.data(), count}, nullptr, [&](size_t, const uint64_t* key) { table_.find_or_add(key); });
-      }
+      each_live_batch(live, reader.max_doc(), *context_.deadline, [&](std::span<const uint32_t> docs) {
+        keys_.each_key(docs, nullptr, [&](size_t, const uint64_t* key) { table_.find_or_add(key); });
+      });
     }
   }
 

@@ -274,17 +274,12 @@ class TermsAggregator final : public Aggregator {
       const SegmentReader& reader = context_.snapshot.segment(segment);
       const BitSet* live = aliases.live_docs(segment);
       const Column* column = source_.column(segment);
-      for (uint32_t doc = 0; column != nullptr && doc < reader.max_doc(); ++doc) {
-        if (doc % kBatch == 0) context_.deadline->expired();  // fails if the request was cancelled
-        if (live != nullptr && !live->get(doc)) continue;
-        each_value(
-            column, {&doc, 1},
-            [&](size_t, int64_t value) {
-              int64_t key = keys_.key_of(value);
-              if (accepts(key)) found.find_or_add(0, key);
-            },
-            [](size_t) {});
-      }
+      if (column == nullptr) continue;
+      auto add = [&](size_t, int64_t value) {
+        if (const int64_t key = keys_.key_of(value); accepts(key)) found.find_or_add(0, key);
+      };
+      each_live_batch(live, reader.max_doc(), *context_.deadline,
+                      [&](std::span<const uint32_t> docs) { each_value(column, docs, add, [](size_t) {}); });
     }
     live_keys_.emplace();
     for (uint32_t bucket = 0; bucket < found.size(); ++bucket) live_keys_->push_back(found.key(bucket));
