@@ -3,6 +3,7 @@
 #include <functional>
 #include <random>
 
+#include "aggregate/alias_docs.h"
 #include "base/error.h"
 #include "search/search_fixture.h"
 #include "suite.h"
@@ -265,6 +266,22 @@ TEST_F(AggregationPathsTest, KeyCountsAreChargedToTheRequest) {
   EXPECT_NO_THROW(fixture_.search(request));
   request.set_memory_limit_bytes(10'000);
   EXPECT_THROW(fixture_.search(request), diagon::Error);
+}
+
+TEST(LiveBatches, ListLiveDocumentsUntilTheDeadline) {
+  auto list = [](const BitSet* docs, const Deadline& deadline) {
+    std::vector<uint32_t> all;
+    each_live_batch(docs, kBatch + 3, deadline, [&](auto batch) { all.insert(all.end(), batch.begin(), batch.end()); });
+    return all;
+  };
+  BitSet live(kBatch + 3);
+  live.set(1);
+  live.set(kBatch + 2);
+  const Deadline unlimited, passed(1, nullptr);
+  while (!passed.expired()) continue;
+  EXPECT_EQ(list(&live, unlimited), (std::vector<uint32_t>{1, kBatch + 2}));
+  EXPECT_EQ(list(nullptr, unlimited).size(), kBatch + 3);
+  EXPECT_TRUE(list(nullptr, passed).empty());
 }
 
 }  // namespace
