@@ -23,8 +23,8 @@ class NormScorer final : public WindowScorer {
 std::unique_ptr<Scorer> with_values(const SegmentReader& reader, const std::string& field) {
   if (const Column* column = reader.column(field)) return exists_scorer(*column);
   const InvertedField* inverted = reader.inverted(field);
-  if (inverted == nullptr || inverted->norms() == nullptr) return nullptr;
-  return std::make_unique<NormScorer>(inverted->norms(), reader.max_doc(), inverted->doc_count);
+  const uint8_t* norms = inverted == nullptr ? nullptr : inverted->norms();
+  return norms == nullptr ? nullptr : std::make_unique<NormScorer>(norms, reader.max_doc(), inverted->doc_count);
 }
 
 std::unique_ptr<Scorer> with_name(const SegmentReader& reader, const std::string& field) {
