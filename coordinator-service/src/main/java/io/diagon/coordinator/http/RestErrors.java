@@ -3,6 +3,7 @@ package io.diagon.coordinator.http;
 import static io.diagon.error.SearchException.invalid;
 
 import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.http.BodyDecoder.NotAcceptableException;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
@@ -45,6 +46,7 @@ public final class RestErrors {
     static RestResponse response(Throwable failure) {
         return switch (failure) {
             case SearchException exception -> RestResponse.error(exception);
+            case SearchPhaseException exception -> ShardFailureWriter.response(exception);
             case StatusRuntimeException status -> RestResponse.error(GrpcFailures.fromStatus(status));
             case NotAcceptableException rejected -> plain(406, rejected.getMessage());
             case SocketTimeoutException late -> plain(408, "the request body did not arrive in time");

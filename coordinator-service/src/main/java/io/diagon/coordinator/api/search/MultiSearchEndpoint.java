@@ -19,6 +19,7 @@ import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.ShardFailureWriter;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;

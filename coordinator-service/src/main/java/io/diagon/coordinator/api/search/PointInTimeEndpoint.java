@@ -5,7 +5,6 @@ import io.diagon.coordinator.core.search.PointsInTime;
 import io.diagon.coordinator.core.search.SearchContexts;
 import io.diagon.coordinator.core.search.SearchContexts.Kind;
 import io.diagon.coordinator.core.search.Searches;
-import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
@@ -57,25 +56,21 @@ class PointInTimeEndpoint implements RestEndpoint {
             throw SearchException.validation("keep alive not specified");
         }
         SearchParameters parameters = SearchParameters.of(request);
-        try {
-            PointsInTime.Opened opened = searches.openPointInTime(
-                    request.newCaller(),
-                    parameters.indices(),
-                    parameters.options(null).withPartialResults(request.get(ALLOW_PARTIAL_PIT_CREATION, true)),
-                    TimeValues.millis(keepAlive, "keep_alive"));
-            return RestResponse.object(json -> {
-                json.writeStringProperty("pit_id", searches.idOf(opened));
-                SearchResponseWriter.writeShards(
-                        opened.shards(),
-                        opened.shards() - opened.failures().size(),
-                        /* skipped= */ 0,
-                        opened.failures(),
-                        json);
-                json.writeNumberProperty("creation_time", opened.context().getCreatedMillis());
-            });
-        } catch (SearchPhaseException failure) {
-            return ShardFailureWriter.response(failure);
-        }
+        PointsInTime.Opened opened = searches.openPointInTime(
+                request.newCaller(),
+                parameters.indices(),
+                parameters.options(null).withPartialResults(request.get(ALLOW_PARTIAL_PIT_CREATION, true)),
+                TimeValues.millis(keepAlive, "keep_alive"));
+        return RestResponse.object(json -> {
+            json.writeStringProperty("pit_id", searches.idOf(opened));
+            SearchResponseWriter.writeShards(
+                    opened.shards(),
+                    opened.shards() - opened.failures().size(),
+                    /* skipped= */ 0,
+                    opened.failures(),
+                    json);
+            json.writeNumberProperty("creation_time", opened.context().getCreatedMillis());
+        });
     }
 
     private RestResponse close(RestRequest request) {

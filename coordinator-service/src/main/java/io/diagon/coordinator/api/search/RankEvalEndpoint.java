@@ -12,6 +12,7 @@ import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.ShardFailureWriter;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;

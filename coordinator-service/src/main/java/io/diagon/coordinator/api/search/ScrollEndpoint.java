@@ -5,7 +5,6 @@ import io.diagon.coordinator.core.search.PointsInTime;
 import io.diagon.coordinator.core.search.SearchContexts;
 import io.diagon.coordinator.core.search.SearchContexts.Kind;
 import io.diagon.coordinator.core.search.Searches;
-import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.SearchOptions;
 import io.diagon.coordinator.core.search.model.SearchResponse;
@@ -66,13 +65,9 @@ class ScrollEndpoint implements RestEndpoint {
         Long millis = keepAlive.isEmpty() ? null : TimeValues.millis(keepAlive, "scroll");
         boolean totalAsInteger = request.get(SearchParameters.TOTAL_AS_INTEGER, false);
         boolean typedKeys = request.get(SearchParameters.TYPED_KEYS, false);
-        try {
-            SearchResponse page = searches.nextPage(caller, id, millis, SearchOptions.DEFAULT);
-            SearchResponseWriter.Style style = new SearchResponseWriter.Style(totalAsInteger, typedKeys, id);
-            return RestResponse.object(json -> SearchResponseWriter.writeMembers(page, style, json));
-        } catch (SearchPhaseException failure) {
-            return ShardFailureWriter.response(failure);
-        }
+        SearchResponse page = searches.nextPage(caller, id, millis, SearchOptions.DEFAULT);
+        SearchResponseWriter.Style style = new SearchResponseWriter.Style(totalAsInteger, typedKeys, id);
+        return RestResponse.object(json -> SearchResponseWriter.writeMembers(page, style, json));
     }
 
     private static SearchException unknownMember(String name, Json value) {

@@ -3,7 +3,6 @@ package io.diagon.coordinator.api.search;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.search.Searches;
-import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
 import io.diagon.coordinator.core.search.model.SearchLimits;
@@ -16,6 +15,7 @@ import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.ShardFailureWriter;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;
@@ -72,18 +72,13 @@ class SearchEndpoint implements RestEndpoint {
         parameters.requireExactTotal(search.body());
         String scroll = parameters.scroll();
         if (scroll == null) {
-            return pendingResponse(
+            return new RestResponse.PendingResponse(
                     searches.start(search).then(response -> render(response, parameters, "", isTemplate)));
         }
         long keepAlive = TimeValues.millis(scroll, "scroll");
         requireScrollable(search);
-        return pendingResponse(PendingResult.blocking(() -> searches.scroll(search, keepAlive))
+        return new RestResponse.PendingResponse(PendingResult.blocking(() -> searches.scroll(search, keepAlive))
                 .then(page -> render(page.response(), parameters, page.scrollId(), isTemplate)));
-    }
-
-    private static RestResponse pendingResponse(PendingResult<RestResponse> pending) {
-        return new RestResponse.PendingResponse(pending.recover(
-                SearchPhaseException.class, failure -> PendingResult.done(ShardFailureWriter.response(failure))));
     }
 
     private static RestResponse render(
@@ -135,7 +130,7 @@ class SearchEndpoint implements RestEndpoint {
                 parameters.indices(),
                 JsonSearch.ofQuery(request, parameters),
                 parameters.options(null).withPipeline(PipelineChoice.DEFAULT_FOR_REQUEST));
-        return pendingResponse(searches.start(countOnly(search))
+        return new RestResponse.PendingResponse(searches.start(countOnly(search))
                 .then(response -> RestResponse.object(json -> {
                     json.writeNumberProperty("count", response.hits().total());
                     SearchResponseWriter.writeShards(response, json);

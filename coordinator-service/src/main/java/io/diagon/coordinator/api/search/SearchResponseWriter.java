@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.search;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.SearchResponse;
+import io.diagon.coordinator.http.ShardFailureWriter;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.reduce.AggregationWriter;
 import io.diagon.protocol.search.InnerHits;

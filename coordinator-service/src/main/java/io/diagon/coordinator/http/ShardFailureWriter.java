@@ -1,9 +1,7 @@
-package io.diagon.coordinator.api.search;
+package io.diagon.coordinator.http;
 
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
-import io.diagon.coordinator.http.RestErrors;
-import io.diagon.coordinator.http.RestResponse;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -16,10 +14,11 @@ import java.util.Set;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes shard failures. Equal failures of the same index are written once. */
-final class ShardFailureWriter {
+public final class ShardFailureWriter {
     private ShardFailureWriter() {}
 
-    static List<ShardFailure> distinct(List<ShardFailure> failures) {
+    /** Returns the first of each group of equal failures. */
+    public static List<ShardFailure> distinct(List<ShardFailure> failures) {
         record Cause(String index, int code, String reason) {}
         Set<Cause> seen = new HashSet<>();
         List<ShardFailure> first = new ArrayList<>();
@@ -35,7 +34,8 @@ final class ShardFailureWriter {
         return first;
     }
 
-    static void write(ShardFailure failure, JsonGenerator json) {
+    /** Writes one element of a list of shard failures. */
+    public static void write(ShardFailure failure, JsonGenerator json) {
         json.writeStartObject();
         json.writeNumberProperty("shard", failure.shard().getNumber());
         json.writeStringProperty("index", failure.shard().getIndexName());
@@ -57,7 +57,7 @@ final class ShardFailureWriter {
      * The coordinator finds some errors, such as a malformed query string, that clients of OpenSearch expect from the
      * shards. Empty: another error.
      */
-    static Optional<SearchPhaseException> ofAllShards(SearchException error) {
+    public static Optional<SearchPhaseException> ofAllShards(SearchException error) {
         ShardFailure failure = new ShardFailure(ShardId.getDefaultInstance(), "", error.toFailure());
         return error.code() == ErrorCode.QUERY_SHARD
                 ? Optional.of(new SearchPhaseException("query", "all shards failed", List.of(failure)))
@@ -65,12 +65,12 @@ final class ShardFailureWriter {
     }
 
     /** The response to a search that failed. */
-    static RestResponse response(SearchPhaseException exception) {
+    public static RestResponse response(SearchPhaseException exception) {
         return RestResponse.json(exception.status(), (RestResponse.ErrorBody) json -> writeBody(exception, json));
     }
 
     /** Writes an object with {@code error} and {@code status}. */
-    static void writeBody(SearchPhaseException exception, JsonGenerator json) {
+    public static void writeBody(SearchPhaseException exception, JsonGenerator json) {
         List<ShardFailure> failures = distinct(exception.failures());
         json.writeStartObject();
         json.writeObjectPropertyStart("error");
