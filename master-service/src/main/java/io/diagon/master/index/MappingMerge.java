@@ -155,21 +155,16 @@ public final class MappingMerge {
         }
         merged.clearFields().addAllFields(mergeFields(known.getFieldsList(), update.getFieldsList(), path + "."));
         for (FieldDescriptor parameter : FieldMapping.getDescriptor().getFields()) {
-            if (isOnByDefault(known.getType(), parameter.getName())
+            boolean isOn = isOnByDefault(known.getType(), parameter.getName());
+            if (parameter.hasPresence()
                     && !update.hasField(parameter)
-                    && known.getField(parameter).equals(true)) {
-                continue; // a returned mapping leaves the default out
+                    && (isOn || UPDATABLE.contains(parameter.getName()))) {
+                continue; // the field keeps its value
             }
-            boolean replacesDefault =
-                    parameter.hasPresence() && update.hasField(parameter) && !known.hasField(parameter);
-            FieldMapping effective = replacesDefault && isOnByDefault(known.getType(), parameter.getName())
+            FieldMapping effective = isOn && !known.hasField(parameter)
                     ? known.toBuilder().setField(parameter, true).build()
                     : known;
-            if (replacesDefault && UPDATABLE.contains(parameter.getName())) {
-                merged.setField(parameter, update.getField(parameter)); // the default may be a setting of the index
-            } else {
-                mergeParameter(effective, update, parameter, merged, path);
-            }
+            mergeParameter(effective, update, parameter, merged, path);
         }
         return merged.build();
     }
@@ -193,7 +188,7 @@ public final class MappingMerge {
             String path) {
         String name = parameter.getName();
         if (Set.of("name", "type", "properties", "fields").contains(name)
-                || known.getField(parameter).equals(update.getField(parameter))
+                || (!UPDATABLE.contains(name) && known.getField(parameter).equals(update.getField(parameter)))
                 || (name.equals("index_options")
                         && FieldTypes.ownIndexOptions(known).equals(FieldTypes.ownIndexOptions(update)))) {
             return;
@@ -213,10 +208,7 @@ public final class MappingMerge {
         } else if (name.equals("other_parameters") && known.getType() == FieldType.ICU_COLLATION_KEYWORD) {
             requireEqual(known, update, parameter, path);
         } else if (UPDATABLE.contains(name)) {
-            boolean unset = parameter.hasPresence() && !update.hasField(parameter);
-            if (!unset) {
-                merged.setField(parameter, update.getField(parameter));
-            }
+            merged.setField(parameter, update.getField(parameter));
         } else {
             requireEqual(known, update, parameter, path);
         }
