@@ -165,16 +165,16 @@ public final class IndexChanges {
 
     /** Rejects an index in a running split. The write index of a data stream and an index in a snapshot stay open. */
     public static Decision changeState(ClusterState state, ChangeIndexStateCommand command) {
-        for (String uuid : command.getIndexUuidsList()) {
-            IndexMetadata index = find(state, uuid);
-            InPlaceSplit.checkNotRunning(index);
-            if (command.getState() == IndexMetadata.State.CLOSED) {
-                DataStreamChanges.checkNotWriteIndex(state, index);
-                IndexCreation.checkNotInSnapshot(state, List.of(index), "close");
-            }
+        List<IndexMetadata> indices = command.getIndexUuidsList().stream()
+                .map(uuid -> find(state, uuid))
+                .toList();
+        indices.forEach(InPlaceSplit::checkNotRunning);
+        if (command.getState() == IndexMetadata.State.CLOSED) {
+            indices.forEach(index -> DataStreamChanges.checkNotWriteIndex(state, index));
+            IndexCreation.checkNotInSnapshot(state, indices, "close");
         }
-        return new Decision(command.getIndexUuidsList().stream()
-                .map(uuid -> InPlaceSplit.listed(state, find(state, uuid)))
+        return new Decision(indices.stream()
+                .map(index -> InPlaceSplit.listed(state, index))
                 .filter(index -> index.getState() != command.getState())
                 .map(index -> command.getState() == IndexMetadata.State.OPEN ? opened(state, index) : index.toBuilder())
                 .map(index -> Decision.put(index.setState(command.getState()).build()))
