@@ -45,10 +45,9 @@ public final class DocumentRouter {
                 shards.add(shard);
             }
         }
+        int partitions = IndexSettings.ROUTING_PARTITION_SIZE.in(index.getSettingsMap());
         for (String value : routing) {
-            for (int partition = 0;
-                    partition < IndexSettings.ROUTING_PARTITION_SIZE.in(index.getSettingsMap());
-                    partition++) {
+            for (int partition = 0; partition < partitions; partition++) {
                 shards.add(shardOfHash(hash(value) + partition, index));
             }
         }
