@@ -149,20 +149,38 @@ class DamagedCopyTest extends ReplicatedShardFixture {
         expectDocuments(repaired);
     }
 
-    @Test
-    void primaryWithDamagedLogCommitsAndFillsItsReplica() throws Exception {
-        startMaster(Map.of());
-        Copy first = startPrimary("a", "p");
-        write(first);
-        first.node().close();
-        Copy primary = start("a");
-        bulk(primary, index("again", "word"));
-        Damage.LOG_FLIPPED.toCopy(shard("a"));
+    @ParameterizedTest
+    @EnumSource(names = {"LOG_FLIPPED", "LOG_MISSING"})
+    void primaryWithDamagedLogCommitsAndFillsItsReplica(Damage damage) throws Exception {
+        startMaster(Map.of("index.refresh_interval", "-1"));
+        Copy primary = startPrimary("a", "p");
+        for (int i = 0; i < DOCUMENTS; i++) {
+            bulk(primary, index("d" + i, "word"));
+        }
+        damage.toCopy(shard("a"));
 
         Copy replica = start("b");
         master.assign(replica.id(), "r", false);
 
         master.awaitStarted("r");
+        expectDocuments(replica);
+    }
+
+    @Test
+    void primaryKeepsItsOperationsIfAReplicaHasNearlyCaughtUpWithADamagedLog() throws Exception {
+        startMaster(Map.of("index.refresh_interval", "-1"));
+        Copy primary = startPrimary("a", "p");
+        for (int i = 0; i < DOCUMENTS; i++) {
+            bulk(primary, index("d" + i, "word ".repeat(20_000))); // several batches come before the damage
+        }
+        Damage.LOG_FLIPPED.toCopy(shard("a"));
+
+        Copy replica = start("b");
+        master.assign(replica.id(), "r", false);
+        assertThat(master.awaitFailure("r")).contains("translog is damaged");
+        master.assign(replica.id(), "again", false);
+
+        master.awaitStarted("again");
         expectDocuments(replica);
     }
 

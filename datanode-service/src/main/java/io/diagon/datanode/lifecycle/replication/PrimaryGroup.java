@@ -437,6 +437,15 @@ public final class PrimaryGroup {
         return tracker.isInSync(id) || searching.contains(id);
     }
 
+    /** Whether the in-sync set of the master has the copy. That of the tracker has it earlier. */
+    boolean isPromotable(String id) {
+        return applied.indexByUuid(shard.id().getIndexUuid())
+                .filter(index -> index.getInSync(shard.id().getNumber())
+                        .getAllocationIdsList()
+                        .contains(id))
+                .isPresent();
+    }
+
     /** Whether a write, a refresh, a view or a commit waits for copies. */
     synchronized boolean hasWaiters() {
         return !waiters.isEmpty()

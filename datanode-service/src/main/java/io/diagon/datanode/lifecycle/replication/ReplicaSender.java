@@ -183,13 +183,19 @@ final class ReplicaSender implements Runnable {
         }
     }
 
-    /** The engine has the operations of a damaged record. After a commit, a view brings them to a recovering copy. */
+    /**
+     * A log that cannot be read fails the primary only if the copy can replace it. Otherwise the engine may have the
+     * only intact operations. After a commit, a view brings them to the copy.
+     */
     private List<LogRecord> read(LogCursor cursor, long from) {
         try {
             return cursor.read(from, BATCH_BYTES);
         } catch (SearchException e) {
-            if (e.code() != ErrorCode.CORRUPT_INDEX || group.isInSync(allocationId)) {
+            if (group.isPromotable(allocationId)) {
                 throw e;
+            }
+            if (group.isInSync(allocationId)) {
+                remove(e); // the commit would wait for it
             }
             group.shard().maintenance().flush();
             throw new SearchException(ErrorCode.INTERNAL, "a commit has replaced the damaged translog", e);
