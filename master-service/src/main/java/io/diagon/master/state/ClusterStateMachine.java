@@ -24,10 +24,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -286,11 +288,29 @@ public final class ClusterStateMachine {
                 } finally {
                     lock.unlock();
                 }
+                if (batch.getRecordsList().stream().anyMatch(ClusterRecord::hasSecurityChanged)) {
+                    requestSnapshot();
+                }
                 return CompletableFuture.completedFuture(Message.EMPTY);
             } catch (IOException failure) {
                 // Ratis stops the server now. After a failed future, it would go on with the next entry.
                 throw new UncheckedIOException(failure);
             }
+        }
+
+        /**
+         * A backup has no log, and no data node knows the security state. A snapshot writes the whole state, but
+         * security changes are rare. A failed snapshot is not repeated.
+         */
+        private void requestSnapshot() {
+            var request = SnapshotManagementRequest.newCreate(
+                    ClientId.randomId(),
+                    getId(),
+                    getGroupId(),
+                    /* callId= */ 0,
+                    /* timeoutMs= */ 30_000,
+                    /* creationGap= */ 1);
+            var _ = getServer().thenCompose(server -> server.snapshotManagementAsync(request));
         }
     }
 

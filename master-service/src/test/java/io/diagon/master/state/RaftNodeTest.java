@@ -104,6 +104,7 @@ class RaftNodeTest {
                             SecurityChange.newBuilder().addResources(user).build()),
                     LONG);
         }
+        await(() -> leader.stateMachine().snapshot().isPresent()); // for the user
         for (int i = 0; i < 25; i++) {
             join(leader, "n" + i);
         }
