@@ -42,6 +42,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.ClusterCommand.delete_uploads", 2),
             Map.entry("diagon.v1.SnapshotState.tombstones", 2),
             Map.entry("diagon.v1.SnapshotState.inherited_from", 2),
+            Map.entry("diagon.v1.SnapshotState.used_locations", 2),
             Map.entry("diagon.v1.RepositoryOperation.scan", 2),
             Map.entry("diagon.v1.RepositoryOperation.take_over", 2),
             Map.entry("diagon.v1.OperationResult.waiting_blobs", 2),

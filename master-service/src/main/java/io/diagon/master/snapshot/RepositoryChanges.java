@@ -68,7 +68,10 @@ public final class RepositoryChanges {
             if (Wildcards.matches(pattern, name)) {
                 checkUnused(state, name);
                 checkNoUploads(state, name);
-                next.removeRepositories(name).removeSweptMillis(name).removeInheritedFrom(name);
+                next.removeRepositories(name)
+                        .removeSweptMillis(name)
+                        .removeInheritedFrom(name)
+                        .removeUsedLocations(name);
                 removeTombstones(next, name);
             }
         }

@@ -174,6 +174,13 @@ public final class RepositoryOperations {
         }
         if (report.hasResult()) {
             report.getResult().getStoredTombstonesList().forEach(next::removeTombstones);
+            RepositoryOperation operation = next.getOperations(position);
+            if (operation.hasCreate() && !report.getResult().hasFailure() && Incarnations.isRecorded(state)) {
+                Repository used = Snapshots.repository(state, operation.getRepository());
+                if (used.getType().equals("fs")) {
+                    next.putUsedLocations(used.getName(), RepositorySettings.LOCATION.in(used.getSettingsMap()));
+                }
+            }
             end(
                     next,
                     report.getResult().toBuilder()

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -86,6 +87,29 @@ class SnapshotTest extends SharedClusterTest {
         assertThat(json("PUT", "/newer/_doc/1", "{}").get("_version").asInt()).isEqualTo(2);
         send("DELETE", "/_snapshot/growing/*", "");
         assertThat(blobs("growing")).isEmpty();
+    }
+
+    @Test
+    void aSnapshotFailsWhileItsVolumeIsNotMounted() throws Exception {
+        create("share", 1, 10);
+        snapshot("share", "before");
+        Path mounted = SharedCluster.directory().resolve("repositories/share");
+        Path away = Files.move(mounted, mounted.resolveSibling("away"));
+
+        assertThatThrownBy(() -> snapshot("share", "lost"))
+                .hasMessageContaining("directory of the repository is missing");
+
+        for (String action : List.of("_verify", "_take_over?accept_data_loss=true")) {
+            assertThatThrownBy(() -> send("POST", "/_snapshot/share/" + action, ""))
+                    .hasMessageContaining("is missing");
+        }
+
+        Files.createDirectories(mounted.resolve("diagon"));
+        assertThatThrownBy(() -> snapshot("share", "stray")).hasMessageContaining("neither a claim");
+        Files.delete(mounted.resolve("diagon"));
+
+        Files.move(away, mounted, StandardCopyOption.REPLACE_EXISTING);
+        snapshot("share", "after");
     }
 
     @Test

@@ -99,6 +99,13 @@ public final class BlobRepository {
         return definition.getName();
     }
 
+    /** Whether the masters know of a snapshot in this place. */
+    boolean isUsed(ClusterState state) {
+        return RepositorySettings.LOCATION
+                .in(definition.getSettingsMap())
+                .equals(state.snapshots().getUsedLocationsMap().get(name()));
+    }
+
     /** Reads a few megabytes at most. The result fails with {@code REPOSITORY}, at the latest after eight seconds. */
     public CompletableFuture<ByteString> readRange(String blob, long offset, long length) {
         CompletableFuture<ByteString> result = new CompletableFuture<>();
@@ -220,11 +227,13 @@ public final class BlobRepository {
      * reads.
      */
     public String beginVerification() {
+        ownership.requireMounted();
         if (RepositorySettings.READONLY.in(definition.getSettingsMap())
                 || ownership.describe().hasRefusal()) {
             call(SNAPSHOTS, store -> store.list(SNAPSHOTS));
             return "";
         }
+
         String token = UUID.randomUUID().toString();
         write(TESTS + "/" + token, Snapshot.getDefaultInstance());
         return token;

@@ -70,6 +70,7 @@ public final class Ownership {
 
     /** Only reads. */
     public OwnerResponse describe() {
+        requireMounted();
         return describe(claims());
     }
 
@@ -106,9 +107,14 @@ public final class Ownership {
             return uploaders.contains(current.clusterUuid());
         }
         // A place without the recorded uploads is the wrong one, such as a volume that is not mounted.
-        return UploadedIndices.ownIndices(repository, current).stream().allMatch(index -> index.getUploadsCount() == 0)
+        return !hasRecordedUploads(current)
+                && !repository.isUsed(current)
                 && !current.snapshots().containsInheritedFrom(repository.name())
                 && (current.adoptedUuid().isEmpty() || repository.list().isEmpty());
+    }
+
+    private boolean hasRecordedUploads(ClusterState current) {
+        return UploadedIndices.ownIndices(repository, current).stream().anyMatch(index -> index.getUploadsCount() > 0);
     }
 
     /**
@@ -118,10 +124,29 @@ public final class Ownership {
      */
     public long require() {
         List<Stamp> claims = claims();
-        if (claims.isEmpty() && Incarnations.isRecorded(state.get()) && mayClaim(state.get())) {
-            claims = claim(claims);
+        if (claims.isEmpty()) {
+            requireMounted();
+            if (Incarnations.isRecorded(state.get()) && mayClaim(state.get())) {
+                claims = claim(claims);
+            }
         }
         return require(claims);
+    }
+
+    /**
+     * After the first snapshot or upload, no write may create the directory. It would go to the disk under a volume
+     * that is not mounted.
+     *
+     * @throws SearchException REPOSITORY if the directory is missing
+     */
+    void requireMounted() {
+        ClusterState current = state.get();
+        if (repository.isUsed(current) || hasRecordedUploads(current)) {
+            repository.call(OWNERS, store -> {
+                store.requireMounted();
+                return store;
+            });
+        }
     }
 
     private long require(List<Stamp> claims) {
@@ -135,6 +160,7 @@ public final class Ownership {
 
     /** @throws SearchException INVALID_REPOSITORY if another cluster has done so at the same time, and has won */
     public void takeOver() {
+        requireMounted();
         require(claim(claims()));
     }
 

@@ -94,6 +94,7 @@ public final class UploadedIndices {
         if (own.isEmpty()) {
             return Stream.empty();
         }
+        repository.ownership().requireMounted();
         UploadedIndices indices = new UploadedIndices(repository);
         Set<String> deleted = UploadSweep.tombstones(repository);
         Set<UploadName> missing = own.stream()

@@ -1,6 +1,7 @@
 package io.diagon.datanode.storage.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Incarnations;
@@ -10,6 +11,7 @@ import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.snapshot.Repository;
 import io.diagon.protocol.snapshot.RepositoryScan;
+import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.protocol.upload.ViewSummary;
 import io.diagon.settings.IndexSettings;
 import java.io.IOException;
@@ -55,6 +57,31 @@ class UploadedIndicesTest {
                 new DataNodeSettings.SnapshotStorage(List.of(bucket), List.of(), 0, false), () -> state)) {
             assertThat(UploadedIndices.scan(repositories.get(definition), state, scan))
                     .isEmpty();
+        }
+    }
+
+    @Test
+    void aBucketWithUploadsNeedsItsDirectoryAtTheFirstFeatureLevelToo(@TempDir Path mountPoint) {
+        Repository definition = Repository.newBuilder()
+                .setName("bucket")
+                .setType("fs")
+                .putSettings("location", mountPoint.toString())
+                .build();
+        ClusterState state = ClusterState.of(ClusterStateMessage.newBuilder()
+                .setFeatureLevel(1)
+                .addIndices(IndexMetadata.newBuilder()
+                        .setName("logs")
+                        .setUuid("logs")
+                        .putSettings(IndexSettings.REPOSITORY.name(), "bucket")
+                        .putUploads(0, ShardUpload.getDefaultInstance()))
+                .build());
+
+        try (Repositories repositories = new Repositories(
+                new DataNodeSettings.SnapshotStorage(List.of(mountPoint), List.of(), 0, false), () -> state)) {
+            BlobRepository bucket = repositories.get(definition);
+            assertThatThrownBy(bucket.ownership()::require).hasMessageContaining("is missing");
+            assertThatThrownBy(() -> UploadedIndices.scan(bucket, state, RepositoryScan.getDefaultInstance()))
+                    .hasMessageContaining("is missing");
         }
     }
 }
