@@ -70,4 +70,10 @@ public final class ShardCopies {
         }
         return nodes;
     }
+
+    /** Whether a shard of the index has ever started. If none has, the index has no document. */
+    public static boolean hasStarted(IndexMetadata index) {
+        return index.getUploadsCount() > 0
+                || index.getInSyncList().stream().anyMatch(copies -> copies.getAllocationIdsCount() > 0);
+    }
 }

@@ -58,8 +58,7 @@ public final class Snapshots {
 
     /** Whether the repository of the index may have newer uploads than the state, so that its primaries must wait. */
     public static boolean awaitsScan(ClusterState state, IndexMetadata index) {
-        return (index.getUploadsCount() > 0
-                        || index.getInSyncList().stream().anyMatch(copies -> copies.getAllocationIdsCount() > 0))
+        return ShardCopies.hasStarted(index)
                 && state.snapshots().getOperationsList().stream()
                         .anyMatch(operation ->
                                 operation.hasScan() && operation.getRepository().equals(Uploads.repository(index)));

@@ -1,5 +1,6 @@
 package io.diagon.master.discovery;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Incarnations;
@@ -17,6 +18,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.record.ClusterNamed;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.record.RecordBatch;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Decides how the masters take the state of an earlier cluster. Users and roles stay as the masters have them, since
@@ -157,6 +160,7 @@ final class NewIncarnation {
         if (!Incarnations.isRecorded(state)) {
             return next.build();
         }
+        next.putAllUsedLocations(earlier.snapshots().getUsedLocationsMap());
         earlier.snapshots()
                 .getRepositoriesMap()
                 .keySet()
@@ -174,16 +178,46 @@ final class NewIncarnation {
         return next.build();
     }
 
-    /** An entry that both clusters have stays as it is in this one. */
+    /** Whether a client has created the index in the empty cluster, under a name of the earlier cluster. */
+    private boolean hidesEarlierName(IndexMetadata index) {
+        return earlier.indexByUuid(index.getUuid()).isEmpty()
+                && Stream.concat(
+                                Stream.of(index.getName(), index.getBacking().getDataStream()),
+                                index.getAliasesMap().keySet().stream())
+                        .anyMatch(name -> earlier.indices().containsKey(name)
+                                || !earlier.members(name).isEmpty());
+    }
+
+    private static boolean isStoppedPolicy(StoredObject object) {
+        return object.value() instanceof Policy policy
+                && policy.getKind() == Policy.Kind.SNAPSHOT
+                && !JsonMapper.shared()
+                        .readTree(policy.getDefinition().newInput())
+                        .path("enabled")
+                        .asBoolean(true);
+    }
+
+    /**
+     * An entry that both clusters have stays as it is in this one, with three exceptions. A stopped snapshot policy
+     * and the default repository replace those from the configuration. An index without documents gives up its name.
+     */
     private Decision global(ClusterState state) {
         RecordBatch.Builder batch = RecordBatch.newBuilder();
+        state.indices().values().stream().filter(this::hidesEarlierName).forEach(index -> {
+            if (ShardCopies.hasStarted(index)
+                    || Snapshots.replacedBy(state, index).isPresent()) {
+                LOG.warn("index has a name that the adopted cluster uses [{}]", index.getName());
+            } else {
+                batch.addRecords(Decision.remove(index));
+            }
+        });
         earlier.nodes().values().stream()
                 .filter(node -> !state.nodes().containsKey(node.getId()))
                 .forEach(node -> batch.addRecords(Decision.put(node)));
 
         earlier.objects()
                 .all()
-                .filter(object -> state.objects().replacedBy(object).isEmpty())
+                .filter(object -> state.objects().replacedBy(object).isEmpty() || isStoppedPolicy(object))
                 .forEach(object -> batch.addRecords(object.putRecord(object.revision(), state.version())));
         batch.addRecordsBuilder().setSnapshotsPut(repositories(state));
         batch.addRecordsBuilder()
@@ -191,6 +225,8 @@ final class NewIncarnation {
                 .putAllPersistent(earlier.persistentSettings())
                 .removePersistent(ClusterSettings.MASTERS.name())
                 .putAllPersistent(state.persistentSettings())
+                .putAllPersistent(Maps.filterKeys(
+                        earlier.persistentSettings(), ClusterSettings.DEFAULT_REPOSITORY.name()::equals))
                 .putAllTransient(earlier.transientSettings())
                 .removeTransient(ClusterSettings.MASTERS.name())
                 .putAllTransient(state.transientSettings());
