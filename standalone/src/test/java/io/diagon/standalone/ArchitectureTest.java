@@ -39,7 +39,7 @@ class ArchitectureTest {
             "cat", Set.of("cluster", "snapshot", "tasks"),
             "cluster", Set.of("ingest"),
             "index", Set.of("tasks"),
-            "lifecycle", Set.of("snapshot", "tasks"),
+            "lifecycle", Set.of("cluster", "snapshot", "tasks"),
             "reindex", Set.of("tasks"),
             "tasks", Set.of("cluster"));
 

@@ -50,13 +50,9 @@ final class NodesEndpoint implements RestEndpoint {
             ShardStatsWriter.SELECTION,
             TimeoutParameters.UNUSED_TIMEOUT,
             Parameter.withoutEffect("types", "Indices have no mapping types."));
-    private static final ShardStatsWriter.Selection CLUSTER_METRICS = new ShardStatsWriter.Selection(
-            Set.of("docs", "store", "fielddata", "query_cache", "completion", "segments"),
-            List.of(),
-            List.of(),
-            List.of(),
-            false,
-            false);
+    private static final ShardStatsWriter.Selection OF_PRIMARIES = ShardStatsWriter.Selection.of("docs");
+    private static final ShardStatsWriter.Selection OF_COPIES =
+            ShardStatsWriter.Selection.of("store", "fielddata", "query_cache", "completion", "segments");
 
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
@@ -185,11 +181,8 @@ final class NodesEndpoint implements RestEndpoint {
     private RestResponse clusterStats(RestRequest request) {
         ClusterState state = watcher.current();
         StatsCollector.Collected collected = stats.ofNodes(state.nodes().values());
-        Map<String, List<ShardStats>> byIndex = collected.byIndex();
-        List<ShardStats> primaries = byIndex.values().stream()
-                .flatMap(List::stream)
-                .filter(ShardStats::getPrimary)
-                .toList();
+        List<ShardStats> copies =
+                collected.byIndex().values().stream().flatMap(List::stream).toList();
         ClusterHealth health =
                 ClusterHealth.of(state, List.copyOf(state.indices().values()));
         int masters = state.nodesWith(NodeRole.MASTER).size();
@@ -205,7 +198,8 @@ final class NodesEndpoint implements RestEndpoint {
             json.writeNumberProperty("total", health.counts().active());
             json.writeNumberProperty("primaries", health.counts().activePrimary());
             json.writeEndObject();
-            ShardStatsWriter.write(primaries, CLUSTER_METRICS, json);
+            ShardStatsWriter.write(StatsCollector.primaries(copies), OF_PRIMARIES, json);
+            ShardStatsWriter.write(copies, OF_COPIES, json);
             json.writeEndObject();
             json.writeObjectPropertyStart("nodes");
             json.writeObjectPropertyStart("count");

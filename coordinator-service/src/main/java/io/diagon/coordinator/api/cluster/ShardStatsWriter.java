@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.cluster;
 
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.http.GlobalParameters;
 import io.diagon.coordinator.http.Parameter;
@@ -8,6 +10,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.UnrecognizedNames;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.FieldBytes;
 import io.diagon.protocol.shard.SearchGroupStats;
@@ -28,7 +31,7 @@ import tools.jackson.core.JsonGenerator;
 /**
  * Writes the sums of shard statistics, grouped into the metrics of OpenSearch such as {@code docs} and {@code store}.
  */
-final class ShardStatsWriter {
+public final class ShardStatsWriter {
     private static final Parameter<List<String>> GROUPS = Parameter.list("groups");
     private static final Parameter<List<String>> FIELDDATA_FIELDS = Parameter.list("fielddata_fields");
     private static final Parameter<List<String>> COMPLETION_FIELDS = Parameter.list("completion_fields");
@@ -100,6 +103,10 @@ final class ShardStatsWriter {
             UnrecognizedNames.reject(request.path(), "metric", metrics, known);
             return metrics;
         }
+
+        static Selection of(String... metrics) {
+            return new Selection(Set.of(metrics), List.of(), List.of(), List.of(), false, false);
+        }
     }
 
     private final List<ShardStats> shards;
@@ -121,6 +128,29 @@ final class ShardStatsWriter {
                 json.writeEndObject();
             }
         }
+    }
+
+    /** Writes {@code _shards}. A copy has failed if its node did not respond. */
+    public static void writeShardCounts(
+            ClusterState state, List<IndexMetadata> indices, StatsCollector.Collected collected, JsonGenerator json) {
+        json.writeObjectPropertyStart("_shards");
+        json.writeNumberProperty(
+                "total",
+                indices.stream()
+                        .mapToInt(index ->
+                                ShardCopies.expected(state, index.getUuid()).size())
+                        .sum());
+        json.writeNumberProperty(
+                "successful",
+                collected.byIndex().values().stream().mapToInt(List::size).sum());
+        json.writeNumberProperty(
+                "failed",
+                indices.stream()
+                        .flatMap(index -> state.shards(index.getUuid()).stream())
+                        .map(copy -> state.node(copy.getNodeId()))
+                        .filter(node -> node != null && collected.failures().containsKey(node.getName()))
+                        .count());
+        json.writeEndObject();
     }
 
     /** Writes the sums of the primaries, and those of all copies. */

@@ -1,7 +1,6 @@
 package io.diagon.coordinator.api.cluster;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.ShardCopies;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
@@ -72,7 +71,7 @@ final class StatsEndpoint implements RestEndpoint {
         List<ShardStats> all = shards.values().stream().flatMap(List::stream).toList();
         String level = request.get(LEVEL, "indices");
         return RestResponse.object(json -> {
-            writeShardCounts(state, indices, collected, json);
+            ShardStatsWriter.writeShardCounts(state, indices, collected, json);
             JsonMembers.writeObject(json, "_all", () -> ShardStatsWriter.writePrimariesAndTotal(all, selection, json));
             if (level.equals("cluster")) {
                 return;
@@ -93,29 +92,6 @@ final class StatsEndpoint implements RestEndpoint {
             }
             json.writeEndObject();
         });
-    }
-
-    /** A copy has failed if its node did not respond. */
-    private static void writeShardCounts(
-            ClusterState state, List<IndexMetadata> indices, StatsCollector.Collected collected, JsonGenerator json) {
-        json.writeObjectPropertyStart("_shards");
-        json.writeNumberProperty(
-                "total",
-                indices.stream()
-                        .mapToInt(index ->
-                                ShardCopies.expected(state, index.getUuid()).size())
-                        .sum());
-        json.writeNumberProperty(
-                "successful",
-                collected.byIndex().values().stream().mapToInt(List::size).sum());
-        json.writeNumberProperty(
-                "failed",
-                indices.stream()
-                        .flatMap(index -> state.shards(index.getUuid()).stream())
-                        .map(copy -> state.node(copy.getNodeId()))
-                        .filter(node -> node != null && collected.failures().containsKey(node.getName()))
-                        .count());
-        json.writeEndObject();
     }
 
     /**
@@ -188,7 +164,7 @@ final class StatsEndpoint implements RestEndpoint {
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN);
         StatsCollector.Collected collected = stats.ofIndices(state, indices);
         return RestResponse.object(json -> {
-            writeShardCounts(state, indices, collected, json);
+            ShardStatsWriter.writeShardCounts(state, indices, collected, json);
             json.writeObjectPropertyStart("indices");
             for (IndexMetadata index : indices) {
                 json.writeObjectPropertyStart(index.getName());

@@ -2,7 +2,7 @@ package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
-import io.diagon.cluster.ShardCopies;
+import io.diagon.coordinator.api.cluster.ShardStatsWriter;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ClusterHealth;
 import io.diagon.coordinator.core.admin.StatsCollector;
@@ -166,18 +166,7 @@ final class DataStreamEndpoint implements RestEndpoint {
         streams.forEach((name, indices) -> latest.put(
                 name, timestamps.of(name, indices.getLast().getBacking().getTimestampField(), request)));
         return RestResponse.object(json -> {
-            json.writeObjectPropertyStart("_shards")
-                    .writeNumberProperty(
-                            "total",
-                            all.stream()
-                                    .mapToLong(index -> ShardCopies.expected(state, index.getUuid())
-                                            .size())
-                                    .sum())
-                    .writeNumberProperty(
-                            "successful",
-                            byIndex.values().stream().mapToLong(List::size).sum())
-                    .writeNumberProperty("failed", collected.failures().size())
-                    .writeEndObject();
+            ShardStatsWriter.writeShardCounts(state, all, collected, json);
             json.writeNumberProperty("data_stream_count", streams.size())
                     .writeNumberProperty("backing_indices", all.size())
                     .writeNumberProperty("total_store_size_bytes", bytes.applyAsLong(all))
