@@ -41,36 +41,27 @@ final class CatResponse {
 
     private CatResponse() {}
 
-    /**
-     * How a request wants the table.
-     *
-     * @param headers whether the first line has the names of the columns
-     * @param columns the selected columns; empty for the default columns
-     * @param sort the columns to sort by
-     */
-    private record Options(boolean headers, List<String> columns, List<String> sort) {}
-
     static RestResponse of(RestRequest request, CatTable table) {
         if (request.get(HELP, false)) {
             return RestResponse.text(help(table));
         }
-        Options options = new Options(request.get(HEADERS, false), request.list(COLUMNS), request.list(SORT));
         CatTable shown = table.inUnits(request.get(BYTES, ""), request.get(TIME, ""));
+        shown.sort(request.list(SORT));
+        List<SelectedColumn> selected = shown.select(request.list(COLUMNS));
         String format = request.get(GlobalParameters.FORMAT, "text").toLowerCase(Locale.ROOT);
         return switch (format) {
-            case "text", "txt" -> RestResponse.text(text(shown, options));
-            case "json", "yaml", "cbor", "smile" -> RestResponse.json(json -> json(shown, options, json));
+            case "text", "txt" -> RestResponse.text(text(shown, selected, request.get(HEADERS, false)));
+            case "json", "yaml", "cbor", "smile" -> RestResponse.json(json -> json(shown, selected, json));
             default -> throw SearchException.invalid("format is not supported [" + format + "]");
         };
     }
 
-    private static String text(CatTable table, Options options) {
-        List<SelectedColumn> selected = table.select(options.columns);
+    private static String text(CatTable table, List<SelectedColumn> selected, boolean headers) {
         List<List<String>> lines = new ArrayList<>();
-        if (options.headers) {
+        if (headers) {
             lines.add(selected.stream().map(SelectedColumn::header).toList());
         }
-        for (List<Cell> row : table.sortedRows(options.sort)) {
+        for (List<Cell> row : table.rows()) {
             lines.add(selected.stream()
                     .map(column -> row.get(column.position()).text())
                     .toList());
@@ -102,10 +93,9 @@ final class CatResponse {
         out.append(right ? padding : "").append(text).append(right || last ? "" : padding);
     }
 
-    private static void json(CatTable table, Options options, JsonGenerator json) {
-        List<SelectedColumn> selected = table.select(options.columns);
+    private static void json(CatTable table, List<SelectedColumn> selected, JsonGenerator json) {
         json.writeStartArray();
-        for (List<Cell> row : table.sortedRows(options.sort)) {
+        for (List<Cell> row : table.rows()) {
             json.writeStartObject();
             for (SelectedColumn column : selected) {
                 Cell cell = row.get(column.position());
@@ -130,6 +120,6 @@ final class CatResponse {
                     Cell.of("| " + (column.aliases().isEmpty() ? "-" : String.join(",", column.aliases()))),
                     Cell.of("| " + column.description())));
         }
-        return text(help, new Options(false, List.of(), List.of()));
+        return text(help, help.select(List.of()), false);
     }
 }

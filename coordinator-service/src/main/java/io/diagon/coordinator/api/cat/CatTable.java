@@ -165,8 +165,8 @@ final class CatTable {
      * @param keys column names, with {@code :desc} for descending order. Later keys order rows that are equal by the
      *     earlier ones.
      */
-    List<List<Cell>> sortedRows(List<String> keys) {
-        Comparator<List<Cell>> order = null;
+    void sort(List<String> keys) {
+        Comparator<List<Cell>> order = (_, _) -> 0;
         for (String key : keys) {
             int colon = key.lastIndexOf(':');
             String name = colon < 0 ? key : key.substring(0, colon);
@@ -175,9 +175,13 @@ final class CatTable {
                             ErrorCode.UNSUPPORTED_OPERATION, "Unable to sort by unknown sort key `" + name + "`"));
             Comparator<List<Cell>> byColumn = Comparator.comparing(row -> row.get(position));
             byColumn = colon >= 0 && key.substring(colon + 1).equals("desc") ? byColumn.reversed() : byColumn;
-            order = order == null ? byColumn : order.thenComparing(byColumn);
+            order = order.thenComparing(byColumn);
         }
-        return order == null ? List.copyOf(rows) : rows.stream().sorted(order).toList();
+        rows.sort(order);
+    }
+
+    List<List<Cell>> rows() {
+        return rows;
     }
 
     private Optional<Integer> position(String name) {
