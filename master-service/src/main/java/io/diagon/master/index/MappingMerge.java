@@ -155,29 +155,30 @@ public final class MappingMerge {
         }
         merged.clearFields().addAllFields(mergeFields(known.getFieldsList(), update.getFieldsList(), path + "."));
         for (FieldDescriptor parameter : FieldMapping.getDescriptor().getFields()) {
-            boolean isOn = isOnByDefault(known.getType(), parameter.getName());
-            if (parameter.hasPresence()
-                    && !update.hasField(parameter)
-                    && (isOn || UPDATABLE.contains(parameter.getName()))) {
-                continue; // the field keeps its value
+            if (!parameter.hasPresence() || update.hasField(parameter) || !UPDATABLE.contains(parameter.getName())) {
+                mergeParameter(withDefault(known, parameter), withDefault(update, parameter), parameter, merged, path);
             }
-            FieldMapping effective = isOn && !known.hasField(parameter)
-                    ? known.toBuilder().setField(parameter, true).build()
-                    : known;
-            mergeParameter(effective, update, parameter, merged, path);
         }
         return merged.build();
     }
 
     /** Protobuf reads an unset flag as false. */
-    private static boolean isOnByDefault(FieldType type, String parameter) {
-        return switch (parameter) {
-            case "index", "enabled", "preserve_separators", "enable_position_increments", "positive_score_impact" ->
-                true;
-            case "doc_values" -> FieldTypes.hasDocValuesByDefault(type);
-            case "norms" -> FieldTypes.isFullText(type);
-            default -> false;
-        };
+    private static FieldMapping withDefault(FieldMapping field, FieldDescriptor parameter) {
+        FieldType type = field.getType();
+        boolean isOn =
+                switch (parameter.getName()) {
+                    case "index",
+                            "enabled",
+                            "preserve_separators",
+                            "enable_position_increments",
+                            "positive_score_impact" -> true;
+                    case "doc_values" -> FieldTypes.hasDocValuesByDefault(type);
+                    case "norms" -> FieldTypes.isFullText(type);
+                    default -> false;
+                };
+        return isOn && !field.hasField(parameter)
+                ? field.toBuilder().setField(parameter, true).build()
+                : field;
     }
 
     private static void mergeParameter(

@@ -121,6 +121,9 @@ class InputComparisonTest {
             {"properties": {"f": {"type": "long"}}}    | {"properties": {"f": {"type": "long", "doc_values": false}}}
             {"properties": {"f": {"type": "long"}}}    | {"properties": {"f": {"type": "long", "coerce": false}}}
             {"properties": {"f": {"type": "text"}}}    | {"properties": {"f": {"type": "text", "norms": false}}}
+            {"properties": {"f": {"type": "text", "norms": false}}} | {"properties": {"f": {"type": "text"}}}
+            {"properties": {"f": {"type": "long", "index": false}}} | {"properties": {"f": {"type": "long"}}}
+            {"properties": {"f": {"type": "long", "index": true}}}  | {"properties": {"f": {"type": "long"}}}
             """)
     void ofMappingUpdates(String mapping, String update) {
         servers.ok("PUT", "/updated", "{\"mappings\": " + mapping + "}");
@@ -132,6 +135,26 @@ class InputComparisonTest {
                 .as("%s", answers)
                 .isEqualTo(answers.theirs().status() == 200 ? 200 : 400);
         assertThat(mapped.ours().json()).isEqualTo(mapped.theirs().json());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | POST | _mget                 | {"docs": [{"_id": "1", "_source": "n", "stored_fields": ["t"]}]}
+            true  | POST | _mget?stored_fields=t | {"docs": [{"_id": "1", "_source": "n"}, {"_id": "1"}]}
+            true  | POST | _mget?_source=n       | {"docs": [{"_id": "1", "stored_fields": ["t"]}]}
+            true  | HEAD | _source/1             | ''
+            false | HEAD | _source/1             | ''
+            """)
+    void ofSourcesAndStoredFields(boolean hasSource, String method, String path, String body) {
+        servers.ok("PUT", "/stored", """
+                {"mappings": {"_source": {"enabled": %b}, "properties": {"t": {"type": "text", "store": true}}}}
+                """.formatted(hasSource));
+        servers.ok("PUT", "/stored/_doc/1", "{\"t\": \"a\", \"n\": 1}");
+        BothServers.Answers answers = servers.send(method, "/stored/" + path, body);
+        servers.ok("DELETE", "/stored", "");
+
+        assertThat(answers.ours().status()).isEqualTo(answers.theirs().status());
+        assertThat(answers.ours().json()).isEqualTo(answers.theirs().json());
     }
 
     /** Both accept the same documents, and make the same values of them. */

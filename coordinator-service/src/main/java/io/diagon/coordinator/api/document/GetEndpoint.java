@@ -58,7 +58,7 @@ final class GetEndpoint implements RestEndpoint {
         routes.onNonBlocking(RestMethod.GET, "/{index}/_doc/{id}", Action.GET, this::get, GET);
         routes.onNonBlocking(RestMethod.HEAD, "/{index}/_doc/{id}", Action.GET, this::exists, HEAD);
         routes.onNonBlocking(RestMethod.GET, "/{index}/_source/{id}", Action.GET, this::source, GET);
-        routes.onNonBlocking(RestMethod.HEAD, "/{index}/_source/{id}", Action.GET, this::exists, HEAD);
+        routes.onNonBlocking(RestMethod.HEAD, "/{index}/_source/{id}", Action.GET, this::hasSource, HEAD);
     }
 
     private RestResponse get(RestRequest request) {
@@ -74,6 +74,13 @@ final class GetEndpoint implements RestEndpoint {
     private RestResponse exists(RestRequest request) {
         return read(
                 request, false, result -> RestResponse.exists(result.orThrow().getFound()));
+    }
+
+    private RestResponse hasSource(RestRequest request) {
+        return read(
+                request,
+                true,
+                result -> RestResponse.exists(!result.orThrow().getSource().isEmpty()));
     }
 
     private RestResponse source(RestRequest request) {

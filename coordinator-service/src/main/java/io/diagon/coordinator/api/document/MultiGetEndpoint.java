@@ -127,7 +127,8 @@ final class MultiGetEndpoint implements RestEndpoint {
     private static Item item(Json definition, RestRequest request, SourceParameters otherwise) {
         String index = request.variable("index", "");
         String routing = request.get(WriteParameters.ROUTING, "");
-        SourceParameters source = otherwise;
+        Json filter = null;
+        Json stored = null;
         GetRequest.Document.Builder document = GetRequest.Document.newBuilder();
         for (Map.Entry<String, Json> member : definition.members().entrySet()) {
             Json value = member.getValue();
@@ -144,11 +145,13 @@ final class MultiGetEndpoint implements RestEndpoint {
                     }
                 }
                 case "version_type" -> document.setVersionType(WriteValidation.parseVersionType(value.asText()));
-                case "_source" -> source = SourceParameters.read(value);
-                case "stored_fields" -> source = SourceParameters.stored(value);
+                case "_source" -> filter = value;
+                case "stored_fields" -> stored = value;
                 default -> throw value.malformed("unknown key [" + member.getKey() + "] for a document of a multi get");
             }
         }
+        SourceParameters source =
+                filter == null && stored == null ? otherwise : SourceParameters.read(request, filter, stored);
         return new Item(
                 new GetItem(
                         index, routing, document.setSource(source.needsSource()).build()),

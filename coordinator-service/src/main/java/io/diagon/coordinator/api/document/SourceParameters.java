@@ -30,8 +30,17 @@ record SourceParameters(@Nullable SourceFilter filter, List<String> storedFields
             ParameterSet.of(SOURCE, SOURCE_INCLUDES, SOURCE_EXCLUDES, SOURCE_INCLUDE, SOURCE_EXCLUDE);
 
     static SourceParameters read(RestRequest request) {
-        List<String> stored = request.list(STORED_FIELDS);
-        String source = request.get(SOURCE, Boolean.toString(withSource(stored)));
+        return read(request, request.list(STORED_FIELDS));
+    }
+
+    /** Each member of a document of {@code _mget} replaces its parameter in the URL. */
+    static SourceParameters read(RestRequest request, @Nullable Json source, @Nullable Json storedFields) {
+        List<String> stored = storedFields == null ? request.list(STORED_FIELDS) : storedFields.asTexts();
+        return source == null ? read(request, stored) : new SourceParameters(SourceFilters.parse(source), stored);
+    }
+
+    private static SourceParameters read(RestRequest request, List<String> stored) {
+        String source = request.get(SOURCE, Boolean.toString(stored.isEmpty() || stored.contains("_source")));
         if (source.equals("false")) {
             return new SourceParameters(null, stored);
         }
@@ -49,21 +58,6 @@ record SourceParameters(@Nullable SourceFilter filter, List<String> storedFields
         return FILTER.parameters().stream().anyMatch(request::has)
                 ? read(request).filter()
                 : null;
-    }
-
-    /** Parses {@code stored_fields} in the body of {@code _mget}. */
-    static SourceParameters stored(Json names) {
-        List<String> stored = names.asTexts();
-        return new SourceParameters(withSource(stored) ? SourceFilter.getDefaultInstance() : null, stored);
-    }
-
-    /** Parses {@code _source} in the body of {@code _mget}. */
-    static SourceParameters read(Json source) {
-        return new SourceParameters(SourceFilters.parse(source), List.of());
-    }
-
-    private static boolean withSource(List<String> stored) {
-        return stored.isEmpty() || stored.contains("_source");
     }
 
     boolean isRequested() {
