@@ -154,8 +154,9 @@ final class SpellingParser {
     }
 
     private static void smoothing(Json body, PhraseSuggester.Builder suggester) {
-        suggester.clearSmoothingParameters();
         body.members().forEach((model, options) -> {
+            suggester.clearSmoothingParameters(); // the last model counts
+
             Map<String, Json> given = options.members();
             switch (model) {
                 case "stupid_backoff" ->
@@ -181,7 +182,7 @@ final class SpellingParser {
                 default -> throw options.invalid("suggester[phrase] doesn't support object field [" + model + "]");
             }
         });
-        if (suggester.getSmoothingParametersCount() == 0) {
+        if (body.members().isEmpty()) {
             throw body.malformed("Missing one smoothing model");
         }
     }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,9 @@ final class ValueOperations {
             }
             Object converted = value;
             if (value instanceof List<?> list) {
+                if (!type.equals("auto") && list.stream().anyMatch(Objects::isNull)) {
+                    throw invalid("unable to convert [null] to " + type);
+                }
                 List<Object> elements = new ArrayList<>(list.size());
                 list.forEach(element -> elements.add(conversion.apply(element)));
                 converted = elements;
