@@ -239,8 +239,7 @@ class DocumentWalker {
       if (dynamic == v1::DYNAMIC_STRICT_ALLOW_TEMPLATES) reject_strict("strict_allow_templates", path, owner);
       return;
     }
-    missing_.infer(path, value);
-    if (value.is_object()) object(value.get_object().value_unsafe(), path, depth + 1);
+    if (missing_.infer(path, value)) object(value.get_object().value_unsafe(), path, depth + 1);
   }
 
   // Throws if a parent of the path is a field, because fields cannot contain fields.

@@ -164,21 +164,22 @@ bool MissingFields::has_template(const std::string& path, const element& value) 
   return type.empty() || is_defined(path) || find_template(schema_.mapping(), path, type) != nullptr;
 }
 
-void MissingFields::infer(const std::string& path, const element& value) {
+bool MissingFields::infer(const std::string& path, const element& value) {
   const v1::IndexMapping& mapping = schema_.mapping();
   std::string date_format;
   std::string type = json_type(mapping, value, date_format);
-  if (type.empty()) return;
+  if (type.empty()) return false;
   size_t depth = 1 + static_cast<size_t>(std::count(path.begin(), path.end(), '.'));
   if (depth > limits_.depth)
     throw Error(ErrorCode::kIllegalArgument, "Limit of mapping depth [" + std::to_string(limits_.depth) +
                                                  "] has been exceeded due to object field [" +
                                                  path.substr(0, path.rfind('.')) + "]");
-  if (is_defined(path) && !places_.contains(path)) return;
+  if (is_defined(path) && !places_.contains(path)) return false;  // the next parse finds its members
   v1::FieldMapping& field = place(path, depth);
   if (field.type() != v1::FIELD_TYPE_UNSPECIFIED) {  // another value of the document has added the field
-    if (is_object(field.type()) != (type == "object")) fail_mapping_conflict(path);
-    return;
+    if (is_object(field.type()) != (type == "object") && find_template(mapping, path, type) == nullptr)
+      fail_mapping_conflict(path);
+    return type == "object" && is_object(field.type());
   }
   std::string name = field.name();
   if (const v1::DynamicTemplate* chosen = find_template(mapping, path, type)) {
@@ -191,6 +192,7 @@ void MissingFields::infer(const std::string& path, const element& value) {
     if (type == "string") add_keyword(field);
   }
   count(static_cast<size_t>(field.fields_size()));
+  return type == "object" && is_object(field.type());
 }
 
 }  // namespace diagon

@@ -157,6 +157,27 @@ class InputComparisonTest {
         assertThat(answers.ours().json()).isEqualTo(answers.theirs().json());
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"type": "geo_point"}                        | [{"lat": 1, "lon": 2}, {"lat": 3, "lon": 4}]
+            {"type": "long_range"}                       | {"gte": 1}
+            {"type": "flat_object"}                      | {"a": {"b": 1}}
+            {"properties": {"p": {"type": "geo_point"}}} | {"p": {"lat": 1, "lon": 2}, "n": 1}
+            {"properties": {"o": {"type": "object"}}}    | {"o": {"n": 1}}
+            """)
+    void ofObjectsThatADynamicTemplateMaps(String mapping, String value) {
+        servers.ok("PUT", "/templated", """
+                {"mappings": {"dynamic_templates": [{"t": {"path_match": "f", "mapping": %s}}]}}""".formatted(mapping));
+        BothServers.Answers written = servers.send("PUT", "/templated/_doc/1", "{\"f\": " + value + "}");
+        BothServers.Answers mapped = servers.send("GET", "/templated/_mapping?filter_path=*.mappings.properties", "");
+        servers.ok("DELETE", "/templated", "");
+
+        assertThat(written.ours().status())
+                .as("%s", written)
+                .isEqualTo(written.theirs().status());
+        assertThat(mapped.ours().json()).isEqualTo(mapped.theirs().json());
+    }
+
     /** Both accept the same documents, and make the same values of them. */
     @Test
     void ofAnyValueInAnyField() {

@@ -123,7 +123,9 @@ public final class MappingParser {
      */
     private static void parseTemplateMapping(DynamicTemplate.Builder template, Json mapping) {
         Json type = mapping.members().get("type");
-        boolean hasOpenType = type == null || type.asText().startsWith("{");
+        boolean hasOpenType = type == null
+                ? !mapping.members().containsKey("properties")
+                : type.asText().startsWith("{");
         template.setTypeFromValue(hasOpenType).setMappingJson(mapping.toBytes());
         if (!hasOpenType) {
             template.setMapping(parseUnnamedField(mapping));
