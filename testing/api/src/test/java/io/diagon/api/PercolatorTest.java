@@ -211,4 +211,23 @@ class PercolatorTest extends SharedClusterTest {
                         {"mappings": {"properties": {"a": {"type": "percolator", "index": false}}}}"""))
                 .hasMessageContaining("Mapping definition for [a] has unsupported parameters:  [index : false]");
     }
+
+    @Test
+    void theFirstQueriesOfADynamicTemplateAreStored() throws Exception {
+        send("PUT", "/dynamic", """
+                {"mappings": {"dynamic_templates": [{"q": {"match": "q", "mapping": {"type": "percolator"}}}]}}""");
+        send("POST", "/dynamic/_bulk?refresh", """
+                {"index": {"_id": "deleted"}}
+                {"q": {"match_all": {}}}
+                {"index": {"_id": "kept"}}
+                {"q": {"match_all": {}}}
+                {"update": {"_id": "upserted"}}
+                {"doc": {"q": {"match_all": {}}}, "doc_as_upsert": true}
+                {"delete": {"_id": "deleted"}}
+                """);
+
+        assertThat(json("POST", "/dynamic/_search", """
+                {"query": {"percolate": {"field": "q", "document": {}}}}""").findValuesAsString("_id"))
+                .containsExactlyInAnyOrder("kept", "upserted");
+    }
 }

@@ -21,6 +21,7 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.write.WriteOperation;
@@ -32,6 +33,7 @@ import io.github.resilience4j.core.IntervalFunction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -139,11 +141,36 @@ public final class BulkExecutor {
                     responses,
                     options,
                     end + (System.nanoTime() - start)); // the timeout is for primaries, not for models
-        }
-        for (BulkItemResponse response : responses) {
-            metrics.recordWrite(response.result().getOutcome());
+            for (BulkItemResponse response : responses) {
+                metrics.recordWrite(response.result().getOutcome());
+            }
+            repeatUnparsedQueries(routed, responses, options);
         }
         return List.of(responses);
+    }
+
+    /**
+     * Repeats the items that the engine has rejected because one of their fields has become a percolator field since
+     * they were routed. An item stays rejected if a later one has the same id, because it must not overtake that one.
+     */
+    private void repeatUnparsedQueries(List<RoutedItem> routed, BulkItemResponse[] responses, BulkOptions options) {
+        Map<String, RoutedItem> byId = new LinkedHashMap<>();
+        for (RoutedItem item : routed) {
+            Failure failure = responses[item.position()].result().getFailure();
+            if (failure.getCode() == ErrorCode.MAPPER_PARSING.number()
+                    && failure.getCausedBy().getCode() == ErrorCode.ILLEGAL_STATE.number()
+                    && item.hasOlderMapping(watcher.current())) {
+                byId.put(item.index().getUuid() + item.operation().getId(), item);
+            } else if (!byId.isEmpty()) {
+                byId.remove(item.index().getUuid() + item.operation().getId());
+            }
+        }
+        if (!byId.isEmpty()) {
+            var repeated = updates.execute(
+                            byId.values().stream().map(RoutedItem::item).toList(), options)
+                    .iterator();
+            byId.values().forEach(item -> responses[item.position()] = repeated.next());
+        }
     }
 
     /** @param end when retries stop, as {@link System#nanoTime} */

@@ -74,6 +74,13 @@ record RoutedItem(
                 .orElse(this);
     }
 
+    boolean hasOlderMapping(ClusterState state) {
+        return state.indexByUuid(index.getUuid())
+                .filter(known ->
+                        known.getMapping().getVersion() > index.getMapping().getVersion())
+                .isPresent();
+    }
+
     /** Throws if a query is invalid. */
     RoutedItem withQueries(PercolatorQueries queries) {
         return new RoutedItem(position, item, queries.parse(operation), index, shard, maybeApplied);
