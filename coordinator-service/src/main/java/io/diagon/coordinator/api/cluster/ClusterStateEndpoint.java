@@ -135,14 +135,14 @@ final class ClusterStateEndpoint implements RestEndpoint {
             json.writeStringProperty("cluster_uuid", state.clusterUuid());
             writeCoordination(state, json);
             writePipelines(state, json);
-            JsonMembers.writeObject(json, "indices", () -> indices.forEach(index -> metadata(index, flat, json)));
+            JsonMembers.writeByKey(
+                    json, "indices", indices, IndexMetadata::getName, index -> metadata(index, flat, json));
             json.writeEndObject();
         }
         if (isRequested(metrics, "routing_table")) {
             json.writeObjectPropertyStart("routing_table");
-            json.writeObjectPropertyStart("indices");
-            indices.forEach(index -> routing(index, state.shards(index.getUuid()), json));
-            json.writeEndObject();
+            JsonMembers.writeByKey(
+                    json, "indices", indices, IndexMetadata::getName, index -> routing(index, state, json));
             json.writeEndObject();
         }
         if (isRequested(metrics, "routing_nodes")) {
@@ -230,15 +230,11 @@ final class ClusterStateEndpoint implements RestEndpoint {
         }
         json.writeObjectPropertyStart("indices");
         blocked.forEach((index, own) -> {
-            json.writeObjectPropertyStart(index);
-            for (Block block : own) {
-                json.writeObjectPropertyStart(Integer.toString(block.id));
+            JsonMembers.writeByKey(json, index, own, block -> Integer.toString(block.id), block -> {
                 json.writeStringProperty("description", block.description);
                 json.writeBooleanProperty("retryable", false);
                 JsonMembers.writeTexts(json, "levels", block.levels);
-                json.writeEndObject();
-            }
-            json.writeEndObject();
+            });
         });
         json.writeEndObject();
     }
@@ -254,7 +250,6 @@ final class ClusterStateEndpoint implements RestEndpoint {
     }
 
     private static void metadata(IndexMetadata index, boolean flat, JsonGenerator json) {
-        json.writeObjectPropertyStart(index.getName());
         json.writeNumberProperty(
                 "version", index.getMappingVersion() + index.getSettingsVersion() + index.getAliasesVersion());
         json.writeNumberProperty("mapping_version", index.getMappingVersion());
@@ -280,11 +275,10 @@ final class ClusterStateEndpoint implements RestEndpoint {
                     json, Integer.toString(shard), index.getInSync(shard).getAllocationIdsList());
         }
         json.writeEndObject();
-        json.writeEndObject();
     }
 
-    private static void routing(IndexMetadata index, List<ShardRouting> copies, JsonGenerator json) {
-        json.writeObjectPropertyStart(index.getName());
+    private static void routing(IndexMetadata index, ClusterState state, JsonGenerator json) {
+        List<ShardRouting> copies = state.shards(index.getUuid());
         json.writeObjectPropertyStart("shards");
         for (int shard = 0; shard < index.getNumberOfShards(); shard++) {
             json.writeArrayPropertyStart(Integer.toString(shard));
@@ -295,7 +289,6 @@ final class ClusterStateEndpoint implements RestEndpoint {
             }
             json.writeEndArray();
         }
-        json.writeEndObject();
         json.writeEndObject();
     }
 

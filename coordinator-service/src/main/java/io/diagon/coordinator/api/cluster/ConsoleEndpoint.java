@@ -71,24 +71,18 @@ final class ConsoleEndpoint implements RestEndpoint {
 
     /** For each type, an example of its body and of each member. */
     private static void writeTypes(String kind, Collection<? extends Declaration> types, JsonGenerator json) {
-        json.writeObjectPropertyStart(kind);
-        for (Declaration type : types) {
-            json.writeObjectPropertyStart(type.name()).writeBooleanProperty("on_field", type.isOnField());
+        JsonMembers.writeByKey(json, kind, types, Declaration::name, type -> {
+            json.writeBooleanProperty("on_field", type.isOnField());
             json.writeName("example").writeRawValue(type.example());
-            json.writeObjectPropertyStart("members");
-            type.members().stream()
+            var effective = type.members().stream()
                     .filter(member -> member.whyNoEffect().isEmpty())
-                    .forEach(member -> json.writeName(member.name())
-                            .writeStartObject()
-                            .writeStringProperty("type", member.type().description())
-                            .writeName("example")
-                            .writeRawValue(member.type().examples().stream()
-                                    .findFirst()
-                                    .orElse("\"\""))
-                            .writeEndObject());
-            json.writeEndObject().writeEndObject();
-        }
-        json.writeEndObject();
+                    .toList();
+            JsonMembers.writeByKey(json, "members", effective, member -> member.name(), member -> {
+                String example = member.type().examples().stream().findFirst().orElse("\"\"");
+                json.writeStringProperty("type", member.type().description());
+                json.writeName("example").writeRawValue(example);
+            });
+        });
     }
 
     /** The load of each data node in the last minutes. A node that does not respond has null. */

@@ -7,7 +7,6 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ClusterHealth;
 import io.diagon.coordinator.core.admin.ClusterHealth.Counts;
 import io.diagon.coordinator.core.admin.ClusterHealth.IndexHealth;
-import io.diagon.coordinator.core.admin.ClusterHealth.ShardHealth;
 import io.diagon.coordinator.core.admin.ClusterHealth.Status;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.MasterClient;
@@ -257,15 +256,11 @@ final class HealthEndpoint implements RestEndpoint {
         json.writeNumberProperty("active_primary_shards", health.counts().activePrimary());
         counts(health.counts(), json);
         if (shards) {
-            json.writeObjectPropertyStart("shards");
-            for (ShardHealth shard : health.shards()) {
-                json.writeObjectPropertyStart(Integer.toString(shard.shard()));
+            JsonMembers.writeByKey(json, "shards", health.shards(), shard -> Integer.toString(shard.shard()), shard -> {
                 json.writeStringProperty("status", shard.status().text());
                 json.writeBooleanProperty("primary_active", shard.counts().activePrimary() > 0);
                 counts(shard.counts(), json);
-                json.writeEndObject();
-            }
-            json.writeEndObject();
+            });
         }
         json.writeEndObject();
     }

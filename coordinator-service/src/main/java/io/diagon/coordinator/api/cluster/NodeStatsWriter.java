@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.admin.ThreadPoolStats;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.JvmAndHost;
+import io.diagon.protocol.shard.JvmAndHost.BufferPool;
 import io.diagon.protocol.shard.NodeStats;
 import io.diagon.protocol.shard.UncleanShutdown;
 import io.diagon.settings.HumanReadable;
@@ -123,23 +124,17 @@ final class NodeStatsWriter {
         json.writeNumberProperty("count", host.getThreads());
         json.writeNumberProperty("peak_count", host.getPeakThreads());
         json.writeEndObject();
-        json.writeObjectPropertyStart("gc").writeObjectPropertyStart("collectors");
-        for (JvmAndHost.Collector collector : host.getCollectorsList()) {
-            json.writeObjectPropertyStart(collector.getName());
-            json.writeNumberProperty("collection_count", collector.getCount());
-            json.writeNumberProperty("collection_time_in_millis", collector.getMillis());
-            json.writeEndObject();
-        }
-        json.writeEndObject().writeEndObject();
-        json.writeObjectPropertyStart("buffer_pools");
-        for (JvmAndHost.BufferPool pool : host.getBufferPoolsList()) {
-            json.writeObjectPropertyStart(pool.getName());
+        json.writeObjectPropertyStart("gc");
+        JsonMembers.writeByKey(json, "collectors", host.getCollectorsList(), JvmAndHost.Collector::getName, gc -> {
+            json.writeNumberProperty("collection_count", gc.getCount());
+            json.writeNumberProperty("collection_time_in_millis", gc.getMillis());
+        });
+        json.writeEndObject();
+        JsonMembers.writeByKey(json, "buffer_pools", host.getBufferPoolsList(), BufferPool::getName, pool -> {
             json.writeNumberProperty("count", pool.getCount());
             json.writeNumberProperty("used_in_bytes", pool.getUsedBytes());
             json.writeNumberProperty("total_capacity_in_bytes", pool.getCapacityBytes());
-            json.writeEndObject();
-        }
-        json.writeEndObject();
+        });
         json.writeObjectPropertyStart("classes");
         json.writeNumberProperty("current_loaded_count", host.getLoadedClasses() - host.getUnloadedClasses());
         json.writeNumberProperty("total_loaded_count", host.getLoadedClasses());
@@ -156,16 +151,12 @@ final class NodeStatsWriter {
         json.writeNumberProperty("heap_max_in_bytes", host.getHeapMaxBytes());
         json.writeNumberProperty("non_heap_used_in_bytes", host.getNonHeapUsedBytes());
         json.writeNumberProperty("non_heap_committed_in_bytes", host.getNonHeapCommittedBytes());
-        json.writeObjectPropertyStart("pools");
-        for (JvmAndHost.MemoryPool pool : host.getMemoryPoolsList()) {
-            json.writeObjectPropertyStart(pool.getName());
+        JsonMembers.writeByKey(json, "pools", host.getMemoryPoolsList(), JvmAndHost.MemoryPool::getName, pool -> {
             json.writeNumberProperty("used_in_bytes", pool.getUsedBytes());
             json.writeNumberProperty("max_in_bytes", pool.getMaxBytes());
             json.writeNumberProperty("peak_used_in_bytes", pool.getPeakUsedBytes());
             json.writeNumberProperty("peak_max_in_bytes", pool.getPeakMaxBytes());
-            json.writeEndObject();
-        }
-        json.writeEndObject();
+        });
         json.writeEndObject();
     }
 
@@ -182,17 +173,13 @@ final class NodeStatsWriter {
     }
 
     private static void writeThreadPools(JvmAndHost host, JsonGenerator json) {
-        json.writeObjectPropertyStart("thread_pool");
-        for (ThreadPoolStats pool : ThreadPoolStats.of(host)) {
-            json.writeObjectPropertyStart(pool.name());
+        JsonMembers.writeByKey(json, "thread_pool", ThreadPoolStats.of(host), ThreadPoolStats::name, pool -> {
             json.writeNumberProperty("threads", pool.threads());
             json.writeNumberProperty("queue", pool.queue());
             json.writeNumberProperty("active", pool.active());
             json.writeNumberProperty("rejected", pool.rejected());
             json.writeNumberProperty("completed", pool.completed());
-            json.writeEndObject();
-        }
-        json.writeEndObject();
+        });
     }
 
     private static void writeDisk(JvmAndHost host, JsonGenerator json) {

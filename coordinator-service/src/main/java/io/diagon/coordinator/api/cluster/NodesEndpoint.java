@@ -167,15 +167,11 @@ final class NodesEndpoint implements RestEndpoint {
 
     private static void writeByIndex(
             List<ShardStats> shards, ClusterState view, ShardStatsWriter.Selection selection, JsonGenerator json) {
-        json.writeObjectPropertyStart("indices");
-        shards.stream()
+        Map<String, List<ShardStats>> byIndex = shards.stream()
                 .filter(shard -> view.indices().containsKey(shard.getShard().getIndexName()))
                 .collect(Collectors.groupingBy(
-                        shard -> shard.getShard().getIndexName(), TreeMap::new, Collectors.toList()))
-                .forEach((index, copies) -> {
-                    JsonMembers.writeObject(json, index, () -> ShardStatsWriter.write(copies, selection, json));
-                });
-        json.writeEndObject();
+                        shard -> shard.getShard().getIndexName(), TreeMap::new, Collectors.toList()));
+        JsonMembers.writeByKey(json, "indices", byIndex, copies -> ShardStatsWriter.write(copies, selection, json));
     }
 
     private RestResponse clusterStats(RestRequest request) {

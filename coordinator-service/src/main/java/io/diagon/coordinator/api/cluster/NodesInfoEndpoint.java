@@ -14,6 +14,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.aggregation.AggregationParser;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.protocol.cluster.Node;
@@ -117,9 +118,7 @@ final class NodesInfoEndpoint implements RestEndpoint {
                 : stats.ofProcesses(nodes).nodes();
         return RestResponse.object(json -> {
             NodesEndpoint.writeHeader(state, nodes.size(), 0, json);
-            json.writeObjectPropertyStart("nodes");
-            for (Node node : nodes) {
-                json.writeObjectPropertyStart(node.getId());
+            JsonMembers.writeByKey(json, "nodes", nodes, Node::getId, node -> {
                 NodeWriter.write(state, node, json);
                 if (node.getWriteBufferBytes() > 0 && sections.contains("indices")) {
                     json.writeNumberProperty("total_indexing_buffer_in_bytes", node.getWriteBufferBytes());
@@ -143,9 +142,7 @@ final class NodesInfoEndpoint implements RestEndpoint {
                 if (sections.contains("aggregations")) {
                     writeAggregations(json);
                 }
-                json.writeEndObject();
-            }
-            json.writeEndObject();
+            });
         });
     }
 

@@ -314,14 +314,10 @@ public final class ShardStatsWriter {
                 }
             });
         }
-        json.writeObjectPropertyStart("groups");
-        groups.forEach((name, group) -> {
-            json.writeObjectPropertyStart(name);
+        JsonMembers.writeByKey(json, "groups", groups, group -> {
             json.writeNumberProperty("query_total", group.getQueryTotal());
             json.writeNumberProperty("query_time_in_millis", TimeUnit.NANOSECONDS.toMillis(group.getQueryNanos()));
-            json.writeEndObject();
         });
-        json.writeEndObject();
     }
 
     /** Writes the size of all fields, and that of each selected one. */
@@ -336,13 +332,8 @@ public final class ShardStatsWriter {
         if (selected.isEmpty()) {
             return;
         }
-        json.writeObjectPropertyStart("fields");
-        sizes.forEach((field, bytes) -> {
-            if (Wildcards.matchesAny(selected, field)) {
-                JsonMembers.writeObject(json, field, () -> json.writeNumberProperty(name, bytes));
-            }
-        });
-        json.writeEndObject();
+        sizes.keySet().removeIf(field -> !Wildcards.matchesAny(selected, field));
+        JsonMembers.writeByKey(json, "fields", sizes, bytes -> json.writeNumberProperty(name, bytes));
     }
 
     private void writeSegments() {

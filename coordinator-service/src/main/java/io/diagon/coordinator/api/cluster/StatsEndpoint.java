@@ -76,9 +76,7 @@ final class StatsEndpoint implements RestEndpoint {
             if (level.equals("cluster")) {
                 return;
             }
-            json.writeObjectPropertyStart("indices");
-            for (IndexMetadata index : indices) {
-                json.writeObjectPropertyStart(index.getName());
+            JsonMembers.writeByKey(json, "indices", indices, IndexMetadata::getName, index -> {
                 json.writeStringProperty("uuid", index.getUuid());
                 ShardStatsWriter.writePrimariesAndTotal(
                         shards.getOrDefault(index.getUuid(), List.of()), selection, json);
@@ -88,9 +86,7 @@ final class StatsEndpoint implements RestEndpoint {
                         writeCommit(copy, json);
                     });
                 }
-                json.writeEndObject();
-            }
-            json.writeEndObject();
+            });
         });
     }
 
@@ -165,13 +161,9 @@ final class StatsEndpoint implements RestEndpoint {
         StatsCollector.Collected collected = stats.ofIndices(state, indices);
         return RestResponse.object(json -> {
             ShardStatsWriter.writeShardCounts(state, indices, collected, json);
-            json.writeObjectPropertyStart("indices");
-            for (IndexMetadata index : indices) {
-                json.writeObjectPropertyStart(index.getName());
+            JsonMembers.writeByKey(json, "indices", indices, IndexMetadata::getName, index -> {
                 writeCopies(state, index, collected, json, copy -> writeSegments(copy, json));
-                json.writeEndObject();
-            }
-            json.writeEndObject();
+            });
         });
     }
 
@@ -181,9 +173,7 @@ final class StatsEndpoint implements RestEndpoint {
                 "num_committed_segments",
                 segments.stream().filter(SegmentStats::getCommitted).count());
         json.writeNumberProperty("num_search_segments", segments.size());
-        json.writeObjectPropertyStart("segments");
-        for (SegmentStats segment : segments) {
-            json.writeObjectPropertyStart(SegmentNames.of(segment));
+        JsonMembers.writeByKey(json, "segments", segments, SegmentNames::of, segment -> {
             json.writeNumberProperty("generation", segment.getGeneration());
             json.writeNumberProperty("num_docs", segment.getDocs());
             json.writeNumberProperty("deleted_docs", segment.getDeletedDocs());
@@ -194,8 +184,6 @@ final class StatsEndpoint implements RestEndpoint {
             json.writeStringProperty("version", Version.LATEST.toString());
             json.writeBooleanProperty("compound", true);
             json.writeObjectPropertyStart("attributes").writeEndObject();
-            json.writeEndObject();
-        }
-        json.writeEndObject();
+        });
     }
 }

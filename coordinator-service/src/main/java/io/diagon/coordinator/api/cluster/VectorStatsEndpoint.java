@@ -94,15 +94,11 @@ final class VectorStatsEndpoint implements RestEndpoint {
             List<ShardStats> shards, ClusterState view, Predicate<String> isWanted, JsonGenerator json) {
         writeSums(shards, isWanted, json);
         if (isWanted.test(INDICES)) {
-            json.writeObjectPropertyStart(INDICES);
-            shards.stream()
+            Map<String, List<ShardStats>> byIndex = shards.stream()
                     .filter(shard -> shard.getEngine().getVectors() > 0
                             && view.indices().containsKey(shard.getShard().getIndexName()))
-                    .collect(Collectors.groupingBy(shard -> shard.getShard().getIndexName()))
-                    .forEach((index, own) -> {
-                        JsonMembers.writeObject(json, index, () -> writeSums(own, _ -> true, json));
-                    });
-            json.writeEndObject();
+                    .collect(Collectors.groupingBy(shard -> shard.getShard().getIndexName()));
+            JsonMembers.writeByKey(json, INDICES, byIndex, own -> writeSums(own, _ -> true, json));
         }
     }
 

@@ -323,11 +323,8 @@ final class IndexEndpoint implements RestEndpoint {
         return RestResponse.object(json -> {
             json.writeBooleanProperty("acknowledged", true);
             json.writeBooleanProperty("shards_acknowledged", active);
-            json.writeObjectPropertyStart("indices");
-            for (IndexMetadata index : closed) {
-                JsonMembers.writeObject(json, index.getName(), () -> json.writeBooleanProperty("closed", true));
-            }
-            json.writeEndObject();
+            JsonMembers.writeByKey(
+                    json, "indices", closed, IndexMetadata::getName, _ -> json.writeBooleanProperty("closed", true));
         });
     }
 }

@@ -204,15 +204,11 @@ final class MaintenanceEndpoint implements RestEndpoint {
         int shards = indices.stream().mapToInt(IndexMetadata::getNumberOfShards).sum();
         return RestResponse.object(json -> {
             writeShards(new ShardBroadcast.Result(shards, shards, List.of()), json);
-            json.writeObjectPropertyStart("upgraded_indices");
-            for (IndexMetadata index : indices) {
-                json.writeObjectPropertyStart(index.getName());
+            JsonMembers.writeByKey(json, "upgraded_indices", indices, IndexMetadata::getName, index -> {
                 json.writeStringProperty("upgrade_version", SettingsWriter.CREATED_VERSION);
                 json.writeStringProperty(
                         "oldest_lucene_segment_version", BuildVersion.CURRENT.replace("-SNAPSHOT", ""));
-                json.writeEndObject();
-            }
-            json.writeEndObject();
+            });
         });
     }
 

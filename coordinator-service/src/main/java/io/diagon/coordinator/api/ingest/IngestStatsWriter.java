@@ -22,14 +22,10 @@ public final class IngestStatsWriter {
     public static void writeStats(IngestPipelines pipelines, JsonGenerator json) {
         json.writeObjectPropertyStart("ingest");
         JsonMembers.writeObject(json, "total", () -> write(pipelines.total(), json));
-        json.writeObjectPropertyStart("pipelines");
-        for (Pipeline pipeline : pipelines.used()) {
-            json.writeObjectPropertyStart(pipeline.id());
+        JsonMembers.writeByKey(json, "pipelines", pipelines.used(), Pipeline::id, pipeline -> {
             write(pipeline.stats(), json);
             JsonMembers.writeArray(json, "processors", pipeline.steps(), step -> write(step, json));
-            json.writeEndObject();
-        }
-        json.writeEndObject();
+        });
         json.writeEndObject();
     }
 

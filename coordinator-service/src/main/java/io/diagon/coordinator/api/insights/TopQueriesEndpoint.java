@@ -124,15 +124,11 @@ final class TopQueriesEndpoint implements RestEndpoint {
         json.writeStringProperty("node_id", nodeId);
         entry.query().write(isVerbose, json);
         json.writeStringProperty("group_by", entry.isGroup() ? "SIMILARITY" : "NONE");
-        json.writeObjectPropertyStart("measurements");
-        for (Metric metric : Metric.values()) {
-            json.writeObjectPropertyStart(metric.jsonName());
+        JsonMembers.writeByKey(json, "measurements", List.of(Metric.values()), Metric::jsonName, metric -> {
             json.writeNumberProperty("number", Math.round(entry.measurements().sum(metric)));
             json.writeNumberProperty("count", entry.measurements().count());
             json.writeStringProperty("aggregationType", entry.isGroup() ? "AVERAGE" : "NONE");
-            json.writeEndObject();
-        }
-        json.writeEndObject();
+        });
         json.writeEndObject();
     }
 }

@@ -126,13 +126,9 @@ final class FieldCapsEndpoint implements RestEndpoint {
         }
         return RestResponse.object(json -> {
             JsonMembers.writeTexts(json, "indices", names);
-            json.writeObjectPropertyStart("fields");
-            fields.forEach((name, types) -> {
-                json.writeObjectPropertyStart(name);
+            JsonMembers.writeByKey(json, "fields", fields, types -> {
                 types.forEach((type, ofType) -> write(type, ofType, types.size() > 1, json));
-                json.writeEndObject();
             });
-            json.writeEndObject();
         });
     }
 

@@ -86,13 +86,8 @@ final class RepositoryEndpoint implements RestEndpoint {
 
     private RestResponse verify(RestRequest request) {
         List<Node> nodes = repositories.verify(repositories.get(request.variable("repository")));
-        return RestResponse.object(json -> {
-            json.writeObjectPropertyStart("nodes");
-            nodes.forEach(node -> json.writeObjectPropertyStart(node.getId())
-                    .writeStringProperty("name", node.getName())
-                    .writeEndObject());
-            json.writeEndObject();
-        });
+        return RestResponse.object(json -> JsonMembers.writeByKey(
+                json, "nodes", nodes, Node::getId, node -> json.writeStringProperty("name", node.getName())));
     }
 
     private RestResponse verifyIntegrity(RestRequest request) {

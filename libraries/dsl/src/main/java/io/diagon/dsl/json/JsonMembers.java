@@ -1,6 +1,8 @@
 package io.diagon.dsl.json;
 
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import tools.jackson.core.JsonGenerator;
 
 /** Each method writes one whole member of the current object of a response. */
@@ -28,6 +30,19 @@ public final class JsonMembers {
             members.accept(item);
             json.writeEndObject();
         });
+    }
+
+    /** An object with an inner object for each item, under the key of the item. */
+    public static <T> void writeByKey(
+            JsonGenerator json, String name, Iterable<T> items, Function<T, String> key, Consumer<T> members) {
+        json.writeObjectPropertyStart(name);
+        items.forEach(item -> writeObject(json, key.apply(item), () -> members.accept(item)));
+        json.writeEndObject();
+    }
+
+    /** An object with an inner object for each entry. */
+    public static <T> void writeByKey(JsonGenerator json, String name, Map<String, T> entries, Consumer<T> members) {
+        writeByKey(json, name, entries.entrySet(), Map.Entry::getKey, entry -> members.accept(entry.getValue()));
     }
 
     /** An array of strings. */
