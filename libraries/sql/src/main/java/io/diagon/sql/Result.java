@@ -1,5 +1,6 @@
 package io.diagon.sql;
 
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.sql.value.Type;
@@ -24,29 +25,22 @@ public record Result(List<Column> columns, List<Object[]> rows, long total, Stri
 
     /** Writes the members of the format {@code jdbc}. */
     public void write(JsonGenerator json) {
-        json.writeArrayPropertyStart("schema");
-        for (Column column : columns) {
-            json.writeStartObject().writeStringProperty("name", column.name);
-            if (!column.alias.isEmpty()) {
-                json.writeStringProperty("alias", column.alias);
-            }
-            json.writeStringProperty("type", column.type).writeEndObject();
-        }
-        json.writeEndArray().writeArrayPropertyStart("datarows");
-        for (Object[] row : rows) {
+        JsonMembers.writeObjects(json, "schema", columns, column -> {
+            json.writeStringProperty("name", column.name);
+            JsonMembers.writeIfAny(json, "alias", column.alias);
+            json.writeStringProperty("type", column.type);
+        });
+        JsonMembers.writeArray(json, "datarows", rows, row -> {
             json.writeStartArray();
             for (int i = 0; i < row.length; i++) {
                 write(row[i], columns.get(i), json);
             }
             json.writeEndArray();
-        }
-        json.writeEndArray()
-                .writeNumberProperty("total", total)
+        });
+        json.writeNumberProperty("total", total)
                 .writeNumberProperty("size", rows.size())
                 .writeNumberProperty("status", 200);
-        if (!cursor.isEmpty()) {
-            json.writeStringProperty("cursor", cursor);
-        }
+        JsonMembers.writeIfAny(json, "cursor", cursor);
         if (isTruncated) {
             json.writeBooleanProperty("truncated", true);
         }

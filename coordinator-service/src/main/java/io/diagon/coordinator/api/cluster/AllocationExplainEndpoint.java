@@ -179,7 +179,7 @@ final class AllocationExplainEndpoint implements RestEndpoint {
         }
         writeDecision(answer, json);
         if (answer.getNodesCount() > 0) {
-            JsonMembers.writeArray(
+            JsonMembers.writeObjects(
                     json, "node_allocation_decisions", answer.getNodesList(), decision -> node(state, decision, json));
         }
     }
@@ -223,7 +223,6 @@ final class AllocationExplainEndpoint implements RestEndpoint {
 
     private static void node(ClusterState state, NodeDecision decision, JsonGenerator json) {
         Node node = state.node(decision.getNodeId());
-        json.writeStartObject();
         json.writeStringProperty("node_id", decision.getNodeId());
         json.writeStringProperty("node_name", node == null ? "" : node.getName());
         if (node != null) {
@@ -239,8 +238,6 @@ final class AllocationExplainEndpoint implements RestEndpoint {
             json.writeStringProperty("allocation_id", decision.getAllocationId());
             json.writeEndObject();
         }
-        JsonMembers.writeArray(
-                json, "deciders", decision.getDecidersList(), decider -> RerouteEndpoint.decision(decider, json));
-        json.writeEndObject();
+        RerouteEndpoint.writeDecisions("deciders", decision.getDecidersList(), json);
     }
 }

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.cluster;
 
+import com.google.common.collect.Lists;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.access.Action;
@@ -181,9 +182,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeObjectPropertyStart("cluster_coordination");
         json.writeNumberProperty("term", state.term());
         for (String config : List.of("last_committed_config", "last_accepted_config")) {
-            json.writeArrayPropertyStart(config);
-            state.nodesWith(NodeRole.MASTER).forEach(node -> json.writeString(node.getId()));
-            json.writeEndArray();
+            JsonMembers.writeTexts(json, config, Lists.transform(state.nodesWith(NodeRole.MASTER), Node::getId));
         }
         json.writeEndObject();
     }

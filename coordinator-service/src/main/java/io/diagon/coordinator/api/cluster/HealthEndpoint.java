@@ -97,20 +97,14 @@ final class HealthEndpoint implements RestEndpoint {
     /** The master executes its commands in order, so all have the same priority. */
     private RestResponse pendingTasks(RestRequest request) {
         List<PendingTask> tasks = master.pendingTasks(TimeoutParameters.master(request));
-        return RestResponse.object(json -> {
-            JsonMembers.writeArray(
-                    json,
-                    "tasks",
-                    tasks,
-                    task -> json.writeStartObject()
-                            .writeNumberProperty("insert_order", task.getInsertOrder())
-                            .writeStringProperty("priority", "NORMAL")
-                            .writeStringProperty("source", task.getSource())
-                            .writeBooleanProperty("executing", task.getExecuting())
-                            .writeNumberProperty("time_in_queue_millis", task.getTimeInQueueMillis())
-                            .writeStringProperty("time_in_queue", HumanReadable.duration(task.getTimeInQueueMillis()))
-                            .writeEndObject());
-        });
+        return RestResponse.object(json -> JsonMembers.writeObjects(json, "tasks", tasks, task -> {
+            json.writeNumberProperty("insert_order", task.getInsertOrder());
+            json.writeStringProperty("priority", "NORMAL");
+            json.writeStringProperty("source", task.getSource());
+            json.writeBooleanProperty("executing", task.getExecuting());
+            json.writeNumberProperty("time_in_queue_millis", task.getTimeInQueueMillis());
+            json.writeStringProperty("time_in_queue", HumanReadable.duration(task.getTimeInQueueMillis()));
+        }));
     }
 
     private RestResponse health(RestRequest request) {

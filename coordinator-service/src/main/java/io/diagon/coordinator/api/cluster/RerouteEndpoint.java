@@ -81,7 +81,7 @@ final class RerouteEndpoint implements RestEndpoint {
                 json.writeEndObject();
             }
             if (command.getExplain()) {
-                JsonMembers.writeArray(
+                JsonMembers.writeObjects(
                         json,
                         "explanations",
                         rerouteAnswer.getExplanationsList(),
@@ -95,7 +95,6 @@ final class RerouteEndpoint implements RestEndpoint {
             List<Json> commands,
             RerouteResponse.Explanation explanation,
             JsonGenerator json) {
-        json.writeStartObject();
         if (explanation.getStep() < command.getStepsCount()) {
             Step step = command.getSteps(explanation.getStep());
             Map<String, Json> given = commands.get(explanation.getStep())
@@ -123,15 +122,14 @@ final class RerouteEndpoint implements RestEndpoint {
             }
             json.writeEndObject();
         }
-        JsonMembers.writeArray(json, "decisions", explanation.getDecisionsList(), decision -> decision(decision, json));
-        json.writeEndObject();
+        writeDecisions("decisions", explanation.getDecisionsList(), json);
     }
 
-    static void decision(AllocationDecision decision, JsonGenerator json) {
-        json.writeStartObject();
-        json.writeStringProperty("decider", decision.getDecider());
-        json.writeStringProperty("decision", decision.getVerdict().name());
-        json.writeStringProperty("explanation", decision.getExplanation());
-        json.writeEndObject();
+    static void writeDecisions(String name, List<AllocationDecision> decisions, JsonGenerator json) {
+        JsonMembers.writeObjects(json, name, decisions, decision -> {
+            json.writeStringProperty("decider", decision.getDecider());
+            json.writeStringProperty("decision", decision.getVerdict().name());
+            json.writeStringProperty("explanation", decision.getExplanation());
+        });
     }
 }

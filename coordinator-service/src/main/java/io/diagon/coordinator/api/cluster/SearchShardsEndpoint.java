@@ -93,13 +93,11 @@ final class SearchShardsEndpoint implements RestEndpoint {
                     .forEach(node -> ClusterStateEndpoint.node(node, json));
             json.writeEndObject();
             JsonMembers.writeObject(json, "indices", () -> indices.forEach(index -> write(index, json)));
-            json.writeArrayPropertyStart("shards");
-            for (Shard shard : shards) {
+            JsonMembers.writeArray(json, "shards", shards, shard -> {
                 json.writeStartArray();
                 shard.copies().forEach(copy -> ClusterStateEndpoint.copy(shard.index(), copy, json));
                 json.writeEndArray();
-            }
-            json.writeEndArray();
+            });
         });
     }
 

@@ -111,9 +111,7 @@ final class StatsEndpoint implements RestEndpoint {
         });
         json.writeObjectPropertyStart("shards");
         byShard.forEach((shard, copies) -> {
-            json.writeArrayPropertyStart(Integer.toString(shard));
-            copies.forEach((copy, node) -> {
-                json.writeStartObject();
+            JsonMembers.writeObjects(json, Integer.toString(shard), copies, (copy, node) -> {
                 json.writeObjectPropertyStart("routing");
                 json.writeStringProperty("state", copy.getState());
                 json.writeBooleanProperty("primary", copy.getPrimary());
@@ -126,9 +124,7 @@ final class StatsEndpoint implements RestEndpoint {
                 JsonMembers.writeIfAny(json, "relocating_node", target);
                 json.writeEndObject();
                 content.accept(copy);
-                json.writeEndObject();
             });
-            json.writeEndArray();
         });
         json.writeEndObject();
     }

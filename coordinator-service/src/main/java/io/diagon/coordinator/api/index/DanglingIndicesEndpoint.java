@@ -14,6 +14,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
@@ -80,18 +81,15 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
                     .writeNumberProperty("failed", listing.failures().size())
                     .writeEndObject();
             json.writeStringProperty("cluster_name", commands.state().clusterName());
-            json.writeArrayPropertyStart("dangling_indices");
-            listing.copies().forEach((uuid, copies) -> {
+            JsonMembers.writeObjects(json, "dangling_indices", listing.copies(), (uuid, copies) -> {
                 IndexMetadata index = copies.getFirst().index().getMetadata();
-                json.writeStartObject()
-                        .writeStringProperty("index_name", index.getName())
+                json.writeStringProperty("index_name", index.getName())
                         .writeStringProperty("index_uuid", uuid)
                         .writeNumberProperty("creation_date_millis", index.getCreationMillis())
                         .writeArrayPropertyStart("node_ids");
                 copies.stream().map(copy -> copy.node().getId()).distinct().forEach(json::writeString);
-                json.writeEndArray().writeEndObject();
+                json.writeEndArray();
             });
-            json.writeEndArray();
         });
     }
 

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.index;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.common.collect.Lists;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.coordinator.api.tasks.TaskRunner;
@@ -202,30 +203,20 @@ final class IndexEndpoint implements RestEndpoint {
                 JsonMembers.writeTexts(
                         json, "attributes", List.of(index.getState() == IndexMetadata.State.OPEN ? "open" : "closed"));
             });
-            json.writeArrayPropertyStart("aliases");
-            aliases.forEach((alias, names) -> {
-                json.writeStartObject();
+            JsonMembers.writeObjects(json, "aliases", aliases, (alias, names) -> {
                 json.writeStringProperty("name", alias);
                 JsonMembers.writeTexts(json, "indices", names);
-                json.writeEndObject();
             });
-            json.writeEndArray();
-            json.writeArrayPropertyStart("data_streams");
-            for (String name : DataStreams.matching(state, List.of("*")).stream()
+            List<String> streams = DataStreams.matching(state, List.of("*")).stream()
                     .filter(selected::contains)
-                    .toList()) {
+                    .toList();
+            JsonMembers.writeObjects(json, "data_streams", streams, name -> {
                 List<IndexMetadata> backing = DataStreams.backingIndices(state, name);
-                json.writeStartObject().writeStringProperty("name", name);
-                JsonMembers.writeTexts(
-                        json,
-                        "backing_indices",
-                        backing.stream().map(IndexMetadata::getName).toList());
+                json.writeStringProperty("name", name);
+                JsonMembers.writeTexts(json, "backing_indices", Lists.transform(backing, IndexMetadata::getName));
                 json.writeStringProperty(
-                                "timestamp_field",
-                                backing.getLast().getBacking().getTimestampField())
-                        .writeEndObject();
-            }
-            json.writeEndArray();
+                        "timestamp_field", backing.getLast().getBacking().getTimestampField());
+            });
         });
     }
 

@@ -56,7 +56,7 @@ final class RecoveryEndpoint implements RestEndpoint {
                         recovery -> recovery.index().getName(), LinkedHashMap::new, Collectors.toList()));
         return RestResponse.object(json -> byIndex.forEach((name, ofIndex) -> {
             json.writeObjectPropertyStart(name);
-            JsonMembers.writeArray(
+            JsonMembers.writeObjects(
                     json, "shards", ofIndex, recovery -> write(recovery, request.get(DETAILED, false), json));
             json.writeEndObject();
         }));
@@ -64,7 +64,6 @@ final class RecoveryEndpoint implements RestEndpoint {
 
     private static void write(Recovery recovery, boolean detailed, JsonGenerator json) {
         ShardRecovery progress = recovery.progress();
-        json.writeStartObject();
         json.writeNumberProperty("id", progress.getShard().getNumber());
         json.writeStringProperty("type", progress.getType().name());
         json.writeStringProperty("stage", progress.getStage().name());
@@ -97,7 +96,6 @@ final class RecoveryEndpoint implements RestEndpoint {
         json.writeObjectPropertyStart("verify_index");
         json.writeNumberProperty("check_index_time_in_millis", 0);
         json.writeNumberProperty("total_time_in_millis", 0);
-        json.writeEndObject();
         json.writeEndObject();
     }
 

@@ -176,18 +176,15 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
         json.writeObjectPropertyStart("template");
         TemplateJson.writeMembers(IndexTemplates.compose(state, template), ByteString.EMPTY, true, false, json);
         json.writeEndObject();
-        json.writeArrayPropertyStart("overlapping");
-        Stream.of(Kind.LEGACY, Kind.COMPOSABLE)
+        List<IndexTemplate> overlapping = Stream.of(Kind.LEGACY, Kind.COMPOSABLE)
                 .flatMap(kind -> state.templates(kind).stream())
                 .filter(other ->
                         other.getKind() == Kind.LEGACY || !other.getName().equals(template.getName()))
                 .filter(other -> IndexTemplates.overlap(other, template))
-                .forEach(other -> {
-                    json.writeStartObject();
-                    json.writeStringProperty("name", other.getName());
-                    JsonMembers.writeTexts(json, "index_patterns", other.getIndexPatternsList());
-                    json.writeEndObject();
-                });
-        json.writeEndArray();
+                .toList();
+        JsonMembers.writeObjects(json, "overlapping", overlapping, other -> {
+            json.writeStringProperty("name", other.getName());
+            JsonMembers.writeTexts(json, "index_patterns", other.getIndexPatternsList());
+        });
     }
 }

@@ -24,17 +24,15 @@ public final class IngestStatsWriter {
         JsonMembers.writeObject(json, "total", () -> write(pipelines.total(), json));
         JsonMembers.writeByKey(json, "pipelines", pipelines.used(), Pipeline::id, pipeline -> {
             write(pipeline.stats(), json);
-            JsonMembers.writeArray(json, "processors", pipeline.steps(), step -> write(step, json));
+            JsonMembers.writeObjects(json, "processors", pipeline.steps(), step -> write(step, json));
         });
         json.writeEndObject();
     }
 
     private static void write(ProcessorStep step, JsonGenerator json) {
-        json.writeStartObject();
         json.writeObjectPropertyStart(step.type() + (step.tag() == null ? "" : ":" + step.tag()));
         json.writeStringProperty("type", step.type());
         JsonMembers.writeObject(json, "stats", () -> write(step.stats(), json));
-        json.writeEndObject();
         json.writeEndObject();
     }
 

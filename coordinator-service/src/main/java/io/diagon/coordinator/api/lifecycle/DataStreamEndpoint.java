@@ -18,6 +18,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexNames;
 import io.diagon.index.Wildcards;
@@ -124,31 +125,21 @@ final class DataStreamEndpoint implements RestEndpoint {
         SortedMap<String, List<IndexMetadata>> streams =
                 select(request, IndexParameters.OPEN_AND_CLOSED, Names.WITHOUT_ALIASES);
         ClusterState state = commands.state();
-        return RestResponse.object(json -> {
-            json.writeArrayPropertyStart("data_streams");
-            streams.forEach((name, indices) -> {
-                BackingIndex newest = indices.getLast().getBacking();
-                json.writeStartObject()
-                        .writeStringProperty("name", name)
-                        .writeObjectPropertyStart("timestamp_field")
-                        .writeStringProperty("name", newest.getTimestampField())
-                        .writeEndObject()
-                        .writeArrayPropertyStart("indices");
-                indices.forEach(index -> json.writeStartObject()
-                        .writeStringProperty("index_name", index.getName())
-                        .writeStringProperty("index_uuid", index.getUuid())
-                        .writeEndObject());
-                json.writeEndArray()
-                        .writeNumberProperty("generation", newest.getGeneration())
-                        .writeStringProperty(
-                                "status",
-                                ClusterHealth.of(state, indices).status().name());
-                DataStreams.template(state, name)
-                        .ifPresent(template -> json.writeStringProperty("template", template.getName()));
-                json.writeEndObject();
+        return RestResponse.object(json -> JsonMembers.writeObjects(json, "data_streams", streams, (name, indices) -> {
+            BackingIndex newest = indices.getLast().getBacking();
+            json.writeStringProperty("name", name);
+            JsonMembers.writeObject(
+                    json, "timestamp_field", () -> json.writeStringProperty("name", newest.getTimestampField()));
+            JsonMembers.writeObjects(json, "indices", indices, index -> {
+                json.writeStringProperty("index_name", index.getName());
+                json.writeStringProperty("index_uuid", index.getUuid());
             });
-            json.writeEndArray();
-        });
+            json.writeNumberProperty("generation", newest.getGeneration());
+            json.writeStringProperty(
+                    "status", ClusterHealth.of(state, indices).status().name());
+            DataStreams.template(state, name)
+                    .ifPresent(template -> json.writeStringProperty("template", template.getName()));
+        }));
     }
 
     private RestResponse stats(RestRequest request) {
@@ -169,15 +160,13 @@ final class DataStreamEndpoint implements RestEndpoint {
             ShardStatsWriter.writeShardCounts(state, all, collected, json);
             json.writeNumberProperty("data_stream_count", streams.size())
                     .writeNumberProperty("backing_indices", all.size())
-                    .writeNumberProperty("total_store_size_bytes", bytes.applyAsLong(all))
-                    .writeArrayPropertyStart("data_streams");
-            streams.forEach((name, indices) -> json.writeStartObject()
-                    .writeStringProperty("data_stream", name)
-                    .writeNumberProperty("backing_indices", indices.size())
-                    .writeNumberProperty("store_size_bytes", bytes.applyAsLong(indices))
-                    .writeNumberProperty("maximum_timestamp", latest.getOrDefault(name, 0L))
-                    .writeEndObject());
-            json.writeEndArray();
+                    .writeNumberProperty("total_store_size_bytes", bytes.applyAsLong(all));
+            JsonMembers.writeObjects(json, "data_streams", streams, (name, indices) -> {
+                json.writeStringProperty("data_stream", name);
+                json.writeNumberProperty("backing_indices", indices.size());
+                json.writeNumberProperty("store_size_bytes", bytes.applyAsLong(indices));
+                json.writeNumberProperty("maximum_timestamp", latest.getOrDefault(name, 0L));
+            });
         });
     }
 }

@@ -11,6 +11,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -194,14 +195,12 @@ final class ManagedIndexEndpoint implements RestEndpoint {
         }
         return RestResponse.object(json -> {
             json.writeNumberProperty("updated_indices", selected.size() - failures.size())
-                    .writeBooleanProperty("failures", !failures.isEmpty())
-                    .writeArrayPropertyStart("failed_indices");
-            failures.forEach((index, reason) -> json.writeStartObject()
-                    .writeStringProperty("index_name", index.getName())
-                    .writeStringProperty("index_uuid", index.getUuid())
-                    .writeStringProperty("reason", reason)
-                    .writeEndObject());
-            json.writeEndArray();
+                    .writeBooleanProperty("failures", !failures.isEmpty());
+            JsonMembers.writeObjects(json, "failed_indices", failures, (index, reason) -> {
+                json.writeStringProperty("index_name", index.getName());
+                json.writeStringProperty("index_uuid", index.getUuid());
+                json.writeStringProperty("reason", reason);
+            });
         });
     }
 

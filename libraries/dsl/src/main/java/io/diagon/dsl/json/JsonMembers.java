@@ -1,6 +1,7 @@
 package io.diagon.dsl.json;
 
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import tools.jackson.core.JsonGenerator;
@@ -30,6 +31,12 @@ public final class JsonMembers {
             members.accept(item);
             json.writeEndObject();
         });
+    }
+
+    /** An array with an object for each entry. */
+    public static <K, V> void writeObjects(
+            JsonGenerator json, String name, Map<K, V> entries, BiConsumer<K, V> members) {
+        writeObjects(json, name, entries.entrySet(), entry -> members.accept(entry.getKey(), entry.getValue()));
     }
 
     /** An object with an inner object for each item, under the key of the item. */
