@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.cluster;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Uploads;
@@ -306,8 +307,8 @@ final class ClusterStateEndpoint implements RestEndpoint {
             JsonMembers.writeTexts(json, "damaged", upload.getCheck().getDamagedList());
             json.writeEndObject();
         }
-        nullable("node", copy.getNodeId(), json);
-        nullable("relocating_node", copy.getRelocatingNodeId(), json);
+        json.writeStringProperty("node", Strings.emptyToNull(copy.getNodeId()));
+        json.writeStringProperty("relocating_node", Strings.emptyToNull(copy.getRelocatingNodeId()));
         json.writeNumberProperty("shard", copy.getShard());
         json.writeStringProperty("index", index.getName());
         if (!copy.getAllocationId().isEmpty()) {
@@ -322,13 +323,5 @@ final class ClusterStateEndpoint implements RestEndpoint {
             json.writeEndObject();
         }
         json.writeEndObject();
-    }
-
-    private static void nullable(String name, String value, JsonGenerator json) {
-        if (value.isEmpty()) {
-            json.writeNullProperty(name);
-        } else {
-            json.writeStringProperty(name, value);
-        }
     }
 }
