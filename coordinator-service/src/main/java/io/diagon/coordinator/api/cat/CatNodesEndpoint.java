@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.cat;
 
 import static io.diagon.coordinator.api.cluster.NodeWriter.percent;
 
+import com.google.common.base.Ascii;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.api.cat.CatTable.Cell;
 import io.diagon.coordinator.api.cat.CatTable.Column;
@@ -247,11 +248,7 @@ final class CatNodesEndpoint implements RestEndpoint {
                                         .collect(Collectors.joining(","))),
                 Cell.of(node.getId().equals(state.masterNodeId()) ? "*" : "-"),
                 Cell.of(node.getName()),
-                Cell.of(
-                        fullId
-                                ? node.getId()
-                                : node.getId()
-                                        .substring(0, Math.min(4, node.getId().length()))),
+                Cell.of(fullId ? node.getId() : Ascii.truncate(node.getId(), 4, "")),
                 Cell.of(node.getGrpcPort()),
                 Cell.of(ClusterSettings.REPORTED_VERSION.in(state.settings())),
                 hasDisk ? Cell.bytes(diskTotal) : Cell.EMPTY,

@@ -99,11 +99,7 @@ final class CatResponse {
             json.writeStartObject();
             for (SelectedColumn column : selected) {
                 Cell cell = row.get(column.position());
-                if (cell.equals(Cell.EMPTY)) {
-                    json.writeNullProperty(column.header());
-                } else {
-                    json.writeStringProperty(column.header(), cell.text());
-                }
+                json.writeStringProperty(column.header(), cell.equals(Cell.EMPTY) ? null : cell.text());
             }
             json.writeEndObject();
         }

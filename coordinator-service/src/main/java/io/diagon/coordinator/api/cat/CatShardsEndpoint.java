@@ -17,6 +17,7 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.SegmentStats;
 import io.diagon.protocol.shard.ShardStats;
 import java.util.ArrayList;
@@ -103,16 +104,12 @@ final class CatShardsEndpoint implements RestEndpoint {
         List<IndexMetadata> indices = IndexParameters.resolve(
                 state, request, request.hasVariable("index") ? IndexParameters.OPEN_OR_NAMED : IndexParameters.ALL);
         Map<CopyKey, ShardStats> statsByCopy = new HashMap<>();
-        stats.ofIndices(state, indices)
-                .nodes()
-                .forEach((node, nodeStats) -> nodeStats
-                        .getShardsList()
-                        .forEach(shard -> statsByCopy.put(
-                                new CopyKey(
-                                        shard.getShard().getIndexUuid(),
-                                        shard.getShard().getNumber(),
-                                        node.getId()),
-                                shard)));
+        stats.ofIndices(state, indices).nodes().forEach((node, nodeStats) -> {
+            for (ShardStats shard : nodeStats.getShardsList()) {
+                ShardId id = shard.getShard();
+                statsByCopy.put(new CopyKey(id.getIndexUuid(), id.getNumber(), node.getId()), shard);
+            }
+        });
         CatTable table = ShardColumns.table();
         for (IndexMetadata index : indices) {
             List<ShardRouting> copies = new ArrayList<>(ShardCopies.expected(state, index.getUuid()));

@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /** The table of a {@code _cat} response: all its columns and rows, before the request selects and sorts them. */
 final class CatTable {
@@ -184,13 +185,10 @@ final class CatTable {
         return rows;
     }
 
-    private Optional<Integer> position(String name) {
-        for (int i = 0; i < columns.size(); i++) {
-            if (columns.get(i).isCalled(name)) {
-                return Optional.of(i);
-            }
-        }
-        return Optional.empty();
+    private OptionalInt position(String name) {
+        return IntStream.range(0, columns.size())
+                .filter(i -> columns.get(i).isCalled(name))
+                .findFirst();
     }
 
     List<Column> columns() {

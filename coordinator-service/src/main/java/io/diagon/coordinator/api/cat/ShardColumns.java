@@ -12,6 +12,7 @@ import io.diagon.settings.HumanReadable;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +32,9 @@ final class ShardColumns {
             return state.node(routing.getNodeId());
         }
 
-        private boolean isUnassigned() {
-            return routing.getState() == ShardRouting.State.UNASSIGNED && routing.getUnassignedMillis() > 0;
+        private Cell ifUnassigned(LongFunction<Cell> cell) {
+            long since = routing.getUnassignedMillis();
+            return routing.getState() == ShardRouting.State.UNASSIGNED && since > 0 ? cell.apply(since) : Cell.EMPTY;
         }
     }
 
@@ -68,15 +70,11 @@ final class ShardColumns {
             new ShardColumn(
                     Column.text("unassigned.at", "ua", "when it became unassigned (UTC)")
                             .hidden(),
-                    copy -> copy.isUnassigned()
-                            ? Cell.of(HumanReadable.time(copy.routing.getUnassignedMillis()))
-                            : Cell.EMPTY),
+                    copy -> copy.ifUnassigned(since -> Cell.of(HumanReadable.time(since)))),
             new ShardColumn(
                     Column.text("unassigned.for", "uf", "for how long it has been unassigned")
                             .hidden(),
-                    copy -> copy.isUnassigned()
-                            ? Cell.duration(System.currentTimeMillis() - copy.routing.getUnassignedMillis())
-                            : Cell.EMPTY),
+                    copy -> copy.ifUnassigned(since -> Cell.duration(System.currentTimeMillis() - since))),
             new ShardColumn(
                     Column.text("unassigned.details", "ud", "more about why it became unassigned")
                             .hidden(),
