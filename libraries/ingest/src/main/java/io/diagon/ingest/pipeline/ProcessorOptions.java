@@ -101,11 +101,7 @@ public final class ProcessorOptions {
 
     /** Takes an option of any type. Fails with PARSE if it is missing or null. */
     public Object required(String name) {
-        Object value = values.remove(name);
-        if (value == null) {
-            throw error(name, MISSING);
-        }
-        return value;
+        return required(name, Object.class, "value");
     }
 
     private <T> @Nullable T optional(String name, Class<T> expected, String noun) {
@@ -131,8 +127,7 @@ public final class ProcessorOptions {
 
     /** Takes a string, or returns the default if it is missing. Another type fails with PARSE. */
     public String text(String name, String otherwise) {
-        String value = optionalText(name);
-        return value == null ? otherwise : value;
+        return Objects.requireNonNullElse(optionalText(name), otherwise);
     }
 
     /** Takes a string; null if it is missing. Another type fails with PARSE. */
@@ -142,8 +137,7 @@ public final class ProcessorOptions {
 
     /** Takes a boolean, or returns the default if it is missing. Even the string "true" fails with PARSE. */
     public boolean flag(String name, boolean otherwise) {
-        Boolean value = optional(name, Boolean.class, "boolean");
-        return value == null ? otherwise : value;
+        return Objects.requireNonNullElse(optional(name, Boolean.class, "boolean"), otherwise);
     }
 
     /** Takes an int, also in quotes, or returns the default if it is missing. Other values fail with PARSE. */
@@ -180,8 +174,7 @@ public final class ProcessorOptions {
 
     /** Like {@link #optionalTexts}, with a default for a missing option. An empty list stays empty. */
     public List<String> texts(String name, List<String> otherwise) {
-        List<String> texts = optionalTexts(name);
-        return texts == null ? otherwise : texts;
+        return Objects.requireNonNullElse(optionalTexts(name), otherwise);
     }
 
     /** Takes a required object, without copying it. Fails with PARSE if it is missing or has another type. */

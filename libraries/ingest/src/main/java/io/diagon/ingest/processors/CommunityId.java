@@ -8,10 +8,8 @@ import io.diagon.ingest.pipeline.Operation;
 import io.diagon.ingest.pipeline.ProcessorOptions;
 import io.netty.util.NetUtil;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
-import java.util.Base64;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,22 +22,10 @@ final class CommunityId implements Operation {
             Map.of("ICMP", ICMP, "TCP", 6, "UDP", 17, "ICMP_V6", ICMP_V6, "IPV6-ICMP", ICMP_V6, "SCTP", 132);
 
     /** The types of ICMP messages that answer each other. */
-    private static final Map<Integer, Integer> REPLIES =
-            Map.of(0, 8, 8, 0, 9, 10, 10, 9, 13, 14, 14, 13, 15, 16, 16, 15, 17, 18, 18, 17);
+    private static final Map<Integer, Integer> REPLIES = bothWays(Map.of(0, 8, 9, 10, 13, 14, 15, 16, 17, 18));
 
-    private static final Map<Integer, Integer> V6_REPLIES = Map.ofEntries(
-            Map.entry(128, 129),
-            Map.entry(129, 128),
-            Map.entry(130, 131),
-            Map.entry(131, 130),
-            Map.entry(133, 134),
-            Map.entry(134, 133),
-            Map.entry(135, 136),
-            Map.entry(136, 135),
-            Map.entry(139, 140),
-            Map.entry(140, 139),
-            Map.entry(144, 145),
-            Map.entry(145, 144));
+    private static final Map<Integer, Integer> V6_REPLIES =
+            bothWays(Map.of(128, 129, 130, 131, 133, 134, 135, 136, 139, 140, 144, 145));
 
     private final @Nullable Field sourceAddress;
     private final @Nullable Field sourcePort;
@@ -68,6 +54,12 @@ final class CommunityId implements Operation {
         }
         target = FieldPath.parse(options.text("target_field", "community_id"));
         ignoresMissing = options.flag("ignore_missing", false);
+    }
+
+    private static Map<Integer, Integer> bothWays(Map<Integer, Integer> pairs) {
+        Map<Integer, Integer> both = new HashMap<>(pairs);
+        pairs.forEach((one, other) -> both.put(other, one));
+        return Map.copyOf(both);
     }
 
     private static @Nullable Field field(String name) {
@@ -112,12 +104,7 @@ final class CommunityId implements Operation {
                 .put((byte) 0)
                 .putShort((short) first)
                 .putShort((short) second);
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-1").digest(bytes.array());
-            return "1:" + Base64.getEncoder().encodeToString(digest);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        return "1:" + Fingerprint.hash("SHA-1", bytes.array());
     }
 
     private @Nullable Integer protocol(IngestDocument document) {

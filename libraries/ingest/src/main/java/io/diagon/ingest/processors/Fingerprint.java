@@ -70,8 +70,8 @@ final class Fingerprint implements Operation {
         StringBuilder text = new StringBuilder();
         names.stream().distinct().sorted().forEach(name -> append(name, document, text));
         if (!text.isEmpty()) {
-            byte[] hash = digest(method).digest(text.append('|').toString().getBytes(StandardCharsets.UTF_8));
-            document.set(target, method + ":" + Base64.getEncoder().encodeToString(hash));
+            byte[] bytes = text.append('|').toString().getBytes(StandardCharsets.UTF_8);
+            document.set(target, method + ":" + hash(method.substring(0, method.indexOf('@')), bytes));
         }
     }
 
@@ -101,9 +101,11 @@ final class Fingerprint implements Operation {
         }
     }
 
-    private static MessageDigest digest(String method) {
+    /** Returns the hash in Base64. */
+    static String hash(String algorithm, byte[] bytes) {
         try {
-            return MessageDigest.getInstance(method.substring(0, method.indexOf('@')));
+            byte[] digest = MessageDigest.getInstance(algorithm).digest(bytes);
+            return Base64.getEncoder().encodeToString(digest);
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException(impossible);
         }

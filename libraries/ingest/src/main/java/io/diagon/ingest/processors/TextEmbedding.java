@@ -1,5 +1,6 @@
 package io.diagon.ingest.processors;
 
+import com.google.common.primitives.Floats;
 import io.diagon.error.SearchException;
 import io.diagon.index.SemanticFields;
 import io.diagon.ingest.document.FieldPath;
@@ -81,10 +82,7 @@ final class TextEmbedding implements Operation {
                     "field [" + field + "] has a value that is not a string or is empty, cannot process it");
         }
         document.requireTime(System.nanoTime());
-        List<Float> values = new ArrayList<>();
-        for (float each : embeddings.ofText(model, text)) {
-            values.add(each);
-        }
+        List<Float> values = new ArrayList<>(Floats.asList(embeddings.ofText(model, text)));
         document.reserve((long) VALUE_CHARACTERS * values.size());
         return values;
     }
