@@ -1,5 +1,10 @@
 package io.diagon.coordinator.api.cluster;
 
+import static io.diagon.dsl.json.JsonMembers.writeByKey;
+import static io.diagon.dsl.json.JsonMembers.writeObject;
+import static io.diagon.dsl.json.JsonMembers.writeObjects;
+import static io.diagon.dsl.json.JsonMembers.writeTexts;
+
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import io.diagon.cluster.ClusterState;
@@ -16,7 +21,6 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.coordinator.http.UnrecognizedNames;
-import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.mapping.MappingWriter;
 import io.diagon.error.SearchException;
@@ -127,24 +131,22 @@ final class ClusterStateEndpoint implements RestEndpoint {
             json.writeStringProperty("cluster_manager_node", state.masterNodeId());
         }
         if (isRequested(metrics, "blocks")) {
-            JsonMembers.writeObject(json, "blocks", () -> blocks(indices, json));
+            writeObject(json, "blocks", () -> blocks(indices, json));
         }
         if (isRequested(metrics, "nodes")) {
-            JsonMembers.writeObject(json, "nodes", () -> state.nodes().values().forEach(node -> node(node, json)));
+            writeObject(json, "nodes", () -> state.nodes().values().forEach(node -> node(node, json)));
         }
         if (isRequested(metrics, "metadata")) {
             json.writeObjectPropertyStart("metadata");
             json.writeStringProperty("cluster_uuid", state.clusterUuid());
             writeCoordination(state, json);
             writePipelines(state, json);
-            JsonMembers.writeByKey(
-                    json, "indices", indices, IndexMetadata::getName, index -> metadata(index, flat, json));
+            writeByKey(json, "indices", indices, IndexMetadata::getName, index -> metadata(index, flat, json));
             json.writeEndObject();
         }
         if (isRequested(metrics, "routing_table")) {
             json.writeObjectPropertyStart("routing_table");
-            JsonMembers.writeByKey(
-                    json, "indices", indices, IndexMetadata::getName, index -> routing(index, state, json));
+            writeByKey(json, "indices", indices, IndexMetadata::getName, index -> routing(index, state, json));
             json.writeEndObject();
         }
         if (isRequested(metrics, "routing_nodes")) {
@@ -171,7 +173,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
     private static void writePipelines(String name, List<StoredCode> pipelines, JsonGenerator json) {
         if (!pipelines.isEmpty()) {
             json.writeObjectPropertyStart(name);
-            JsonMembers.writeObjects(json, "pipeline", pipelines, pipeline -> {
+            writeObjects(json, "pipeline", pipelines, pipeline -> {
                 json.writeStringProperty("id", pipeline.getId());
                 RawJson.write(json.writeName("config"), pipeline.getDefinition());
             });
@@ -183,7 +185,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeObjectPropertyStart("cluster_coordination");
         json.writeNumberProperty("term", state.term());
         for (String config : List.of("last_committed_config", "last_accepted_config")) {
-            JsonMembers.writeTexts(json, config, Lists.transform(state.nodesWith(NodeRole.MASTER), Node::getId));
+            writeTexts(json, config, Lists.transform(state.nodesWith(NodeRole.MASTER), Node::getId));
         }
         json.writeEndObject();
     }
@@ -230,10 +232,10 @@ final class ClusterStateEndpoint implements RestEndpoint {
         }
         json.writeObjectPropertyStart("indices");
         blocked.forEach((index, own) -> {
-            JsonMembers.writeByKey(json, index, own, block -> Integer.toString(block.id), block -> {
+            writeByKey(json, index, own, block -> Integer.toString(block.id), block -> {
                 json.writeStringProperty("description", block.description);
                 json.writeBooleanProperty("retryable", false);
-                JsonMembers.writeTexts(json, "levels", block.levels);
+                writeTexts(json, "levels", block.levels);
             });
         });
         json.writeEndObject();
@@ -244,8 +246,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeStringProperty("name", node.getName());
         json.writeStringProperty("ephemeral_id", node.getEphemeralId());
         json.writeStringProperty("transport_address", node.getHost() + ":" + node.getGrpcPort());
-        JsonMembers.writeObject(
-                json, "attributes", () -> node.getAttributesMap().forEach(json::writeStringProperty));
+        writeObject(json, "attributes", () -> node.getAttributesMap().forEach(json::writeStringProperty));
         json.writeEndObject();
     }
 
@@ -259,11 +260,8 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeStringProperty("state", index.getState() == IndexMetadata.State.OPEN ? "open" : "close");
         json.writeName("settings");
         SettingsWriter.write(SettingsWriter.of(index), flat, json);
-        json.writeObjectPropertyStart("mappings");
-        MappingWriter.write(index.getMapping(), json.writeName("_doc"));
-        json.writeEndObject();
-        JsonMembers.writeTexts(
-                json, "aliases", new TreeSet<>(index.getAliasesMap().keySet()));
+        writeObject(json, "mappings", () -> MappingWriter.write(index.getMapping(), json.writeName("_doc")));
+        writeTexts(json, "aliases", new TreeSet<>(index.getAliasesMap().keySet()));
         json.writeObjectPropertyStart("primary_terms");
         for (int shard = 0; shard < index.getPrimaryTermsCount(); shard++) {
             json.writeNumberProperty(Integer.toString(shard), index.getPrimaryTerms(shard));
@@ -271,8 +269,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeEndObject();
         json.writeObjectPropertyStart("in_sync_allocations");
         for (int shard = 0; shard < index.getInSyncCount(); shard++) {
-            JsonMembers.writeTexts(
-                    json, Integer.toString(shard), index.getInSync(shard).getAllocationIdsList());
+            writeTexts(json, Integer.toString(shard), index.getInSync(shard).getAllocationIdsList());
         }
         json.writeEndObject();
     }
@@ -304,7 +301,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
         if (copy.getPrimary() && upload.hasCheck()) {
             json.writeObjectPropertyStart("blob_check");
             json.writeBooleanProperty("pending", upload.getCheck().getPending());
-            JsonMembers.writeTexts(json, "damaged", upload.getCheck().getDamagedList());
+            writeTexts(json, "damaged", upload.getCheck().getDamagedList());
             json.writeEndObject();
         }
         json.writeStringProperty("node", Strings.emptyToNull(copy.getNodeId()));
@@ -312,9 +309,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeNumberProperty("shard", copy.getShard());
         json.writeStringProperty("index", index.getName());
         if (!copy.getAllocationId().isEmpty()) {
-            json.writeObjectPropertyStart("allocation_id");
-            json.writeStringProperty("id", copy.getAllocationId());
-            json.writeEndObject();
+            writeObject(json, "allocation_id", () -> json.writeStringProperty("id", copy.getAllocationId()));
         }
         if (copy.getState() == ShardRouting.State.UNASSIGNED) {
             json.writeObjectPropertyStart("unassigned_info");

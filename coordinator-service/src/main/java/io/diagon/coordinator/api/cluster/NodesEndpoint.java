@@ -207,9 +207,7 @@ final class NodesEndpoint implements RestEndpoint {
             json.writeNumberProperty("ingest", coordinators);
             json.writeNumberProperty("remote_cluster_client", 0);
             json.writeEndObject();
-            json.writeObjectPropertyStart("discovery_types");
-            json.writeNumberProperty("raft", masters);
-            json.writeEndObject();
+            JsonMembers.writeObject(json, "discovery_types", () -> json.writeNumberProperty("raft", masters));
             json.writeArrayPropertyStart("packaging_types");
             json.writeStartObject();
             json.writeStringProperty("type", "diagon");

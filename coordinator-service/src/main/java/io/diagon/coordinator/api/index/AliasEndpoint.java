@@ -17,6 +17,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.AliasMetadata;
@@ -198,9 +199,7 @@ final class AliasEndpoint implements RestEndpoint {
 
     private static void write(Map<IndexMetadata, SortedMap<String, AliasMetadata>> selected, JsonGenerator json) {
         selected.forEach((index, aliases) -> {
-            json.writeObjectPropertyStart(index.getName());
-            AliasJson.writeAll(aliases, json);
-            json.writeEndObject();
+            JsonMembers.writeObject(json, index.getName(), () -> AliasJson.writeAll(aliases, json));
         });
     }
 }

@@ -268,9 +268,7 @@ final class ManagedIndexEndpoint implements RestEndpoint {
                 .writeBooleanProperty("failed", managed.getFailed())
                 .writeNumberProperty("consumed_retries", managed.getRetries())
                 .writeEndObject();
-        json.writeObjectPropertyStart("info")
-                .writeStringProperty("message", managed.getMessage())
-                .writeEndObject();
+        JsonMembers.writeObject(json, "info", () -> json.writeStringProperty("message", managed.getMessage()));
         if (showsPolicy) {
             RawJson.write(json.writeName("policy"), managed.getPolicy().getDefinition());
         }

@@ -173,9 +173,7 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
                         !isRunning
                                 ? name.toUpperCase(Locale.ROOT) + "_START"
                                 : name.equals("creation") ? "CREATING" : "DELETING");
-        json.writeObjectPropertyStart("trigger")
-                .writeNumberProperty("time", job.nextMillis(policy, run))
-                .writeEndObject();
+        JsonMembers.writeObject(json, "trigger", () -> json.writeNumberProperty("time", job.nextMillis(policy, run)));
         if (run.getStatus() != PolicyRun.Status.NONE) {
             json.writeObjectPropertyStart("latest_execution")
                     .writeStringProperty("status", run.getStatus().name())

@@ -128,10 +128,9 @@ final class SnapshotWriter {
         List<ShardSnapshot> all = Snapshots.shards(snapshot).toList();
         stages(all, json);
         stats(all, snapshot.getStartMillis(), isRunning ? System.currentTimeMillis() : snapshot.getEndMillis(), json);
-        json.writeObjectPropertyStart("indices");
-        for (Snapshot.Index index : snapshot.getIndicesList()) {
+        JsonMembers.writeByKey(json, "indices", snapshot.getIndicesList(), Snapshot.Index::getName, index -> {
             List<ShardSnapshot> shards = index.getShardsList();
-            stages(shards, json.writeObjectPropertyStart(index.getName()));
+            stages(shards, json);
             stats(
                     shards,
                     shards.stream()
@@ -150,9 +149,9 @@ final class SnapshotWriter {
                 JsonMembers.writeIfAny(json, "reason", shard.getFailure());
                 json.writeEndObject();
             }
-            json.writeEndObject().writeEndObject();
-        }
-        json.writeEndObject().writeEndObject();
+            json.writeEndObject();
+        });
+        json.writeEndObject();
     }
 
     private static String stage(ShardSnapshot shard) {
