@@ -1,6 +1,7 @@
 package io.diagon.datanode;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,6 +54,12 @@ class DamagedCopyTest extends ReplicatedShardFixture {
             @Override
             void to(Path file) throws IOException {
                 flip(file);
+            }
+        },
+        LOG_EMPTIED("translog", ".tlog") {
+            @Override
+            void to(Path file) throws IOException {
+                Files.write(file, new byte[0]);
             }
         },
         LOG_MISSING("translog", "") {
@@ -150,7 +157,7 @@ class DamagedCopyTest extends ReplicatedShardFixture {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"LOG_FLIPPED", "LOG_MISSING"})
+    @EnumSource(names = {"LOG_FLIPPED", "LOG_EMPTIED"})
     void primaryWithDamagedLogCommitsAndFillsItsReplica(Damage damage) throws Exception {
         startMaster(Map.of("index.refresh_interval", "-1"));
         Copy primary = startPrimary("a", "p");
@@ -182,6 +189,24 @@ class DamagedCopyTest extends ReplicatedShardFixture {
 
         master.awaitStarted("again");
         expectDocuments(replica);
+    }
+
+    @Test
+    void primaryCommitsBeforeAMissingLogFailsIt() throws Exception {
+        startMaster(Map.of());
+        Copy primary = startPrimary("a", "p");
+        Path log = shard("a").resolve("translog");
+        copy(log, temporary.resolve("empty"));
+        write(primary);
+        Files.move(log, temporary.resolve("lost"));
+
+        assertThatThrownBy(() -> flush(primary)).hasMessageContaining("translog failed");
+
+        master.awaitFailure("p");
+        copy(temporary.resolve("empty"), log);
+        master.reopen(primary.id(), "p");
+        master.awaitStarted("p");
+        expectDocuments(primary);
     }
 
     @Test

@@ -190,12 +190,28 @@ public final class ShardMaintenance {
         flushLock.lock();
         try {
             shard.observer().flushed(timed(shard.counters().flush, () -> {
-                translog.roll();
+                rollBeforeCommit();
                 translog.trim(commit(), shard.retainedLogBytes());
                 return null;
             }));
         } finally {
             flushLock.unlock();
+        }
+    }
+
+    /** A broken log fails the shard. The engine commits first, because it may have the only intact operations. */
+    private void rollBeforeCommit() {
+        try {
+            translog.roll();
+        } catch (SearchException broken) {
+            try {
+                if (fatal(broken) && isAcknowledged()) {
+                    commit();
+                }
+            } catch (SearchException e) {
+                broken.addSuppressed(e);
+            }
+            throw broken;
         }
     }
 
