@@ -196,7 +196,14 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
     @Override
     public boolean hasNoNews(boolean isFirst) throws InterruptedException {
-        return leader().isEmpty() || (isFirst && !awaitCommitted());
+        return leader().isEmpty() || ((isFirst || isBehind()) && !awaitCommitted());
+    }
+
+    /** A follower hears what the others have committed, from each heartbeat that fits its log. */
+    private boolean isBehind() {
+        return ratis.division().stream()
+                .flatMap(division -> division.getCommitInfos().stream())
+                .anyMatch(peer -> peer.getCommitIndex() > committedIndex());
     }
 
     /** Waits until this master has applied all that was committed before the call, by Raft's ReadIndex. */

@@ -140,6 +140,9 @@ final class RatisServer implements AutoCloseable {
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
         // Off: a metadata entry written during a leadership transfer could make the new leader lose the election.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
+        // On, Ratis 3.3 fails all appends of a follower after one has failed, and may confirm entries that it never
+        // writes. Off, it may confirm a repeated batch before its flush, and a failed append needs missesElection().
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 1);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("36MB"));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("32MB"));
@@ -176,7 +179,7 @@ final class RatisServer implements AutoCloseable {
 
     /**
      * Replaces the server if it takes no part in the group any more, and returns whether it did. Ratis leaves a server
-     * in three such states:
+     * in four such states:
      *
      * <ul>
      *   <li>It has given up after a failed write to its log.
@@ -184,6 +187,7 @@ final class RatisServer implements AutoCloseable {
      *       it a member.
      *   <li>It has become a member, but the leader still treats it as a new one. It then follows the leader, but never
      *       votes.
+     *   <li>It counts a failed append as running, so it starts no election when its leader is gone.
      * </ul>
      *
      * @throws SearchException DISK_FULL or IO while the log cannot be opened
@@ -192,7 +196,7 @@ final class RatisServer implements AutoCloseable {
         lifecycle.lock();
         try {
             long now = System.nanoTime();
-            if (votes() || !isMember()) {
+            if ((votes() && !missesElection()) || !isMember()) {
                 lastInOrder = now;
             }
             boolean hasStopped = state().isClosingOrClosed() || now - lastInOrder > electionTimeout.toNanos();
@@ -205,6 +209,15 @@ final class RatisServer implements AutoCloseable {
         } finally {
             lifecycle.unlock();
         }
+    }
+
+    private boolean missesElection() {
+        return division()
+                .map(division -> division.getInfo().getRoleInfoProto().getFollowerInfo())
+                .filter(follower -> follower.getOutstandingOp() > 0)
+                .map(follower -> follower.getLeaderInfo())
+                .filter(leader -> !leader.hasId() || leader.getLastRpcElapsedTimeMs() > 2 * electionTimeout.toMillis())
+                .isPresent();
     }
 
     private void restart() {

@@ -39,7 +39,8 @@ public interface ReplicatedLog {
 
     /**
      * Whether a node should ask another master for the cluster state. A master without a leader learns of no changes,
-     * and the others may go on without it. After its restart it has only its last snapshot.
+     * and the others may go on without it. After its restart it has only its last snapshot. A follower that
+     * does not catch up with its leader has no news either.
      *
      * @param isFirst the node has no state, so it cannot tell an old one. The call waits until this master is current
      */

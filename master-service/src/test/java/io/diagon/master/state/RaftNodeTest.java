@@ -428,7 +428,7 @@ class RaftNodeTest {
         }
     }
 
-    private static List<String> peers(int count) throws IOException {
+    static List<String> peers(int count) throws IOException {
         List<String> peers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             try (ServerSocket socket = new ServerSocket(0)) {
