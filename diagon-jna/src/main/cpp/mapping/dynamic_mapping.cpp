@@ -108,6 +108,12 @@ void substitute(std::string& text, const std::string& name, const std::string& t
 // have gigabytes of them.
 constexpr size_t kMaxPathBytes = 2'000'000;
 
+// The rules of any other object apply to its members only when the schema has it.
+bool is_plain_object(const v1::FieldMapping& field) {
+  return is_object(field.type()) && !field.has_enabled() && !field.disable_objects() &&
+         field.dynamic() == v1::DYNAMIC_UNSPECIFIED;
+}
+
 [[noreturn]] void fail_mapping_conflict(std::string_view path) {
   throw Error(ErrorCode::kIllegalArgument,
               "can't merge a non object mapping [" + std::string(path) + "] with an object mapping");
@@ -179,7 +185,7 @@ bool MissingFields::infer(const std::string& path, const element& value) {
   if (field.type() != v1::FIELD_TYPE_UNSPECIFIED) {  // another value of the document has added the field
     if (is_object(field.type()) != (type == "object") && find_template(mapping, path, type) == nullptr)
       fail_mapping_conflict(path);
-    return type == "object" && is_object(field.type());
+    return type == "object" && is_plain_object(field);
   }
   std::string name = field.name();
   if (const v1::DynamicTemplate* chosen = find_template(mapping, path, type)) {
@@ -192,7 +198,7 @@ bool MissingFields::infer(const std::string& path, const element& value) {
     if (type == "string") add_keyword(field);
   }
   count(static_cast<size_t>(field.fields_size()));
-  return type == "object" && is_object(field.type());
+  return type == "object" && is_plain_object(field);
 }
 
 }  // namespace diagon

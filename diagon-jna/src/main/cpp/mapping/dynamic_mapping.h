@@ -27,7 +27,7 @@ class MissingFields {
 
   // Adds the field at the dotted path. Its type follows from the value, the dynamic templates, and date and numeric
   // detection. Null and arrays have no type, so they add nothing. Throws kIllegalArgument if a limit is exceeded, or if
-  // the path is both an object and a value. Returns whether the members of the value are fields: a template may map
+  // the path is both an object and a value. Returns whether the caller goes on with the members: a template may map
   // an object to a single field, such as a geo_point.
   bool infer(const std::string& path, const simdjson::dom::element& value);
   // Whether a dynamic template applies to the field. True for null, which has no type and adds no field.

@@ -164,6 +164,9 @@ class InputComparisonTest {
             {"type": "flat_object"}                      | {"a": {"b": 1}}
             {"properties": {"p": {"type": "geo_point"}}} | {"p": {"lat": 1, "lon": 2}, "n": 1}
             {"properties": {"o": {"type": "object"}}}    | {"o": {"n": 1}}
+            {"enabled": false}                           | {"n": 1}
+            {"dynamic": false}                           | {"n": 1}
+            {"dynamic": true}                            | {"n": 1}
             """)
     void ofObjectsThatADynamicTemplateMaps(String mapping, String value) {
         servers.ok("PUT", "/templated", """

@@ -152,12 +152,15 @@ final class FieldParser {
                 + value.asTextOrJson() + "]");
     }
 
+    static boolean hasObjectParameter(Json definition) {
+        return Stream.of("properties", "dynamic", "enabled", "disable_objects")
+                .anyMatch(definition.members()::containsKey);
+    }
+
     private static FieldType type(String name, Json definition) {
         Json type = definition.members().get("type");
         if (type == null) {
-            if (Stream.of("properties", "dynamic", "enabled", "disable_objects")
-                            .anyMatch(definition.members()::containsKey)
-                    || definition.members().isEmpty()) {
+            if (hasObjectParameter(definition) || definition.members().isEmpty()) {
                 return FieldType.OBJECT;
             }
             throw failure("No type specified for field [" + name + "]");

@@ -124,7 +124,7 @@ public final class MappingParser {
     private static void parseTemplateMapping(DynamicTemplate.Builder template, Json mapping) {
         Json type = mapping.members().get("type");
         boolean hasOpenType = type == null
-                ? !mapping.members().containsKey("properties")
+                ? !FieldParser.hasObjectParameter(mapping)
                 : type.asText().startsWith("{");
         template.setTypeFromValue(hasOpenType).setMappingJson(mapping.toBytes());
         if (!hasOpenType) {
