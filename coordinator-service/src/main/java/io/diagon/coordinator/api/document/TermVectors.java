@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
@@ -82,17 +83,11 @@ final class TermVectors {
                 json.writeNumberProperty("sum_ttf", field.getSumTotalTermFreq());
                 json.writeEndObject();
             }
-            Set<String> kept = kept(options);
-            json.writeObjectPropertyStart("terms");
-            terms.forEach((term, tokens) -> {
-                if (kept.contains(term)) {
-                    write(term, tokens, options, json);
-                }
-            });
-            json.writeEndObject();
+            JsonMembers.writeByKey(json, "terms", kept(options), term -> term, term -> writeTerm(term, options, json));
             json.writeEndObject();
         }
 
+        /** In ascending order. */
         private Set<String> kept(TermVectorOptions options) {
             TermVectorOptions.Filter filter = options.filter();
             if (filter == null) {
@@ -106,7 +101,7 @@ final class TermVectors {
                     .map(Map.Entry::getKey)
                     .sorted(Comparator.comparingDouble(this::score).reversed())
                     .limit(filter.maxTerms())
-                    .collect(Collectors.toSet());
+                    .collect(Collectors.toCollection(TreeSet::new));
         }
 
         /** tf-idf with the inverse document frequency of Lucene's ClassicSimilarity. */
@@ -116,9 +111,8 @@ final class TermVectors {
             return terms.getOrDefault(term, List.of()).size() * idf;
         }
 
-        private void write(
-                String term, List<AnalyzeResponse.Token> tokens, TermVectorOptions options, JsonGenerator json) {
-            json.writeObjectPropertyStart(term);
+        private void writeTerm(String term, TermVectorOptions options, JsonGenerator json) {
+            List<AnalyzeResponse.Token> tokens = terms.getOrDefault(term, List.of());
             if (options.termStatistics() && statistics(term).getDocFreq() > 0) {
                 json.writeNumberProperty("doc_freq", statistics(term).getDocFreq());
                 json.writeNumberProperty("ttf", statistics(term).getTotalTermFreq());
@@ -138,7 +132,6 @@ final class TermVectors {
             if (options.filter() != null) {
                 json.writeNumberProperty("score", (float) score(term));
             }
-            json.writeEndObject();
         }
     }
 

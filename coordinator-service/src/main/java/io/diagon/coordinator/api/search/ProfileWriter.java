@@ -72,9 +72,8 @@ final class ProfileWriter {
             }
             json.writeEndObject();
             if (part.getBuckets() > 0) {
-                json.writeObjectPropertyStart("debug");
-                json.writeNumberProperty("total_buckets", part.getBuckets());
-                json.writeEndObject();
+                JsonMembers.writeObject(
+                        json, "debug", () -> json.writeNumberProperty("total_buckets", part.getBuckets()));
             }
             if (part.getChildrenCount() > 0) {
                 writeParts("children", part.getChildrenList(), type, isAggregation);

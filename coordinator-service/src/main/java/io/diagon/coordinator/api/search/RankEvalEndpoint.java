@@ -14,6 +14,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.ShardFailureWriter;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import java.util.HashMap;
@@ -98,9 +99,8 @@ final class RankEvalEndpoint implements RestEndpoint {
                             .mapToDouble(each -> each.score.value())
                             .average()
                             .orElse(Double.NaN));
-            json.writeObjectPropertyStart("details");
-            evaluations.forEach((id, evaluation) -> write(evaluation, metric, json.writeName(id)));
-            json.writeEndObject().writeObjectPropertyStart("failures");
+            JsonMembers.writeByKey(json, "details", evaluations, evaluation -> write(evaluation, metric, json));
+            json.writeObjectPropertyStart("failures");
             failures.forEach((id, failure) -> failure.accept(json.writeName(id)));
             json.writeEndObject();
         });
@@ -133,7 +133,7 @@ final class RankEvalEndpoint implements RestEndpoint {
 
     private static void write(Evaluation evaluation, RankMetric metric, JsonGenerator json) {
         List<SearchHit> hits = evaluation.response.hits().hits();
-        json.writeStartObject().writeNumberProperty("metric_score", evaluation.score.value());
+        json.writeNumberProperty("metric_score", evaluation.score.value());
         json.writeArrayPropertyStart("unrated_docs");
         for (int i = 0; i < hits.size(); i++) {
             if (evaluation.ratings.get(i).isEmpty()) {
@@ -161,6 +161,6 @@ final class RankEvalEndpoint implements RestEndpoint {
                 json.writeNumberProperty(name, value.longValue());
             }
         });
-        json.writeEndObject().writeEndObject().writeEndObject();
+        json.writeEndObject().writeEndObject();
     }
 }

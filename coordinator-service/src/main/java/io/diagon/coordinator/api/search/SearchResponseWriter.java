@@ -78,9 +78,8 @@ final class SearchResponseWriter {
         json.writeNumberProperty("skipped", skipped);
         json.writeNumberProperty("failed", failures.size());
         if (!failures.isEmpty()) {
-            json.writeArrayPropertyStart("failures");
-            ShardFailureWriter.distinct(failures).forEach(failure -> ShardFailureWriter.write(failure, json));
-            json.writeEndArray();
+            List<ShardFailure> distinct = ShardFailureWriter.distinct(failures);
+            JsonMembers.writeArray(json, "failures", distinct, failure -> ShardFailureWriter.write(failure, json));
         }
         json.writeEndObject();
     }

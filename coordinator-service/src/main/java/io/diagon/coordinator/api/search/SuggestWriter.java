@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.search.model.Suggested;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.search.CompletionSuggester;
 import io.diagon.protocol.search.Corrections;
 import io.diagon.protocol.search.PhraseSuggester;
@@ -24,11 +25,10 @@ record SuggestWriter(boolean typedKeys, HitWriter documents, JsonGenerator json)
         json.writeObjectPropertyStart("suggest");
         for (int i = 0; i < completions.size(); i++) {
             CompletionSuggester suggester = completions.get(i);
-            start("completion", suggester.getName());
-            startEntry(suggester.getText(), 0, suggester.getText().length());
-            suggested.completions().get(i).forEach(documents::write);
-            endEntry();
-            json.writeEndArray();
+            json.writeArrayPropertyStart(key("completion", suggester.getName())).writeStartObject();
+            writeInput(suggester.getText(), 0, suggester.getText().length());
+            JsonMembers.writeArray(json, "options", suggested.completions().get(i), documents::write);
+            json.writeEndObject().writeEndArray();
         }
         int next = 0;
         for (TermSuggester suggester : request.getTermSuggestersList()) {
@@ -42,11 +42,9 @@ record SuggestWriter(boolean typedKeys, HitWriter documents, JsonGenerator json)
     }
 
     private void corrections(String type, String name, Corrections corrections, boolean highlighted) {
-        start(type, name);
-        for (Corrections.Entry entry : corrections.getEntriesList()) {
-            startEntry(entry.getText(), entry.getOffset(), entry.getLength());
-            for (Corrections.Option option : entry.getOptionsList()) {
-                json.writeStartObject();
+        JsonMembers.writeObjects(json, key(type, name), corrections.getEntriesList(), entry -> {
+            writeInput(entry.getText(), entry.getOffset(), entry.getLength());
+            JsonMembers.writeObjects(json, "options", entry.getOptionsList(), option -> {
                 json.writeStringProperty("text", option.getText());
                 if (highlighted) {
                     json.writeStringProperty("highlighted", option.getHighlighted());
@@ -58,27 +56,17 @@ record SuggestWriter(boolean typedKeys, HitWriter documents, JsonGenerator json)
                 if (option.hasCollateMatch()) {
                     json.writeBooleanProperty("collate_match", option.getCollateMatch());
                 }
-                json.writeEndObject();
-            }
-            endEntry();
-        }
-        json.writeEndArray();
+            });
+        });
     }
 
-    private void start(String type, String name) {
-        json.writeArrayPropertyStart((typedKeys ? type + "#" : "") + name);
+    private String key(String type, String name) {
+        return typedKeys ? type + "#" + name : name;
     }
 
-    private void startEntry(String text, int offset, int length) {
-        json.writeStartObject();
+    private void writeInput(String text, int offset, int length) {
         json.writeStringProperty("text", text);
         json.writeNumberProperty("offset", offset);
         json.writeNumberProperty("length", length);
-        json.writeArrayPropertyStart("options");
-    }
-
-    private void endEntry() {
-        json.writeEndArray();
-        json.writeEndObject();
     }
 }

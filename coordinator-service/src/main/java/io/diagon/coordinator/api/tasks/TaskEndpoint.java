@@ -98,24 +98,17 @@ final class TaskEndpoint implements RestEndpoint {
     private static void write(
             ClusterState state, Map<Node, Map<String, Json>> byNode, String grouping, JsonGenerator json) {
         switch (grouping) {
-            case "nodes" -> {
-                json.writeObjectPropertyStart("nodes");
-                byNode.forEach((node, own) -> {
-                    json.writeObjectPropertyStart(node.getId());
+            case "nodes" ->
+                JsonMembers.writeByKey(json, "nodes", byNode.keySet(), Node::getId, node -> {
                     NodeWriter.write(state, node, json);
+                    Map<String, Json> own = byNode.getOrDefault(node, Map.of());
                     JsonMembers.writeObject(json, "tasks", () -> own.forEach((id, task) -> write(id, task, json)));
-                    json.writeEndObject();
                 });
-                json.writeEndObject();
-            }
             case "parents" -> {
                 Map<String, Map<String, Json>> byParent = byParent(byNode);
-                json.writeObjectPropertyStart("tasks");
-                byParent.getOrDefault("", Map.of()).forEach((id, task) -> {
-                    json.writeName(id);
-                    writeWithChildren(id, task, byParent, json);
-                });
-                json.writeEndObject();
+                Map<String, Json> roots = byParent.getOrDefault("", Map.of());
+                JsonMembers.writeByKey(
+                        json, "tasks", roots.entrySet(), Map.Entry::getKey, root -> writeTree(root, byParent, json));
             }
             default ->
                 JsonMembers.writeArray(
@@ -139,17 +132,13 @@ final class TaskEndpoint implements RestEndpoint {
         return byParent;
     }
 
-    private static void writeWithChildren(
-            String id, Json task, Map<String, Map<String, Json>> byParent, JsonGenerator json) {
-        json.writeStartObject();
-        task.members().forEach((name, value) -> write(name, value, json));
-        Map<String, Json> children = byParent.get(id);
+    private static void writeTree(
+            Map.Entry<String, Json> task, Map<String, Map<String, Json>> byParent, JsonGenerator json) {
+        task.getValue().members().forEach((name, value) -> write(name, value, json));
+        Map<String, Json> children = byParent.get(task.getKey());
         if (children != null) {
-            json.writeArrayPropertyStart("children");
-            children.forEach((childId, child) -> writeWithChildren(childId, child, byParent, json));
-            json.writeEndArray();
+            JsonMembers.writeObjects(json, "children", children.entrySet(), child -> writeTree(child, byParent, json));
         }
-        json.writeEndObject();
     }
 
     private static void write(String name, Json value, JsonGenerator json) {
