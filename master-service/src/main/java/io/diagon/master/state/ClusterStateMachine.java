@@ -300,7 +300,7 @@ public final class ClusterStateMachine {
 
         /**
          * A backup has no log, and no data node knows the security state. A snapshot writes the whole state, but
-         * security changes are rare. A failed snapshot is not repeated.
+         * security changes are rare. Ratis may drop a request, so it is repeated.
          */
         private void requestSnapshot() {
             var request = SnapshotManagementRequest.newCreate(
@@ -310,7 +310,14 @@ public final class ClusterStateMachine {
                     /* callId= */ 0,
                     /* timeoutMs= */ 30_000,
                     /* creationGap= */ 1);
-            var _ = getServer().thenCompose(server -> server.snapshotManagementAsync(request));
+            RaftServer server = getServer().join();
+            var replied = getServer().thenComposeAsync(_ -> server.snapshotManagementAsync(request)); // it takes a lock
+            var _ = replied.whenComplete((reply, failure) -> {
+                if ((failure != null || !reply.isSuccess())
+                        && !server.getLifeCycleState().isClosingOrClosed()) {
+                    CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS).execute(this::requestSnapshot);
+                }
+            });
         }
     }
 
