@@ -2,6 +2,7 @@ package io.diagon.ingest.processors;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -63,18 +64,13 @@ final class ValueOperations {
                 }
                 return;
             }
-            Object converted = value;
-            if (value instanceof List<?> list) {
-                if (!type.equals("auto") && list.stream().anyMatch(Objects::isNull)) {
-                    throw invalid("unable to convert [null] to " + type);
-                }
-                List<Object> elements = new ArrayList<>(list.size());
-                list.forEach(element -> elements.add(conversion.apply(element)));
-                converted = elements;
+            if (!(value instanceof List<?> list)) {
+                document.set(target.validPath(), conversion.apply(value));
+            } else if (!type.equals("auto") && list.stream().anyMatch(Objects::isNull)) {
+                throw invalid("unable to convert [null] to " + type);
             } else {
-                converted = conversion.apply(value);
+                document.set(target.validPath(), new ArrayList<>(Lists.transform(list, conversion::apply)));
             }
-            document.set(target.validPath(), converted);
         };
     }
 
