@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
+import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -141,8 +142,9 @@ final class RatisServer implements AutoCloseable {
         // Off: a metadata entry written during a leadership transfer could make the new leader lose the election.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         // On, Ratis 3.3 fails all appends of a follower after one has failed, and may confirm entries that it never
-        // writes. Off, it may confirm a repeated batch before its flush, and a failed append needs missesElection().
+        // writes. Off, a repeated batch needs OrderedAppends, and a failed append needs missesElection().
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
+        RaftConfigKeys.Rpc.setType(properties, new OrderedAppends());
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 1);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("36MB"));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("32MB"));

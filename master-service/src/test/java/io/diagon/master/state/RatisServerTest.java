@@ -2,15 +2,27 @@ package io.diagon.master.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.diagon.testing.Poll;
 import java.io.File;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,39 +30,67 @@ import org.junit.jupiter.api.io.TempDir;
 /** The test acts as the leader of a later term. */
 class RatisServerTest {
     private static final long TERM = 100;
+    private static final String LOG_WRITER = "SegmentedRaftLogWorker.runWorker";
 
     @Test
     @Timeout(60)
     void afterAFailedAppendAFollowerTakesEntriesAndStandsForElection(@TempDir File directory) throws Exception {
-        RaftPeers peers = RaftPeers.of(new RaftPeers.Peer("m0", "", 0, 0), RaftNodeTest.peers(1));
-        try (RatisServer ratis = new RatisServer(
-                peers,
-                new RaftNode.Network("127.0.0.1", null),
-                directory,
-                Duration.ofSeconds(1),
-                1000,
-                new ClusterStateMachine())) {
+        try (RatisServer ratis = server(directory)) {
             ratis.start();
             awaitLeadership(ratis);
 
-            assertThatThrownBy(() -> append(ratis.server(), 0)).hasMessageContaining("term");
-            assertThat(append(ratis.server(), TERM).getResult())
+            assertThatThrownBy(() -> send(ratis, nextEntry(ratis, 0)).get()).hasMessageContaining("term");
+            assertThat(send(ratis, nextEntry(ratis, TERM)).get().getResult())
                     .isEqualTo(AppendEntriesReplyProto.AppendResult.SUCCESS);
 
             awaitLeadership(ratis);
         }
     }
 
-    private static void awaitLeadership(RatisServer ratis) throws InterruptedException {
-        while (ratis.division()
-                .filter(division -> division.getInfo().isLeaderReady())
-                .isEmpty()) {
-            var _ = ratis.restartIfStopped();
-            Thread.sleep(20);
+    @Test
+    @Timeout(60)
+    void aRepeatedBatchIsConfirmedOnlyAfterItsFlush(@TempDir File directory) throws Exception {
+        CompletableFuture<Boolean> disk = new CompletableFuture<>();
+        CodeInjectionForTesting.put(LOG_WRITER, (_, _, _) -> disk.join());
+        try (RatisServer ratis = server(directory)) {
+            ratis.start();
+            RaftLog log = ratis.division().orElseThrow().getRaftLog();
+            Poll.until("the leader has its first entry", () -> log.getLastEntryTermIndex() != null);
+            var batch = nextEntry(ratis, TERM);
+            var first = send(ratis, batch);
+            Poll.until(
+                    "the log has the batch", () -> log.getLastEntryTermIndex().getTerm() == TERM);
+            var repeated = send(ratis, batch);
+            Throwable silence = catchThrowable(() -> repeated.get(1, TimeUnit.SECONDS));
+            disk.complete(true);
+            assertThat(silence).isInstanceOf(TimeoutException.class);
+            assertThat(repeated.get().getMatchIndex()).isEqualTo(first.get().getMatchIndex());
+        } finally {
+            CodeInjectionForTesting.remove(LOG_WRITER);
         }
     }
 
-    private static AppendEntriesReplyProto append(RaftServer server, long termOfEntry) throws Exception {
+    private static RatisServer server(File directory) throws Exception {
+        return new RatisServer(
+                RaftPeers.of(new RaftPeers.Peer("m0", "", 0, 0), RaftNodeTest.peers(1)),
+                new RaftNode.Network("127.0.0.1", null),
+                directory,
+                Duration.ofSeconds(1),
+                1000,
+                new ClusterStateMachine());
+    }
+
+    private static void awaitLeadership(RatisServer ratis) {
+        Poll.until(
+                "the server leads",
+                () -> !ratis.restartIfStopped()
+                        && ratis.division()
+                                .filter(division -> division.getInfo().isLeaderReady())
+                                .isPresent());
+    }
+
+    private static AppendEntriesRequestProto nextEntry(RatisServer ratis, long termOfEntry) throws Exception {
+        RaftServer server = ratis.server();
         TermIndex last = server.getDivision(RatisServer.GROUP).getRaftLog().getLastEntryTermIndex();
         var request = AppendEntriesRequestProto.newBuilder().setLeaderTerm(TERM).setPreviousLog(last.toProto());
         request.getServerRequestBuilder()
@@ -63,6 +103,19 @@ class RatisServerTest {
                 .setIndex(last.getIndex() + 1)
                 .getStateMachineLogEntryBuilder()
                 .setClientId(ClientId.randomId().toByteString());
-        return server.appendEntriesAsync(request.build()).get();
+        return request.build();
+    }
+
+    /** Sends the request on a stream of its own. */
+    private static Future<AppendEntriesReplyProto> send(RatisServer ratis, AppendEntriesRequestProto request) {
+        var channel = NettyChannelBuilder.forAddress(
+                        "127.0.0.1",
+                        ratis.server().getServerRpc().getInetSocketAddress().getPort())
+                .usePlaintext()
+                .build();
+        var reply = ClientCalls.futureUnaryCall(
+                channel.newCall(RaftServerProtocolServiceGrpc.getAppendEntriesMethod(), CallOptions.DEFAULT), request);
+        reply.addListener(channel::shutdown, Runnable::run);
+        return reply;
     }
 }

@@ -1,0 +1,61 @@
+package io.diagon.master.state;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.springframework.aop.framework.ProxyFactory;
+
+/**
+ * The gRPC transport of Ratis, with one more rule: a follower confirms an entry only after its flush. Ratis 3.3
+ * confirms a repeated batch as soon as its log has the entries in memory. Ratis creates an instance for each server.
+ */
+final class OrderedAppends implements RpcType {
+    /** The last append that added entries. The log flushes in order, so its success covers all earlier entries. */
+    private CompletableFuture<?> newest = CompletableFuture.completedFuture(null);
+
+    @Override
+    public String name() {
+        return getClass().getName();
+    }
+
+    @Override
+    public GrpcFactory newFactory(Parameters parameters) {
+        return new GrpcFactory(parameters) {
+            @Override
+            public GrpcServices newRaftServerRpc(RaftServer server) {
+                ProxyFactory proxy = new ProxyFactory(server);
+                proxy.addAdvice(
+                        (MethodInterceptor) call -> call.getMethod().getName().equals("appendEntriesAsync")
+                                        && call.getArguments()[0] instanceof AppendEntriesRequestProto request
+                                        && request.getEntriesCount() > 0
+                                ? append(server, request)
+                                : call.proceed());
+                return super.newRaftServerRpc((RaftServer) proxy.getProxy());
+            }
+        };
+    }
+
+    /** The log fails one of two concurrent appends. They meet when a leader replaces a stream that is still read. */
+    private synchronized CompletableFuture<?> append(RaftServer server, AppendEntriesRequestProto request)
+            throws IOException {
+        RaftLog log = server.getDivision(RatisServer.GROUP).getRaftLog();
+        TermIndex last = TermIndex.valueOf(request.getEntriesList().getLast());
+        boolean isRepeated = log.contains(last);
+        var reply = server.appendEntriesAsync(request);
+        if (isRepeated) {
+            return newest.thenCompose(_ -> reply);
+        }
+        if (log.contains(last)) {
+            newest = reply;
+        }
+        return reply;
+    }
+}
