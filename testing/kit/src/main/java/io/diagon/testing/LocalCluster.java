@@ -263,6 +263,15 @@ public final class LocalCluster implements AutoCloseable {
                         == dataNodes);
     }
 
+    /** The node of one primary of the index, once no shard moves. A move of another index may cause the next one. */
+    public String nodeOfPrimary(String index) {
+        client.get("/_cluster/health?wait_for_no_relocating_shards=true&timeout=120s");
+        String node = client.get("/_cat/shards/" + index + "?format=json&s=prirep")
+                .at("/0/node")
+                .asString();
+        return node.contains(" -> ") ? nodeOfPrimary(index) : node;
+    }
+
     /** The sorted names of all nodes, also of the stopped ones. */
     public List<String> nodes() {
         return Repository.files(directory.resolve("nodes"), "").stream()

@@ -65,12 +65,11 @@ class CorruptionTest {
     @Test
     void theLastCopyIsKeptAndItsCorruptionReported() throws Exception {
         rest.put("/single", """
-                {"settings": {"number_of_shards": 1, "number_of_replicas": 0}}""");
+                {"settings": {"number_of_shards": 1, "number_of_replicas": 0, "routing.rebalance.enable": "none"}}""");
         green("single");
         rest.put("/single/_doc/1?refresh=true", "{\"a\": 1}");
         rest.post("/single/_flush", "");
-        String node =
-                rest.get("/_cat/shards/single?format=json").get(0).get("node").asString();
+        String node = cluster.nodeOfPrimary("single");
         cluster.stopNode(node);
         Path segment = files(node, ".seg").stream()
                 .filter(file -> file.toString().contains(uuid("single")))
@@ -102,7 +101,8 @@ class CorruptionTest {
     }
 
     private static void green(String index) {
-        rest.get("/_cluster/health/" + index + "?wait_for_status=green&timeout=120s");
+        rest.get(
+                "/_cluster/health/" + index + "?wait_for_status=green&wait_for_no_relocating_shards=true&timeout=120s");
     }
 
     private static String nodeWith(String kind) {

@@ -28,9 +28,7 @@ class ReplayTest {
     void afterAFailoverAndAfterARestart(LocalCluster cluster) {
         RestClient rest = cluster.rest();
         rest.put("/promoted?wait_for_active_shards=all", INDEX.formatted(1, "*"));
-        String node = rest.get("/_cat/shards/promoted?format=json&s=prirep")
-                .at("/0/node")
-                .asString();
+        String node = cluster.nodeOfPrimary("promoted");
         for (String index : List.of("/restarted", "/reopened", "/expected")) {
             rest.put(index, INDEX.formatted(0, node));
         }

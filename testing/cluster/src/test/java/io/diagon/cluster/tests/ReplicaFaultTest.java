@@ -67,10 +67,7 @@ class ReplicaFaultTest {
         assertThat(rest.get("/fresh/_doc/1?preference=_replica").get("found").asBoolean())
                 .isTrue();
 
-        String primary = rest.get("/_cat/shards/fresh?format=json&s=prirep")
-                .at("/0/node")
-                .asString()
-                .split(" ", 2)[0];
+        String primary = cluster.nodeOfPrimary("fresh");
         cluster.killNode(primary);
 
         assertThat(rest.get("/fresh/_doc/1?preference=_replica").get("found").asBoolean())
@@ -84,9 +81,7 @@ class ReplicaFaultTest {
                 {"settings": {"number_of_shards": 1, "routing.rebalance.enable": "none",
                               "max_result_window": 200000}}""");
         rest.get("/_cluster/health/frozen?wait_for_status=green&wait_for_no_relocating_shards=true");
-        String primary = rest.get("/_cat/shards/frozen?format=json&s=prirep")
-                .at("/0/node")
-                .asString();
+        String primary = cluster.nodeOfPrimary("frozen");
 
         cluster.freezeNode(primary);
         try {

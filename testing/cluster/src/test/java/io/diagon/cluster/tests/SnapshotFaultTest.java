@@ -70,10 +70,7 @@ class SnapshotFaultTest {
                         + "b\"}}");
         String victim =
                 switch (round % 3) {
-                    case 0 ->
-                        rest.get("/_cat/shards/writes?format=json&s=prirep")
-                                .at("/0/node")
-                                .asString();
+                    case 0 -> cluster.nodeOfPrimary("writes");
                     case 1 -> "coordinator-0";
                     default ->
                         rest.send("GET", "/_cat/master?h=node", "").text().strip();

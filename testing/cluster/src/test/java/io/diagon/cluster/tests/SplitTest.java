@@ -127,9 +127,7 @@ class SplitTest {
     @Tag("full")
     void theLossOfThePrimaryLosesNoWriteAndTheSplitCanBeRepeated() throws Exception {
         create("interrupted", 30_000);
-        String primary = rest.get("/_cat/shards/interrupted?format=json&s=prirep")
-                .at("/0/node")
-                .asString();
+        String primary = cluster.nodeOfPrimary("interrupted");
         AcknowledgedWrites writes = new AcknowledgedWrites(rest, "interrupted", "w", 1);
         try (writes) {
             writes.awaitMore(200);
