@@ -19,9 +19,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -113,9 +112,23 @@ class RatisServerTest {
                         ratis.server().getServerRpc().getInetSocketAddress().getPort())
                 .usePlaintext()
                 .build();
-        var reply = ClientCalls.futureUnaryCall(
-                channel.newCall(RaftServerProtocolServiceGrpc.getAppendEntriesMethod(), CallOptions.DEFAULT), request);
-        reply.addListener(channel::shutdown, Runnable::run);
-        return reply;
+        CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
+        RaftServerProtocolServiceGrpc.newStub(channel)
+                .appendEntries(new StreamObserver<>() {
+                    @Override
+                    public void onNext(AppendEntriesReplyProto value) {
+                        reply.complete(value);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        reply.completeExceptionally(failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                })
+                .onNext(request);
+        return reply.whenComplete((_, _) -> channel.shutdownNow());
     }
 }
