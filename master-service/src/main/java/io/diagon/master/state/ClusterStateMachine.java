@@ -1,5 +1,7 @@
 package io.diagon.master.state;
 
+import static java.util.Objects.requireNonNull;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ClusterStateBuilder;
 import io.diagon.membership.FeatureLevelFile;
@@ -12,7 +14,6 @@ import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -34,6 +35,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -151,6 +153,7 @@ public final class ClusterStateMachine {
     private final class Applier extends BaseStateMachine {
         private final FeatureLevelFile featureLevel;
         private final Runnable onLogFailure;
+        private volatile @Nullable RaftStorageDirectory directory;
 
         Applier(FeatureLevelFile featureLevel, Runnable onLogFailure) {
             this.featureLevel = featureLevel;
@@ -174,6 +177,7 @@ public final class ClusterStateMachine {
             super.initialize(server, groupId, raftStorage);
             storage = new SimpleStateMachineStorage();
             storage.init(raftStorage);
+            directory = raftStorage.getStorageDir();
             security = SecurityState.getDefaultInstance();
             publish(ClusterState.UNKNOWN);
             lock.lock(); // a node that waits must not get a backup
@@ -181,6 +185,7 @@ public final class ClusterStateMachine {
                 getLifeCycle().startAndTransition(this::load, IOException.class);
                 restored = RestoreMarker.open(
                         raftStorage.getStorageDir().getCurrentDir().toPath(), current);
+                RaftFiles.recoverLog(raftStorage, getLastAppliedTermIndex().getIndex());
             } finally {
                 lock.unlock();
             }
@@ -189,6 +194,11 @@ public final class ClusterStateMachine {
         /** Ratis calls this before it installs a snapshot from the leader, and again if that has failed. */
         @Override
         public void pause() {
+            try { // Ratis replaces the old snapshots next, without a sync.
+                RaftFiles.syncTree(requireNonNull(directory).getTmpDir().toPath());
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
             if (getLifeCycle().compareAndTransition(LifeCycle.State.RUNNING, LifeCycle.State.PAUSING)) {
                 getLifeCycle().transition(LifeCycle.State.PAUSED);
             }
@@ -196,6 +206,7 @@ public final class ClusterStateMachine {
 
         @Override
         public void reinitialize() throws IOException {
+            RaftFiles.sync(requireNonNull(directory).getRoot().toPath());
             load();
             if (getLifeCycleState() == LifeCycle.State.PAUSED) {
                 getLifeCycle().transition(LifeCycle.State.STARTING);
@@ -247,9 +258,7 @@ public final class ClusterStateMachine {
             Files.move(part, file.toPath(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(file);
             // Ratis purges the log next.
-            try (FileChannel entries = FileChannel.open(file.getParentFile().toPath())) {
-                entries.force(true);
-            }
+            RaftFiles.sync(file.getParentFile().toPath());
             storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), last));
             return last.getIndex();
         }

@@ -2,6 +2,7 @@ package io.diagon.master.state;
 
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -18,6 +19,9 @@ import org.springframework.aop.framework.ProxyFactory;
  * confirms a repeated batch as soon as its log has the entries in memory. Ratis creates an instance for each server.
  */
 final class OrderedAppends implements RpcType {
+    /** A snapshot drops queued writes, whose replies then block their stream. An error makes the leader replace it. */
+    private static final int REPLY_SECONDS = 30;
+
     /** The last append that added entries. The log flushes in order, so its success covers all earlier entries. */
     private CompletableFuture<?> newest = CompletableFuture.completedFuture(null);
 
@@ -36,7 +40,7 @@ final class OrderedAppends implements RpcType {
                         (MethodInterceptor) call -> call.getMethod().getName().equals("appendEntriesAsync")
                                         && call.getArguments()[0] instanceof AppendEntriesRequestProto request
                                         && request.getEntriesCount() > 0
-                                ? append(server, request)
+                                ? append(server, request).copy().orTimeout(REPLY_SECONDS, TimeUnit.SECONDS)
                                 : call.proceed());
                 return super.newRaftServerRpc((RaftServer) proxy.getProxy());
             }

@@ -42,6 +42,8 @@ final class RatisServer implements AutoCloseable {
     /** All clusters use the same group id. Masters find each other by the configured addresses. */
     static final RaftGroupId GROUP = RaftGroupId.valueOf(UUID.fromString("d1a60c5e-a4c4-4d5e-9a7e-6d6173746572"));
 
+    static final SizeInBytes MAX_ENTRY = SizeInBytes.valueOf("32MB");
+
     /** Room for some segments of the log. */
     private static final long RESTART_FREE_BYTES = 8 << 20;
 
@@ -147,7 +149,7 @@ final class RatisServer implements AutoCloseable {
         RaftConfigKeys.Rpc.setType(properties, new OrderedAppends());
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 1);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("36MB"));
-        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("32MB"));
+        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, MAX_ENTRY);
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf("64MB"));
         RaftServerConfigKeys.ThreadPool.setProxyCached(properties, false);
         RaftServerConfigKeys.ThreadPool.setProxySize(properties, 4);

@@ -2,7 +2,6 @@ package io.diagon.master.state;
 
 import io.diagon.cluster.ClusterState;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,11 +23,10 @@ record RestoreMarker(String name) {
      */
     static RestoreMarker open(Path directory, ClusterState snapshot) throws IOException {
         Path file = directory.resolve(nameOf(snapshot));
-        try (DirectoryStream<Path> log = Files.newDirectoryStream(directory, "{log_*,raft-meta.conf}");
-                FileChannel entries = FileChannel.open(directory)) {
+        try (DirectoryStream<Path> log = Files.newDirectoryStream(directory, "{log_*,raft-meta.conf}")) {
             if (snapshot.known() && !log.iterator().hasNext()) {
                 Files.write(file, new byte[0]);
-                entries.force(true);
+                RaftFiles.sync(directory);
             }
         }
         return Files.exists(file) ? new RestoreMarker(nameOf(snapshot)) : NONE;

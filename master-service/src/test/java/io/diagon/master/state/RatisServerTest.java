@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.diagon.testing.Poll;
 import java.io.File;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -19,9 +20,11 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.MD5FileUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +69,28 @@ class RatisServerTest {
             assertThat(repeated.get().getMatchIndex()).isEqualTo(first.get().getMatchIndex());
         } finally {
             CodeInjectionForTesting.remove(LOG_WRITER);
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void entriesFollowASnapshotWhoseInstallationWasInterrupted(@TempDir File directory) throws Exception {
+        TermIndex installed = TermIndex.valueOf(TERM, 50);
+        try (RatisServer ratis = server(directory)) {
+            ratis.start();
+            awaitLeadership(ratis);
+            send(ratis, nextEntry(ratis, TERM)).get();
+            var snapshots = (SimpleStateMachineStorage)
+                    ratis.division().orElseThrow().getStateMachine().getStateMachineStorage();
+            File snapshot = snapshots.getSnapshotFile(installed.getTerm(), installed.getIndex());
+            Files.createFile(snapshot.toPath());
+            MD5FileUtil.computeAndSaveMd5ForFile(snapshot);
+        }
+        try (RatisServer ratis = server(directory)) {
+            ratis.start();
+            awaitLeadership(ratis);
+            assertThat(ratis.division().orElseThrow().getRaftLog().getFlushIndex())
+                    .isGreaterThan(installed.getIndex());
         }
     }
 
