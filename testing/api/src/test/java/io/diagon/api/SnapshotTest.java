@@ -82,6 +82,10 @@ class SnapshotTest extends SharedClusterTest {
         restore("growing", "second", "newer", ", \"index_settings\": {\"refresh_interval\": \"7s\"}");
 
         assertThat(contents("older")).isEqualTo(before);
+        assertThat(json("GET", "/older/_recovery", "").findValuesAsString("snapshot"))
+                .containsOnly("clone");
+        assertThat(json("GET", "/_cat/recovery/older?format=json", "").findValuesAsString("repository"))
+                .contains("growing");
         assertThat(contents("newer")).isEqualTo(contents("growing"));
         assertThat(send("GET", "/newer/_settings", "")).contains("\"refresh_interval\":\"7s\"");
         assertThat(json("PUT", "/newer/_doc/1", "{}").get("_version").asInt()).isEqualTo(2);

@@ -73,8 +73,8 @@ final class RecoveryEndpoint implements RestEndpoint {
             json.writeNumberProperty("stop_time_in_millis", progress.getStopMillis());
         }
         json.writeNumberProperty("total_time_in_millis", recovery.millis());
-        node("source", recovery.source(), json);
-        node("target", recovery.target(), json);
+        node("source", recovery.source(), progress.getRestoredFromMap(), json);
+        node("target", recovery.target(), Map.of(), json);
         if (progress.hasFailure()) {
             json.writeStringProperty("failure", progress.getFailure().getReason());
         }
@@ -127,8 +127,9 @@ final class RecoveryEndpoint implements RestEndpoint {
         json.writeEndObject();
     }
 
-    private static void node(String name, @Nullable Node node, JsonGenerator json) {
+    private static void node(String name, @Nullable Node node, Map<String, String> more, JsonGenerator json) {
         json.writeObjectPropertyStart(name);
+        more.forEach(json::writeStringProperty);
         if (node != null) {
             json.writeStringProperty("id", node.getId());
             json.writeStringProperty("host", node.getHost());

@@ -2,6 +2,7 @@ package io.diagon.datanode.base.recovery;
 
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.lifecycle.RecoverySource;
 import io.diagon.protocol.shard.ShardRecovery;
 import io.diagon.protocol.shard.ShardRecovery.Stage;
 import io.diagon.protocol.view.ViewFile;
@@ -73,6 +74,13 @@ public final class RecoveryProgress {
         if (local()) {
             content.setType(type).setFilesTotal(files).setBytesTotal(bytes);
         }
+    }
+
+    /** Keeps the names, which the index forgets when its primaries have started. */
+    public synchronized void restoring(RecoverySource.Snapshot snapshot) {
+        content.putRestoredFrom("repository", snapshot.getRepository())
+                .putRestoredFrom("snapshot", snapshot.getName())
+                .putRestoredFrom("index", snapshot.getIndex());
     }
 
     /** A primary has opened its commit and starts to replay its log. */

@@ -323,6 +323,7 @@ public final class RecoverySources implements ShardSource {
      */
     private List<ViewFile> restore(IndexShard shard, IndexMetadata index, ShardConfig config) {
         RecoverySource.Snapshot snapshot = index.getRecoverySource().getSnapshot();
+        shard.recovery().restoring(snapshot);
         ShardFiles files = files(snapshot.getRepository());
         Manifest manifest = files.manifest(snapshot.getManifests(shard.id().getNumber()));
         // The index that this one replaces goes when the primaries have started, so these must have read every byte.
