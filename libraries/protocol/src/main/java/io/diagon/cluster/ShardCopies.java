@@ -40,7 +40,12 @@ public final class ShardCopies {
 
     /** Whether the copy is in the in-sync set of its shard. Only an in-sync copy may become the primary. */
     public static boolean isInSync(IndexMetadata index, ShardRouting copy) {
-        return index.getInSync(copy.getShard()).getAllocationIdsList().contains(copy.getAllocationId());
+        return inSyncIds(index, copy.getShard()).contains(copy.getAllocationId());
+    }
+
+    /** The allocation ids of the shard's in-sync set; empty if the index has no such shard. */
+    public static List<String> inSyncIds(IndexMetadata index, int shard) {
+        return shard < index.getInSyncCount() ? index.getInSync(shard).getAllocationIdsList() : List.of();
     }
 
     /** The other end of a relocation: the target of a source, or the source of a target. */

@@ -30,8 +30,7 @@ record ClusterHealth(int withoutPrimary, int underReplicated, int incomplete, in
     }
 
     private static ClusterHealth of(ClusterState state, IndexMetadata index, List<ShardRouting> copies, int shard) {
-        List<String> inSync =
-                shard < index.getInSyncCount() ? index.getInSync(shard).getAllocationIdsList() : List.of();
+        List<String> inSync = ShardCopies.inSyncIds(index, shard);
         boolean primary = false;
         ShardUpload upload = Uploads.of(index, shard);
         boolean incomplete = upload.hasCheck();

@@ -88,7 +88,7 @@ public final class AssignmentPlan {
                 term(index, copy.getShard()),
                 state.clusterUuid(),
                 copy.getPrimary(),
-                inSync(index, copy),
+                ShardCopies.isInSync(index, copy),
                 copy.getSearchOnly(),
                 copy.getUnassignedReason().equals(ShardCopies.FORCED_EMPTY_PRIMARY));
         LocalCopy view = local.get(key);
@@ -122,11 +122,6 @@ public final class AssignmentPlan {
      */
     private static boolean mustReopen(LocalCopy view, ShardRouting copy) {
         return !view.allocationId().equals(copy.getAllocationId()) || (view.primary() && !copy.getPrimary());
-    }
-
-    private static boolean inSync(IndexMetadata index, ShardRouting copy) {
-        return copy.getShard() < index.getInSyncCount()
-                && index.getInSync(copy.getShard()).getAllocationIdsList().contains(copy.getAllocationId());
     }
 
     private static long term(IndexMetadata index, int shard) {

@@ -80,7 +80,8 @@ public final class StartupReadiness {
         }
         boolean mayOpen = copies.stream()
                         .anyMatch(copy -> copy.getPrimary() && !copy.getNodeId().isEmpty())
-                || (index.isPresent() && inSync(index.get(), key));
+                || (index.isPresent()
+                        && ShardCopies.inSyncIds(index.get(), key.number()).contains(onDisk.get(key)));
         return mayOpen && copies.stream().anyMatch(this::comesBack) ? PLACING : Duration.ZERO;
     }
 
@@ -89,11 +90,6 @@ public final class StartupReadiness {
         return !moves
                 && state != ShardState.FAILED
                 && (state != ShardState.STARTED || copy.getState() == ShardRouting.State.INITIALIZING);
-    }
-
-    private boolean inSync(IndexMetadata index, ShardKey key) {
-        return key.number() < index.getInSyncCount()
-                && index.getInSync(key.number()).getAllocationIdsList().contains(onDisk.get(key));
     }
 
     private boolean comesBack(ShardRouting copy) {

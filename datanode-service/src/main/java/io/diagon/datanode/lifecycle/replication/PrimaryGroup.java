@@ -1,6 +1,7 @@
 package io.diagon.datanode.lifecycle.replication;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Uploads;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.lifecycle.cluster.MasterGateway;
@@ -440,9 +441,8 @@ public final class PrimaryGroup {
     /** Whether the in-sync set of the master has the copy. That of the tracker has it earlier. */
     boolean isPromotable(String id) {
         return applied.indexByUuid(shard.id().getIndexUuid())
-                .filter(index -> index.getInSync(shard.id().getNumber())
-                        .getAllocationIdsList()
-                        .contains(id))
+                .filter(index ->
+                        ShardCopies.inSyncIds(index, shard.id().getNumber()).contains(id))
                 .isPresent();
     }
 

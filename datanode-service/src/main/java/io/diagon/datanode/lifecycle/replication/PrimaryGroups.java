@@ -136,8 +136,7 @@ public final class PrimaryGroups {
         if (index.getSplit().getPhase() == Split.Phase.RETIRED) {
             return; // its writes go to the index that has replaced it
         }
-        List<String> inSync =
-                number < index.getInSyncCount() ? index.getInSync(number).getAllocationIdsList() : List.of();
+        List<String> inSync = ShardCopies.inSyncIds(index, number);
         if (!inSync.contains(shard.assignment().allocationId())) {
             return; // the master may still replace a copy that is not in its in-sync set by an empty one
         }

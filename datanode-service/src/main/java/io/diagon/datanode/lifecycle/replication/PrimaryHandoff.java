@@ -79,10 +79,7 @@ public final class PrimaryHandoff {
                 .filter(copy -> !copy.getNodeId().equals(nodeId) && stays(state.node(copy.getNodeId())))
                 .map(ShardRouting::getAllocationId)
                 .filter(id -> index.isPresent()
-                        && index.get()
-                                .getInSync(shard.getNumber())
-                                .getAllocationIdsList()
-                                .contains(id));
+                        && ShardCopies.inSyncIds(index.get(), shard.getNumber()).contains(id));
     }
 
     /** Whether a copy is recovering on another node that is not shutting down. */
