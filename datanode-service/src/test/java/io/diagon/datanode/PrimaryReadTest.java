@@ -70,6 +70,21 @@ class PrimaryReadTest extends ReplicatedShardFixture {
     }
 
     @Test
+    void aReplacedPrimaryFailsTheWholeShard() {
+        var _ = write(index("1", "on its way"));
+        while (!tryGet(primary, "1").hasFailure()) {
+            Thread.onSpinWait();
+        }
+        CompletableFuture<ShardResult> waiting =
+                CompletableFuture.supplyAsync(() -> tryGet(primary, "2", "1"), THREADS);
+        assertThat(get(primary, "2").getFound()).isTrue();
+
+        master.promote("r");
+
+        assertThat(waiting.join().hasFailure()).isTrue();
+    }
+
+    @Test
     void getsDuringWritesReturnTheDocument() {
         master.answerFailedCopies();
         CompletableFuture<Void> writing = CompletableFuture.runAsync(

@@ -96,6 +96,15 @@ class DocumentReaderTest {
     }
 
     @Test
+    void findsTheSuccessorOfAReplacedPrimary() {
+        cluster.started("a", "b").known();
+        cluster.node("a").behaviour = Behaviour.STALE;
+        cluster.started("b");
+
+        assertThat(read(true, "_primary").orThrow().getFound()).isTrue();
+    }
+
+    @Test
     void retriesWhileAShardRelocates() throws Exception {
         cluster.started("a").known();
         cluster.node("a").behaviour = Behaviour.NOT_HERE;

@@ -10,6 +10,7 @@ import io.diagon.datanode.storage.shard.ShardCounters;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.datanode.storage.shard.ShardState;
 import io.diagon.error.Attempt;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.node.NodeGetRequest.ShardGet;
@@ -151,13 +152,16 @@ public final class ShardReader {
         }
     }
 
-    /** Only the documents that are not acknowledged in time fail. */
+    /**
+     * Only the documents that are not acknowledged in time fail. A replaced primary fails the shard, so that the
+     * coordinator looks for its successor.
+     */
     private static GetResponse acknowledged(PrimaryGroup group, GetResponse response) {
         try {
             group.awaitAcknowledged(newest(response), WAIT_MILLIS);
             return response;
         } catch (SearchException late) {
-            if (response.getDocumentsCount() == 1) {
+            if (response.getDocumentsCount() == 1 || late.code() == ErrorCode.STALE_PRIMARY) {
                 throw late;
             }
         }

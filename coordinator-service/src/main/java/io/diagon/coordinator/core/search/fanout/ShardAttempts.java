@@ -87,6 +87,7 @@ final class ShardAttempts {
                     case SHARD_NOT_FOUND -> shard.awaitsFailover() ? FAILOVER_REFRESHES : MAX_REFRESHES;
                     case NODE_NOT_CONNECTED -> shard.awaitsFailover() ? FAILOVER_REFRESHES : 1;
                     case CIRCUIT_OPEN -> shard.awaitsFailover() ? FAILOVER_REFRESHES : 0;
+                    case STALE_PRIMARY -> FAILOVER_REFRESHES;
                     default -> 0;
                 };
         return canMove && refreshes < (hasReplicaBehind ? FAILOVER_REFRESHES : limit)
