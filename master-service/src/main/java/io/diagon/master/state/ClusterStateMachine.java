@@ -175,6 +175,8 @@ public final class ClusterStateMachine {
         @Override
         public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
             super.initialize(server, groupId, raftStorage);
+            RaftFiles.recoverSnapshots(
+                    raftStorage.getStorageDir().getStateMachineDir().toPath());
             storage = new SimpleStateMachineStorage();
             storage.init(raftStorage);
             directory = raftStorage.getStorageDir();

@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LongSummaryStatistics;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
@@ -26,6 +27,17 @@ final class RaftFiles {
         try (Stream<Path> paths = Files.walk(directory)) {
             for (Path path : paths.toList()) {
                 sync(path);
+            }
+        }
+    }
+
+    /** An installation renames the directory of the old snapshots first. Undoes that if no new one has followed. */
+    static void recoverSnapshots(Path directory) throws IOException {
+        try (Stream<Path> siblings = Files.list(directory.getParent())) {
+            Optional<Path> newest = siblings.filter(path -> path.toString().startsWith(directory + ".tmp"))
+                    .max(Path::compareTo);
+            if (newest.isPresent() && Files.notExists(directory)) {
+                Files.move(newest.get(), directory);
             }
         }
     }

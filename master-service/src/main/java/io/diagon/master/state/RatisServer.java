@@ -147,6 +147,9 @@ final class RatisServer implements AutoCloseable {
         // writes. Off, a repeated batch needs OrderedAppends, and a failed append needs missesElection().
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftConfigKeys.Rpc.setType(properties, new OrderedAppends());
+        // After a truncation, Ratis confirms an entry as soon as it is written. One sync for each entry covers that.
+        // It slows only a follower that catches up, because a leader proposes one entry at a time.
+        RaftServerConfigKeys.Log.setForceSyncNum(properties, 1);
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 1);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("36MB"));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, MAX_ENTRY);

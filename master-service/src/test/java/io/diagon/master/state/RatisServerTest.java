@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.diagon.testing.Poll;
 import java.io.File;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -91,6 +92,27 @@ class RatisServerTest {
             awaitLeadership(ratis);
             assertThat(ratis.division().orElseThrow().getRaftLog().getFlushIndex())
                     .isGreaterThan(installed.getIndex());
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void theOldSnapshotsReturnIfAnInstallationHasOnlyMovedThemAside(@TempDir File directory) throws Exception {
+        try (RatisServer ratis = server(directory)) {
+            ratis.start();
+            awaitLeadership(ratis);
+            var machine = ratis.division().orElseThrow().getStateMachine();
+            Poll.until(
+                    "an entry is applied",
+                    () -> machine.getLastAppliedTermIndex().getIndex() >= 0);
+            machine.takeSnapshot();
+        }
+        Path snapshots = directory.toPath().resolve(RatisServer.GROUP.getUuid() + "/sm");
+        Files.move(snapshots, snapshots.resolveSibling("sm.tmp20270101"));
+        try (RatisServer ratis = server(directory)) {
+            ratis.start();
+            assertThat(ratis.division().orElseThrow().getStateMachine().getLatestSnapshot())
+                    .isNotNull();
         }
     }
 
