@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -22,6 +23,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RatisServerTest {
     private static final long TERM = 100;
     private static final String LOG_WRITER = "SegmentedRaftLogWorker.runWorker";
+    private static final String WITHIN_APPEND = "RaftServerImpl.appendEntries.logComplete";
 
     @Test
     @Timeout(60)
@@ -116,6 +119,33 @@ class RatisServerTest {
         }
     }
 
+    @Test
+    @Timeout(60)
+    void aVoteWaitsForARunningAppend(@TempDir File directory) throws Exception {
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+        CodeInjectionForTesting.put(WITHIN_APPEND, (_, _, _) -> begun.complete(true) && mayEnd.join());
+        try (RatisServer ratis = server(directory)) {
+            ratis.start();
+            awaitLeadership(ratis);
+            var batch = nextEntry(ratis, TERM);
+            var _ = send(ratis, batch);
+            begun.get();
+            ManagedChannel channel = connect(ratis);
+            var vote = RaftServerProtocolServiceGrpc.newFutureStub(channel)
+                    .requestVote(RequestVoteRequestProto.newBuilder()
+                            .setServerRequest(batch.getServerRequest())
+                            .build());
+            Throwable silence = catchThrowable(() -> vote.get(1, TimeUnit.SECONDS));
+            mayEnd.complete(true);
+            vote.get();
+            channel.shutdownNow();
+            assertThat(silence).isInstanceOf(TimeoutException.class);
+        } finally {
+            CodeInjectionForTesting.remove(WITHIN_APPEND);
+        }
+    }
+
     private static RatisServer server(File directory) throws Exception {
         return new RatisServer(
                 RaftPeers.of(new RaftPeers.Peer("m0", "", 0, 0), RaftNodeTest.peers(1)),
@@ -152,13 +182,14 @@ class RatisServerTest {
         return request.build();
     }
 
+    private static ManagedChannel connect(RatisServer ratis) {
+        int port = ratis.server().getServerRpc().getInetSocketAddress().getPort();
+        return NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+    }
+
     /** Sends the request on a stream of its own. */
     private static Future<AppendEntriesReplyProto> send(RatisServer ratis, AppendEntriesRequestProto request) {
-        var channel = NettyChannelBuilder.forAddress(
-                        "127.0.0.1",
-                        ratis.server().getServerRpc().getInetSocketAddress().getPort())
-                .usePlaintext()
-                .build();
+        ManagedChannel channel = connect(ratis);
         CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
         RaftServerProtocolServiceGrpc.newStub(channel)
                 .appendEntries(new StreamObserver<>() {
