@@ -152,7 +152,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
     @Override
     public boolean leads() {
-        return info().map(info -> info.isLeader() && info.isLeaderReady()).orElse(false);
+        return info().map(info -> info.isLeader() && info.isLeaderReady()).orElse(false) && !ratis.isJoining();
     }
 
     @Override

@@ -144,9 +144,9 @@ final class RatisServer implements AutoCloseable {
         // Off: a metadata entry written during a leadership transfer could make the new leader lose the election.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         // On, Ratis 3.3 fails all appends of a follower after one has failed, and may confirm entries that it never
-        // writes. Off, a repeated batch needs OrderedAppends, and a failed append needs missesElection().
+        // writes. Off, a repeated batch needs RaftTransport, and a failed append needs missesElection().
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
-        RaftConfigKeys.Rpc.setType(properties, new OrderedAppends());
+        RaftConfigKeys.Rpc.setType(properties, new RaftTransport());
         // After a truncation, Ratis confirms an entry as soon as it is written. One sync for each entry covers that.
         // It slows only a follower that catches up, because a leader proposes one entry at a time.
         RaftServerConfigKeys.Log.setForceSyncNum(properties, 1);
@@ -203,7 +203,7 @@ final class RatisServer implements AutoCloseable {
         lifecycle.lock();
         try {
             long now = System.nanoTime();
-            if ((votes() && !missesElection()) || !isMember()) {
+            if ((state().isRunning() && !missesElection()) || !isMember()) {
                 lastInOrder = now;
             }
             boolean hasStopped = state().isClosingOrClosed() || now - lastInOrder > electionTimeout.toNanos();
@@ -300,7 +300,12 @@ final class RatisServer implements AutoCloseable {
 
     /** Whether this master takes part in elections. */
     boolean votes() {
-        return state().isRunning() && isMember();
+        return state().isRunning() && isMember() && !isJoining();
+    }
+
+    /** Such a master still elects itself if its part of the log names no other member. It must not act as a leader. */
+    boolean isJoining() {
+        return division().map(JoiningMarker::new).filter(JoiningMarker::exists).isPresent();
     }
 
     private boolean isMember() {

@@ -23,7 +23,8 @@ record RestoreMarker(String name) {
      */
     static RestoreMarker open(Path directory, ClusterState snapshot) throws IOException {
         Path file = directory.resolve(nameOf(snapshot));
-        try (DirectoryStream<Path> log = Files.newDirectoryStream(directory, "{log_*,raft-meta.conf}")) {
+        try (DirectoryStream<Path> log =
+                Files.newDirectoryStream(directory, "{log_*,raft-meta.conf," + JoiningMarker.NAME + "}")) {
             if (snapshot.known() && !log.iterator().hasNext()) {
                 Files.write(file, new byte[0]);
                 RaftFiles.sync(directory);

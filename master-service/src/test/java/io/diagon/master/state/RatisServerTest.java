@@ -9,12 +9,15 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.ClientId;
@@ -35,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The test acts as the leader of a later term. */
 class RatisServerTest {
     private static final long TERM = 100;
+    private static final RaftPeers.Peer SELF = new RaftPeers.Peer("m0", "", 0, 0);
     private static final String LOG_WRITER = "SegmentedRaftLogWorker.runWorker";
     private static final String WITHIN_APPEND = "RaftServerImpl.appendEntries.logComplete";
 
@@ -146,9 +150,50 @@ class RatisServerTest {
         }
     }
 
+    @Test
+    @Timeout(60)
+    void anEmptyMasterTakesPartInElectionsOnlyWithAllCommittedEntries(@TempDir File directory) throws Exception {
+        List<String> peers = RaftNodeTest.peers(3);
+        var batch = AppendEntriesRequestProto.newBuilder().setLeaderTerm(TERM).setLeaderCommit(1);
+        try (RatisServer ratis = server(directory, peers)) {
+            ratis.start();
+            var members = batch.setServerRequest(header(ratis.server()))
+                    .addEntriesBuilder()
+                    .setTerm(TERM)
+                    .getConfigurationEntryBuilder();
+            RaftPeers.of(SELF, peers)
+                    .peers()
+                    .forEach(peer -> members.addPeers(peer.toRatis().getRaftPeerProto()));
+            send(ratis, batch.build()).get();
+        }
+        try (RatisServer ratis = server(directory, peers)) {
+            ratis.start();
+            var vote = RequestVoteRequestProto.newBuilder()
+                    .setServerRequest(batch.getServerRequest())
+                    .build();
+            ManagedChannel channel = connect(ratis);
+            var candidate = RaftServerProtocolServiceGrpc.newBlockingStub(channel);
+            assertThatThrownBy(() -> candidate.requestVote(vote)).hasMessageContaining("no part in elections");
+            assertThatThrownBy(() -> ratis.server().getServerRpc().requestVote(vote))
+                    .hasMessageContaining("no part in elections");
+            assertThat(ratis.votes()).isFalse();
+
+            send(ratis, nextEntry(ratis, TERM).toBuilder().setLeaderCommit(1).build())
+                    .get();
+
+            assertThat(candidate.requestVote(vote).getTerm()).isEqualTo(TERM);
+            assertThat(ratis.votes()).isTrue();
+            channel.shutdownNow();
+        }
+    }
+
     private static RatisServer server(File directory) throws Exception {
+        return server(directory, RaftNodeTest.peers(1));
+    }
+
+    private static RatisServer server(File directory, List<String> peers) throws Exception {
         return new RatisServer(
-                RaftPeers.of(new RaftPeers.Peer("m0", "", 0, 0), RaftNodeTest.peers(1)),
+                RaftPeers.of(SELF, peers),
                 new RaftNode.Network("127.0.0.1", null),
                 directory,
                 Duration.ofSeconds(1),
@@ -169,17 +214,21 @@ class RatisServerTest {
         RaftServer server = ratis.server();
         TermIndex last = server.getDivision(RatisServer.GROUP).getRaftLog().getLastEntryTermIndex();
         var request = AppendEntriesRequestProto.newBuilder().setLeaderTerm(TERM).setPreviousLog(last.toProto());
-        request.getServerRequestBuilder()
-                .setRequestorId(RaftPeerId.valueOf("leader").toByteString())
-                .setReplyId(server.getId().toByteString())
-                .getRaftGroupIdBuilder()
-                .setId(RatisServer.GROUP.toByteString());
+        request.setServerRequest(header(server));
         request.addEntriesBuilder()
                 .setTerm(termOfEntry)
                 .setIndex(last.getIndex() + 1)
                 .getStateMachineLogEntryBuilder()
                 .setClientId(ClientId.randomId().toByteString());
         return request.build();
+    }
+
+    private static RaftRpcRequestProto header(RaftServer server) {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(RaftPeerId.valueOf("leader").toByteString())
+                .setReplyId(server.getId().toByteString())
+                .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(RatisServer.GROUP.toByteString()))
+                .build();
     }
 
     private static ManagedChannel connect(RatisServer ratis) {
