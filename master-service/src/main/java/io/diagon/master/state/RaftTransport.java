@@ -1,11 +1,14 @@
 package io.diagon.master.state;
 
+import com.google.common.reflect.Reflection;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.aopalliance.intercept.MethodInterceptor;
-import org.aopalliance.intercept.MethodInvocation;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -23,8 +26,6 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.framework.ProxyFactory;
 
 /**
  * The gRPC transport of Ratis, with three rules that Ratis 3.3 lacks. Each server creates its own instance.
@@ -50,21 +51,23 @@ final class RaftTransport implements RpcType {
     @Override
     public GrpcFactory newFactory(Parameters parameters) {
         return new GrpcFactory(parameters) {
+            private volatile @Nullable GrpcServices services;
+
             @Override
             public GrpcServices newRaftServerRpc(RaftServer server) {
-                GrpcServices services =
-                        super.newRaftServerRpc(proxy(RaftServer.class, server, call -> receive(server, call)));
+                services = super.newRaftServerRpc(proxy(RaftServer.class, server, call -> receive(server, call)));
                 return proxy(
                         GrpcServices.class,
                         services,
-                        call -> call.getMethod().getName().equals("requestVote") ? vote(server, call) : call.proceed());
+                        call -> call.request() instanceof RequestVoteRequestProto
+                                ? vote(server, call)
+                                : call.proceed());
             }
 
             // An appender needs the class behind the proxy.
             @Override
             public LogAppender newLogAppender(RaftServer.Division division, LeaderState state, FollowerInfo follower) {
-                Object services = AopProxyUtils.getSingletonTarget(
-                        division.getRaftServer().getServerRpc());
+
                 return new GrpcLogAppender(division, state, follower) {
                     @Override
                     public GrpcServicesImpl getServerRpc() {
@@ -75,14 +78,37 @@ final class RaftTransport implements RpcType {
         };
     }
 
-    private static <T> T proxy(Class<T> type, T target, MethodInterceptor interceptor) {
-        ProxyFactory factory = new ProxyFactory(type, interceptor);
-        factory.setTarget(target);
-        return type.cast(factory.getProxy());
+    /** A call of a method of Ratis, which a proxy has intercepted. */
+    private record Call(Object target, Method method, List<Object> arguments) {
+        @Nullable
+        Object request() {
+            return arguments.isEmpty() ? null : arguments.getFirst();
+        }
+
+        @Nullable
+        Object proceed() throws Throwable {
+            try {
+                return method.invoke(target, arguments.toArray());
+            } catch (InvocationTargetException failure) {
+                throw failure.getTargetException();
+            }
+        }
     }
 
-    private @Nullable Object receive(RaftServer server, MethodInvocation call) throws Throwable {
-        return switch (call.getArguments().length == 1 ? call.getArguments()[0] : null) {
+    private interface Interceptor {
+        @Nullable
+        Object intercept(Call call) throws Throwable;
+    }
+
+    private static <T> T proxy(Class<T> type, T target, Interceptor interceptor) {
+        return Reflection.newProxy(
+                type,
+                (_, method, arguments) -> interceptor.intercept(
+                        new Call(target, method, arguments == null ? List.of() : Arrays.asList(arguments))));
+    }
+
+    private @Nullable Object receive(RaftServer server, Call call) throws Throwable {
+        return switch (call.request()) {
             case RequestVoteRequestProto _ -> {
                 // Ratis checks the term of an append before it adds the entries. A vote in between would ignore them.
                 synchronized (this) {
@@ -105,7 +131,7 @@ final class RaftTransport implements RpcType {
         };
     }
 
-    private static @Nullable Object vote(RaftServer server, MethodInvocation call) throws Throwable {
+    private static @Nullable Object vote(RaftServer server, Call call) throws Throwable {
         if (marker(server).exists()) {
             throw new IOException("master takes no part in elections until it has the log [" + server.getId() + "]");
         }
