@@ -74,10 +74,14 @@ public final class Adoption {
                     ErrorCode.MASTER_NOT_DISCOVERED,
                     "the node knows a newer cluster state than the restored masters; "
                             + (node.getClusterUuid().equals(state.clusterUuid())
-                                    ? "start them with [diagon.cluster.adopt=" + state.clusterUuid() + "]"
+                                    ? adoptAdvice(state)
                                     : "it came too late for the restore, and its disk may have writes that the "
                                             + "cluster lacks"));
         }
+    }
+
+    private static String adoptAdvice(ClusterState restored) {
+        return "start them with [diagon.cluster.adopt=" + restored.clusterUuid() + "]";
     }
 
     /**
@@ -135,6 +139,14 @@ public final class Adoption {
         if ((isBackup && !offered.admits(state.clusterUuid())) || !offered.replaces(newest)) {
             throw new SearchException(
                     ErrorCode.MASTER_NOT_DISCOVERED, ClusterState.refusal(offered.clusterUuid(), state.clusterUuid()));
+        }
+        // Only empty masters may merge the earlier state into their own. An old state would undo the newer one.
+        if (!isBackup && offered.admits(state.clusterUuid())) {
+            String reason = "the volumes of the masters are older than the last restore; " + adoptAdvice(state);
+            if (refused.add(state.clusterUuid())) {
+                LOG.error("nodes are refused: {}", reason);
+            }
+            throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, reason);
         }
         newest = offered;
     }

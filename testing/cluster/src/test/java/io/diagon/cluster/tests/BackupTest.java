@@ -212,19 +212,33 @@ class BackupTest {
             UploadedIndex young =
                     new UploadedIndex(rest, "young").create("full").write(0, 30);
             List.of(MASTER, COORDINATOR).forEach(cluster::killNode);
-            cluster.runDrill("rm -r data/master-0 && mv volume-snapshot data/master-0");
+            cluster.runDrill("rm -r data/master-0 && cp -a volume-snapshot data/master-0");
             cluster.startNodes(MASTER, COORDINATOR);
             // The restored log overtakes the version of the data node.
             IntStream.range(0, 30).forEach(n -> rest.put("/_ingest/pipeline/" + n, "{\"processors\": []}"));
             Poll.until("the data node is refused", () -> cluster.log(MASTER).contains("diagon.cluster.adopt=" + uuid));
 
             List.of(MASTER, COORDINATOR).forEach(cluster::killNode);
-            String setting = new Drill("backup.md", "Restore snapshots of volumes")
-                    .with("UUID", uuid)
-                    .next();
-            cluster.startNodes(Map.of("DIAGON_NODE_ARGS", setting), MASTER, COORDINATOR);
+            startAdopting(cluster, uuid);
             young.expect(30);
             young.write(30, 40).expect(40);
+
+            // The same volume is now older than the incarnation of the data node.
+            String later = rest.get("/").get("cluster_uuid").asString();
+            List.of(MASTER, COORDINATOR).forEach(cluster::killNode);
+            cluster.runDrill("rm -r data/master-0 && mv volume-snapshot data/master-0");
+            startAdopting(cluster, later);
+            Poll.until("the uuid is refused", () -> cluster.log(MASTER).contains("older than the last restore"));
+            List.of(MASTER, COORDINATOR).forEach(cluster::killNode);
+            startAdopting(cluster, uuid);
+            young.expect(40);
         }
+    }
+
+    private static void startAdopting(LocalCluster cluster, String uuid) {
+        String setting = new Drill("backup.md", "Restore snapshots of volumes")
+                .with("UUID", uuid)
+                .next();
+        cluster.startNodes(Map.of("DIAGON_NODE_ARGS", setting), MASTER, COORDINATOR);
     }
 }
