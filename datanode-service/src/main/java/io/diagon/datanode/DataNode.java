@@ -231,6 +231,7 @@ public final class DataNode implements AutoCloseable {
                 dangling.keepUnknown(state.current(), newest);
             }
             stateFile.write(newest);
+            state.setStored(stateFile.has(newest));
         }
     }
 

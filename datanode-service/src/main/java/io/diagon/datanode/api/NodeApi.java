@@ -140,7 +140,7 @@ public final class NodeApi {
                 breaker,
                 lifecycle.writes(),
                 metrics,
-                state::current);
+                state);
         this.services = new Services(
                 LargeRequests.charged(
                         new ShardSearchGrpcService(queryPhase, fetch, shards, readers, breaker, metrics::slowLog),

@@ -1,10 +1,10 @@
 package io.diagon.datanode.api.write;
 
 import io.diagon.cluster.ClusterBlocks;
-import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.base.admission.IndexingPressure;
 import io.diagon.datanode.base.admission.ScriptPool;
 import io.diagon.datanode.base.admission.WorkerPool;
+import io.diagon.datanode.lifecycle.cluster.AppliedState;
 import io.diagon.datanode.lifecycle.replication.PrimaryGroup;
 import io.diagon.datanode.lifecycle.replication.PrimaryGroups;
 import io.diagon.datanode.storage.shard.DynamicMappingWriter;
@@ -23,8 +23,8 @@ import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.tracing.Trace;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * Carries out bulk requests on primaries. A result is returned only when the operations are replicated, and refreshed
@@ -44,7 +44,7 @@ public final class PrimaryWriter {
     private final DynamicMappingWriter writes;
 
     private final ShardObserver observer;
-    private final Supplier<ClusterState> state;
+    private final AppliedState state;
 
     public PrimaryWriter(
             ShardRegistry shards,
@@ -55,7 +55,7 @@ public final class PrimaryWriter {
             RequestBreaker breaker,
             DynamicMappingWriter writes,
             ShardObserver observer,
-            Supplier<ClusterState> state) {
+            AppliedState state) {
         this.state = state;
         this.shards = shards;
         this.groups = groups;
@@ -150,6 +150,8 @@ public final class PrimaryWriter {
             copies = Math.min(copies, group.replicate(batch, timeoutMillis));
             observer.acknowledged(batch.applied().size());
         } while (!batch.isDone());
+        // The state may have removed a replica that lacks these operations. Restored masters must hear of that.
+        state.awaitStored(Duration.ofMillis(timeoutMillis));
         int failed = Math.max(0, started - copies);
         boolean forced = false;
         try {
@@ -196,7 +198,7 @@ public final class PrimaryWriter {
      * shard. The coordinator checks again and retries, because this node may not know yet that a block has ended.
      */
     private void requireUnblocked(IndexShard shard) {
-        if (state.get()
+        if (state.current()
                 .indexByUuid(shard.id().getIndexUuid())
 
                 // The target of a split takes writes when this node has stored the state that makes it the index.

@@ -1,6 +1,8 @@
 package io.diagon.datanode.lifecycle.cluster;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import java.time.Duration;
 import java.util.function.Predicate;
 
@@ -9,6 +11,7 @@ public final class AppliedState {
     private static final Duration VERSION_WAIT = Duration.ofSeconds(5);
 
     private ClusterState current = ClusterState.UNKNOWN;
+    private boolean isStored = true;
 
     /** {@link ClusterState#UNKNOWN} until the first state is applied. */
     public synchronized ClusterState current() {
@@ -20,6 +23,29 @@ public final class AppliedState {
         assert !current.known() || state.replaces(current);
         current = state;
         notifyAll();
+    }
+
+    /** False from a failed write of the {@link StateFile} to the next successful one. */
+    public synchronized boolean isStored() {
+        return isStored;
+    }
+
+    /** Tells whether the disk has the state that {@link #set} has got, or gets next. */
+    public synchronized void setStored(boolean isStored) {
+        this.isStored = isStored;
+        notifyAll();
+    }
+
+    /** @throws SearchException IO if the disk still lacks the state after the timeout */
+    public synchronized void awaitStored(Duration timeout) {
+        try {
+            await(_ -> isStored, timeout);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (!isStored) {
+            throw new SearchException(ErrorCode.IO, "the data node cannot store the cluster state; see its log");
+        }
     }
 
     /**

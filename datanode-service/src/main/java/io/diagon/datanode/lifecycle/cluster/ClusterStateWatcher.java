@@ -82,6 +82,9 @@ public final class ClusterStateWatcher implements AutoCloseable {
     private Duration poll() {
         try {
             ClusterState known = state.current();
+            if (!state.isStored()) { // writes wait for it, also while no master answers
+                store.accept(known);
+            }
             WatchStateRequest request = WatchStateRequest.newBuilder()
                     .setTerm(known.term())
                     .setVersion(known.version())

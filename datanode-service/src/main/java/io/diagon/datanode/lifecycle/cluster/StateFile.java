@@ -1,8 +1,8 @@
 package io.diagon.datanode.lifecycle.cluster;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.files.DurableFiles;
 import io.diagon.protocol.cluster.WatchStateResponse;
-import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -63,7 +63,7 @@ public final class StateFile {
         return !state.replaces(written);
     }
 
-    /** A failure is only logged: a node with a full disk must still hear that an index is deleted. */
+    /** After a failure, {@link #has} is false. A node with a full disk must still hear that an index is deleted. */
     public void write(ClusterState state) {
         WatchStateResponse update = state.updateFor(room > 0 ? written.clusterUuid() : "", written.version())
                 .build();

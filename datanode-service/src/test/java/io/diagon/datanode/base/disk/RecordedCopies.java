@@ -7,6 +7,7 @@ import io.diagon.datanode.base.admission.IndexingPressure;
 import io.diagon.datanode.base.admission.ScriptPool;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.base.recovery.RecoveryProgress;
+import io.diagon.datanode.lifecycle.cluster.AppliedState;
 import io.diagon.datanode.lifecycle.cluster.FakeMasterGateway;
 import io.diagon.datanode.lifecycle.replication.PrimaryGroups;
 import io.diagon.datanode.lifecycle.replication.ReplicaSession;
@@ -18,6 +19,7 @@ import io.diagon.datanode.storage.shard.ShardAssignment;
 import io.diagon.datanode.storage.shard.ShardObserver;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.datanode.storage.shard.ShardStore;
+import io.diagon.files.DurableFiles;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.cache.CachedFiles;
 import io.diagon.protocol.cluster.ClusterStateMessage;
@@ -34,7 +36,6 @@ import io.diagon.protocol.replication.AwaitWritesResponse;
 import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.script.Scripts;
-import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -107,7 +108,7 @@ final class RecordedCopies implements AutoCloseable {
                 new RequestBreaker(() -> Long.MAX_VALUE),
                 writes,
                 ShardObserver.NONE,
-                () -> ClusterState.UNKNOWN);
+                new AppliedState());
         here.put(open(disk, PRIMARY, new RememberingEngine.Provider(faults)));
         openReplica();
         groups.reconcile(Set.of(primary().key()));
