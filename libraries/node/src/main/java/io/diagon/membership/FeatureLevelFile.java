@@ -1,8 +1,8 @@
 package io.diagon.membership;
 
 import io.diagon.cluster.FeatureLevels;
+import io.diagon.files.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -45,9 +45,7 @@ public final class FeatureLevelFile {
             return;
         }
         Files.write(directory.resolve(PREFIX + next), new byte[0]);
-        try (FileChannel entries = FileChannel.open(directory)) {
-            entries.force(true);
-        }
+        DurableFiles.sync(directory);
         Files.deleteIfExists(directory.resolve(PREFIX + level));
         level = next;
     }

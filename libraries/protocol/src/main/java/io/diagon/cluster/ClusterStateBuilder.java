@@ -169,7 +169,7 @@ public final class ClusterStateBuilder {
         IndexMetadata index = table.byUuid().get(uuid);
         if (index != null
                 && Uploads.isEnabled(index)
-                && featureLevel >= Incarnations.FEATURE_LEVEL
+                && featureLevel >= FeatureLevels.VERSION_1_1
                 && snapshots.getTombstonesCount() < MAX_TOMBSTONES) {
             snapshots = snapshots.toBuilder()
                     .putTombstones(uuid, Uploads.repository(index))

@@ -50,7 +50,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.OperationResult.stored_tombstones", 2),
             Map.entry("diagon.v1.RepositoryService.GetOwner", 2),
             Map.entry("diagon.v1.SalvageRecord.committed", 2),
-            Map.entry("diagon.v1.SnapshotCreation.archive", Uploads.SCRUB_LEVEL),
+            Map.entry("diagon.v1.SnapshotCreation.archive", 2),
 
             // An older coordinator ignores them.
             Map.entry("diagon.v1.ShardsResponse.ShardResult.in_sync", 1),
@@ -58,13 +58,14 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.ExplainAllocationResponse.rebalancing_refused", 1),
             // An older master creates the index without its history. `diagon migrate` notices that, and stops.
             Map.entry("diagon.v1.CreateIndexCommand.history", 1),
-            Map.entry("diagon.v1.ShardUpload.check", Uploads.SCRUB_LEVEL),
-            Map.entry("diagon.v1.UploadReports.Report.check", Uploads.SCRUB_LEVEL),
-            Map.entry("diagon.v1.ReplicationService.ReadSegment", Uploads.SCRUB_LEVEL),
-            Map.entry("diagon.v1.ReplicationService.VerifyCopy", Uploads.SCRUB_LEVEL),
+            Map.entry("diagon.v1.ShardUpload.check", 2),
+            Map.entry("diagon.v1.UploadReports.Report.check", 2),
+            Map.entry("diagon.v1.ReplicationService.ReadSegment", 2),
+            Map.entry("diagon.v1.ReplicationService.VerifyCopy", 2),
             Map.entry("diagon.v1.ReplicationService.AwaitWrites", 2),
-            // An older data node ignores it, and answers as it did before the upgrade.
+            // An older data node ignores them, and answers as it did before the upgrade.
             Map.entry("diagon.v1.ShardSearchRequest.alias_filter", 1),
+            Map.entry("diagon.v1.GeoDistance.plane", 1),
             Map.entry("diagon.v1.WriteBatch.returns_definitions", 2),
             Map.entry("diagon.v1.WriteOperation.definition", 2),
             Map.entry("diagon.v1.WriteResult.definition", 2),

@@ -12,7 +12,11 @@ import io.diagon.protocol.cluster.NodeOrBuilder;
  */
 public final class FeatureLevels {
     public static final int OLDEST = 1;
-    public static final int NEWEST = 2;
+
+    /** Adds incarnations, tombstones, owners of repositories, and the records and repairs of the scrub. */
+    public static final int VERSION_1_1 = 2;
+
+    public static final int NEWEST = VERSION_1_1;
 
     private FeatureLevels() {}
 

@@ -9,9 +9,6 @@ import java.util.Optional;
  * <i>incarnation</i>: a cluster with a new uuid that has adopted the state of the earlier one.
  */
 public final class Incarnations {
-    /** The first feature level with a lineage, tombstones, and owners of repositories. */
-    public static final int FEATURE_LEVEL = 2;
-
     /**
      * A shard skips so many primary terms if its last ones are unknown. Neither a client's {@code if_primary_term} nor
      * the log of a lost copy may match a new term.
@@ -25,7 +22,7 @@ public final class Incarnations {
 
     /** Whether the feature level of the cluster is high enough to keep a lineage. */
     public static boolean isRecorded(ClusterState state) {
-        return state.featureLevel() >= FEATURE_LEVEL;
+        return state.featureLevel() >= FeatureLevels.VERSION_1_1;
     }
 
     /** The cluster uuid, the version and the time of the last election; that time is 0 if none is recorded. */

@@ -1,6 +1,7 @@
 package io.diagon.cluster;
 
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.IndexMetadataOrBuilder;
 import io.diagon.protocol.cluster.ShardRouting;
 import java.util.HashSet;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class ShardCopies {
     }
 
     /** The allocation ids of the shard's in-sync set; empty if the index has no such shard. */
-    public static List<String> inSyncIds(IndexMetadata index, int shard) {
+    public static List<String> inSyncIds(IndexMetadataOrBuilder index, int shard) {
         return shard < index.getInSyncCount() ? index.getInSync(shard).getAllocationIdsList() : List.of();
     }
 

@@ -17,9 +17,6 @@ public final class Uploads {
     public static final List<Setting<?>> DEPENDENT_SETTINGS = List.of(
             IndexSettings.SEARCH_REPLICAS, IndexSettings.AUTO_EXPAND_SEARCH_REPLICAS, IndexSettings.DATA_LOCALITY);
 
-    /** From this feature level on, the masters record damaged blobs, and nodes repair segments from each other. */
-    public static final int SCRUB_LEVEL = 2;
-
     /** An idle shard that has lost its node counts as available for this long. It usually starts within a second. */
     public static final Duration FAILOVER_TIME = Duration.ofSeconds(10);
 
@@ -64,7 +61,7 @@ public final class Uploads {
         return isIdle(index, shard) ? 0 : index.getNumberOfReplicas();
     }
 
-    /** An uploaded shard is then not green until a node has found its blobs. Needs {@link #SCRUB_LEVEL}. */
+    /** An uploaded shard is then not green until a node has found its blobs. Needs feature level 2. */
     public static void requestCheck(IndexMetadata.Builder index, int shard) {
         if (index.containsUploads(shard)) {
             ShardUpload.Builder upload = index.getUploadsOrThrow(shard).toBuilder();

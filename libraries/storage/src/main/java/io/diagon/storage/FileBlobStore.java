@@ -1,5 +1,6 @@
 package io.diagon.storage;
 
+import io.diagon.files.DurableFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;

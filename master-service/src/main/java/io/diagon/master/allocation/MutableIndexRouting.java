@@ -1,5 +1,6 @@
 package io.diagon.master.allocation;
 
+import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Uploads;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -50,7 +51,7 @@ final class MutableIndexRouting {
     }
 
     List<String> inSync(int number) {
-        return metadata.getInSync(number).getAllocationIdsList();
+        return ShardCopies.inSyncIds(metadata, number);
     }
 
     /** Whether the copy is the primary of a shard that has never been started. */

@@ -1,5 +1,6 @@
 package io.diagon.master.allocation;
 
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
@@ -51,7 +52,7 @@ final class PrimaryShardAllocator {
     }
 
     static void createEmpty(AllocationRound round, MutableIndexRouting index, ShardRouting primary, String nodeId) {
-        if (!index.isNewPrimary(primary) && round.state().featureLevel() >= Uploads.SCRUB_LEVEL) {
+        if (!index.isNewPrimary(primary) && round.state().featureLevel() >= FeatureLevels.VERSION_1_1) {
             index.requestBlobCheck(primary.getShard());
         }
         index.incrementPrimaryTerm(primary.getShard());

@@ -91,7 +91,7 @@ public final class ShutdownDecider {
     /** Whether the files of an unassigned copy may be the last ones of its shard. */
     private static boolean needsFiles(ClusterState state, IndexMetadata index, ShardRouting copy) {
         return !copy.getSearchOnly()
-                && index.getInSync(copy.getShard()).getAllocationIdsCount() > 0
+                && !ShardCopies.inSyncIds(index, copy.getShard()).isEmpty()
                 && state.primary(index.getUuid(), copy.getShard())
                         .filter(ShardCopies::isActive)
                         .isEmpty();

@@ -3,6 +3,7 @@ package io.diagon.master.index;
 import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
@@ -187,7 +188,7 @@ public final class IndexChanges {
                         ? withAnalysis(index, index.getAnalysis())
                         : index)
                 .toBuilder();
-        if (state.featureLevel() >= Uploads.SCRUB_LEVEL) {
+        if (state.featureLevel() >= FeatureLevels.VERSION_1_1) {
             state.shards(index.getUuid()).stream()
                     .filter(ShardRouting::getPrimary)
                     .forEach(primary -> Uploads.requestCheck(opened, primary.getShard()));

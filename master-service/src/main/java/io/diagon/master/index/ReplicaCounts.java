@@ -39,7 +39,7 @@ final class ReplicaCounts {
                     // Removed copies get no further writes, so they leave the in-sync set.
                     boolean hasBecomeIdle = Uploads.isIdle(index, shard)
                             && !Uploads.isIdle(IndexChanges.find(state, index.getUuid()), shard);
-                    for (String id : index.getInSync(shard).getAllocationIdsList()) {
+                    for (String id : ShardCopies.inSyncIds(index, shard)) {
                         if (!has(kept, id) && (hasBecomeIdle || has(copies, id))) {
                             changed.setInSync(shard, RoutingChanges.removeInSync(changed.getInSync(shard), id));
                         }

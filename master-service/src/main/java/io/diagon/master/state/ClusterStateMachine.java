@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ClusterStateBuilder;
+import io.diagon.files.DurableFiles;
 import io.diagon.membership.FeatureLevelFile;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.record.ClusterRecord;
@@ -208,7 +209,7 @@ public final class ClusterStateMachine {
 
         @Override
         public void reinitialize() throws IOException {
-            RaftFiles.sync(requireNonNull(directory).getRoot().toPath());
+            DurableFiles.sync(requireNonNull(directory).getRoot().toPath());
             load();
             if (getLifeCycleState() == LifeCycle.State.PAUSED) {
                 getLifeCycle().transition(LifeCycle.State.STARTING);
@@ -260,7 +261,7 @@ public final class ClusterStateMachine {
             Files.move(part, file.toPath(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(file);
             // Ratis purges the log next.
-            RaftFiles.sync(file.getParentFile().toPath());
+            DurableFiles.sync(file.getParentFile().toPath());
             storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), last));
             return last.getIndex();
         }

@@ -1,5 +1,6 @@
 package io.diagon.master.state;
 
+import io.diagon.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ record JoiningMarker(RaftServer.Division division) {
     void createIfEmpty() throws IOException {
         if (division.getRaftConf().getCurrentPeers().isEmpty()) {
             Files.write(file(), new byte[0]);
-            RaftFiles.sync(directory());
+            DurableFiles.sync(directory());
         }
     }
 
@@ -37,7 +38,7 @@ record JoiningMarker(RaftServer.Division division) {
                     && last.getIndex() >= request.getLeaderCommit()
                     && last.getIndex() <= division.getRaftLog().getFlushIndex()
                     && Files.deleteIfExists(file())) {
-                RaftFiles.sync(directory());
+                DurableFiles.sync(directory());
             }
             return reply;
         } catch (IOException failure) {

@@ -1,7 +1,7 @@
 package io.diagon.master.state;
 
+import io.diagon.files.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LongSummaryStatistics;
@@ -15,18 +15,11 @@ import org.apache.ratis.server.storage.RaftStorage;
 final class RaftFiles {
     private RaftFiles() {}
 
-    /** Syncs a file, or the entries of a directory. */
-    static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path)) {
-            channel.force(true);
-        }
-    }
-
     /** The directory must not hold the lock file of Ratis: closing a file releases its locks. */
     static void syncTree(Path directory) throws IOException {
         try (Stream<Path> paths = Files.walk(directory)) {
             for (Path path : paths.toList()) {
-                sync(path);
+                DurableFiles.sync(path);
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.diagon.master.state;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ record RestoreMarker(String name) {
                 Files.newDirectoryStream(directory, "{log_*,raft-meta.conf," + JoiningMarker.NAME + "}")) {
             if (snapshot.known() && !log.iterator().hasNext()) {
                 Files.write(file, new byte[0]);
-                RaftFiles.sync(directory);
+                DurableFiles.sync(directory);
             }
         }
         return Files.exists(file) ? new RestoreMarker(nameOf(snapshot)) : NONE;

@@ -1,8 +1,8 @@
 package io.diagon.migration.destination;
 
 import io.diagon.client.Response;
+import io.diagon.files.DurableFiles;
 import io.diagon.migration.metadata.MigrationFailure;
-import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

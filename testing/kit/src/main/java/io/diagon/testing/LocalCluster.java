@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -265,11 +266,15 @@ public final class LocalCluster implements AutoCloseable {
 
     /** The node of one primary of the index, once no shard moves. A move of another index may cause the next one. */
     public String nodeOfPrimary(String index) {
-        client.get("/_cluster/health?wait_for_no_relocating_shards=true&timeout=120s");
-        String node = client.get("/_cat/shards/" + index + "?format=json&s=prirep")
-                .at("/0/node")
-                .asString();
-        return node.contains(" -> ") ? nodeOfPrimary(index) : node;
+        AtomicReference<String> node = new AtomicReference<>();
+        Poll.until("no shard moves", () -> {
+            client.get("/_cluster/health?wait_for_no_relocating_shards=true&timeout=120s");
+            node.set(client.get("/_cat/shards/" + index + "?format=json&s=prirep")
+                    .at("/0/node")
+                    .asString());
+            return !node.get().contains(" -> ");
+        });
+        return node.get();
     }
 
     /** The sorted names of all nodes, also of the stopped ones. */

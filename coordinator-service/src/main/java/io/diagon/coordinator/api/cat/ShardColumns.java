@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.cat;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.coordinator.api.cat.CatTable.Cell;
 import io.diagon.coordinator.api.cat.CatTable.Column;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -333,8 +334,7 @@ final class ShardColumns {
                 if (!copy.routing.getPrimary()) {
                     yield Cell.of("PEER");
                 }
-                boolean isNew = copy.index.getInSyncCount() <= copy.routing.getShard()
-                        || copy.index.getInSync(copy.routing.getShard()).getAllocationIdsCount() == 0;
+                boolean isNew = ShardCopies.inSyncIds(copy.index, copy.routing.getShard()).isEmpty();
                 yield Cell.of(isNew ? "EMPTY_STORE" : "EXISTING_STORE");
             }
             default -> Cell.EMPTY;

@@ -8,6 +8,7 @@ import static io.diagon.dsl.json.JsonMembers.writeTexts;
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
@@ -269,7 +270,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeEndObject();
         json.writeObjectPropertyStart("in_sync_allocations");
         for (int shard = 0; shard < index.getInSyncCount(); shard++) {
-            writeTexts(json, Integer.toString(shard), index.getInSync(shard).getAllocationIdsList());
+            writeTexts(json, Integer.toString(shard), ShardCopies.inSyncIds(index, shard));
         }
         json.writeEndObject();
     }

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.coordinator.api.lifecycle.IndexCondition.Measure;
 import io.diagon.coordinator.api.snapshot.SnapshotCommands;
 import io.diagon.coordinator.api.snapshot.SnapshotOptions;
@@ -141,7 +142,7 @@ final class IndexActions {
         ClusterState state = cluster.commands().state();
         IndexBlocks.check(state, index, IndexBlocks.Level.DELETE);
         DeleteIndexCommand.Builder command = DeleteIndexCommand.newBuilder().addIndexUuids(index.getUuid());
-        if (state.featureLevel() >= 2) {
+        if (state.featureLevel() >= FeatureLevels.VERSION_1_1) {
             command.setManagedRevision(index.getManaged().getRevision());
         }
         cluster.commands().execute(ClusterCommand.newBuilder().setDeleteIndex(command), TIMEOUT);

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.lifecycle;
 
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.http.IndexParameters;
@@ -122,7 +123,7 @@ final class ManagedIndexEndpoint implements RestEndpoint {
                 require(
                         !state.isEmpty()
                                 || !parsed.deletes()
-                                || commands.state().featureLevel() >= 2,
+                                || commands.state().featureLevel() >= FeatureLevels.VERSION_1_1,
                         ManagedIndices.NEEDS_STATE);
                 return managed.toBuilder().setNextPolicy(policy).setNextState(state);
             }

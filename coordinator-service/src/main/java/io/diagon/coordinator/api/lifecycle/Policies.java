@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
@@ -91,7 +92,7 @@ public final class Policies {
 
     /** Otherwise it would be left to chance which policy a new index gets. */
     private void checkTemplates(String name, IndexPolicy policy) {
-        if (commands.state().featureLevel() < 2
+        if (commands.state().featureLevel() < FeatureLevels.VERSION_1_1
                 && policy.templates().stream()
                         .anyMatch(own -> own.included().count() < own.patterns().size())) {
             throw new SearchException(

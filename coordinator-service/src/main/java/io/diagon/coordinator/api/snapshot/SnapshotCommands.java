@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.snapshot;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
@@ -52,7 +53,7 @@ public final class SnapshotCommands {
         checkNewName(repository, name);
         SnapshotCreation.Builder creation = SnapshotCreation.newBuilder()
                 .setPartial(options.partial())
-                .setArchive(options.isArchive() && view.featureLevel() >= Uploads.SCRUB_LEVEL);
+                .setArchive(options.isArchive() && view.featureLevel() >= FeatureLevels.VERSION_1_1);
         Snapshot.Builder snapshot =
                 creation.getSnapshotBuilder().setName(name).setIncludeGlobalState(options.includeGlobalState());
         if (options.metadata() != null) {

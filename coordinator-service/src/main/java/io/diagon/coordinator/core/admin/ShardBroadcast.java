@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.admin;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
@@ -141,7 +142,7 @@ public final class ShardBroadcast {
         current.forEach(
                 index -> versions.put(index.getUuid(), index.getMapping().getVersion()));
         Map<String, Long> revisions = new HashMap<>();
-        if (state.featureLevel() >= 2) {
+        if (state.featureLevel() >= FeatureLevels.VERSION_1_1) {
             current.forEach(index -> revisions.put(index.getUuid(), IndexRevision.of(index)));
         }
         Function<List<ShardId>, AwaitMappingsRequest> request = shards -> AwaitMappingsRequest.newBuilder()

@@ -1,6 +1,7 @@
 package io.diagon.datanode.lifecycle.cluster;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -112,7 +113,7 @@ public final class GrpcMasterGateway implements MasterGateway {
         return Stream.concat(
                         state.shards(shard.getIndexUuid()).stream().map(ShardRouting::getAllocationId),
                         state.indexByUuid(shard.getIndexUuid()).stream()
-                                .flatMap(index -> index.getInSync(shard.getNumber()).getAllocationIdsList().stream()))
+                                .flatMap(index -> ShardCopies.inSyncIds(index, shard.getNumber()).stream()))
                 .anyMatch(allocationId::equals);
     }
 

@@ -1,6 +1,6 @@
 package io.diagon.datanode.lifecycle.cluster;
 
-import io.diagon.storage.DurableFiles;
+import io.diagon.files.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

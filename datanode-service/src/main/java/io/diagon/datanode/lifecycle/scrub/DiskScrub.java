@@ -2,6 +2,7 @@ package io.diagon.datanode.lifecycle.scrub;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.Uploads;
 import io.diagon.datanode.storage.repository.BlobRanges;
 import io.diagon.datanode.storage.repository.ShardFiles;
@@ -80,7 +81,7 @@ record DiskScrub(Scrubber.Context node, LocalFiles local) {
         }
         ClusterState state = node.state().get();
         return attempt(() -> copyFromRepository(name), failures)
-                || (state.featureLevel() >= Uploads.SCRUB_LEVEL
+                || (state.featureLevel() >= FeatureLevels.VERSION_1_1
                         && state.nodesWith(NodeRole.DATA).stream()
                                 .filter(peer -> !peer.getId().equals(node.nodeId()))
                                 .anyMatch(peer -> attempt(() -> copyFrom(peer, name), failures)));

@@ -1,6 +1,7 @@
 package io.diagon.datanode.lifecycle.scrub;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Uploads;
@@ -45,7 +46,7 @@ final class PrimaryProof {
             return false;
         }
         if (hasReplica(state)
-                || state.featureLevel() < Uploads.SCRUB_LEVEL
+                || state.featureLevel() < FeatureLevels.VERSION_1_1
                 || node.isSearchNode()
                 || primary.getAllocationId().equals(verified)) {
             return true;
@@ -60,8 +61,7 @@ final class PrimaryProof {
     }
 
     private boolean hasEverStarted(IndexMetadata index) {
-        return key.number() < index.getInSyncCount()
-                && index.getInSync(key.number()).getAllocationIdsCount() > 0;
+        return !ShardCopies.inSyncIds(index, key.number()).isEmpty();
     }
 
     private boolean hasReplica(ClusterState state) {

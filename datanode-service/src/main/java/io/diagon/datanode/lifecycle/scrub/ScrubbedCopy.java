@@ -1,5 +1,6 @@
 package io.diagon.datanode.lifecycle.scrub;
 
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
@@ -9,6 +10,7 @@ import io.diagon.datanode.storage.shard.IndexShard;
 import io.diagon.datanode.storage.shard.ShardState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.files.DurableFiles;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.shard.CorruptionMarker;
@@ -18,7 +20,6 @@ import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.protocol.upload.UploadReports;
 import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.view.ViewFile;
-import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -204,7 +205,7 @@ public final class ScrubbedCopy {
     }
 
     private void report(BlobCheck check) {
-        if (node.state().get().featureLevel() >= Uploads.SCRUB_LEVEL) {
+        if (node.state().get().featureLevel() >= FeatureLevels.VERSION_1_1) {
             index().ifPresent(index -> node.master()
                     .report(UploadReports.Report.newBuilder()
                             .setShard(ShardKey.id(index, key.number()))

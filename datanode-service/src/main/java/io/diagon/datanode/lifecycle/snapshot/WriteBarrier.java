@@ -1,6 +1,7 @@
 package io.diagon.datanode.lifecycle.snapshot;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.datanode.lifecycle.cluster.AppliedState;
 import io.diagon.datanode.lifecycle.replication.PrimaryGroup;
 import io.diagon.datanode.lifecycle.replication.PrimaryGroups;
@@ -24,13 +25,12 @@ public record WriteBarrier(
         ShardRegistry shards,
         PrimaryGroups groups,
         BiFunction<Node, AwaitWritesRequest, AwaitWritesResponse> peers) {
-    private static final int FEATURE_LEVEL = 2;
     private static final long TIMEOUT_MILLIS = 15_000;
 
     /** Returns when the log of the replica has each write that its primary may acknowledge before the block ends. */
     void await(IndexShard replica) {
         ClusterState known = state.current();
-        if (known.featureLevel() < FEATURE_LEVEL) {
+        if (known.featureLevel() < FeatureLevels.VERSION_1_1) {
             return;
         }
         Node primary = known.primary(replica.id().getIndexUuid(), replica.id().getNumber())

@@ -4,7 +4,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.storage.DurableFiles;
+import io.diagon.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.diagon.datanode.storage.translog;
 
-import io.diagon.storage.DurableFiles;
+import io.diagon.files.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

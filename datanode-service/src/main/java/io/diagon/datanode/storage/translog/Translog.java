@@ -2,9 +2,9 @@ package io.diagon.datanode.storage.translog;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.files.DurableFiles;
 import io.diagon.protocol.replication.LogRecord;
 import io.diagon.protocol.write.WriteOperation;
-import io.diagon.storage.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.diagon.datanode.lifecycle.shutdown.ShutdownReason;
 import io.diagon.datanode.storage.Storage;
 import io.diagon.datanode.storage.shard.NativeEngines;
 import io.diagon.datanode.storage.shard.ShardStore;
-import io.diagon.storage.DurableFiles;
+import io.diagon.files.DurableFiles;
 import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Server;

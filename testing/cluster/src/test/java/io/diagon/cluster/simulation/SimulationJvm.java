@@ -2,7 +2,7 @@ package io.diagon.cluster.simulation;
 
 import ch.qos.logback.classic.LoggerContext;
 import io.diagon.cluster.simulation.jvm.Agent;
-import io.diagon.storage.DurableFiles;
+import io.diagon.files.DurableFiles;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package io.diagon.storage;
+package io.diagon.files;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
