@@ -141,14 +141,24 @@ public final class Adoption {
                     ErrorCode.MASTER_NOT_DISCOVERED, ClusterState.refusal(offered.clusterUuid(), state.clusterUuid()));
         }
         // Only empty masters may merge the earlier state into their own. An old state would undo the newer one.
-        if (!isBackup && offered.admits(state.clusterUuid())) {
-            String reason = "the volumes of the masters are older than the last restore; " + adoptAdvice(state);
+        if (!isBackup && isAncestor(state, offered)) {
+            String reason = "the volumes of the masters are older than the last restore; " + adoptAdvice(state)
+                    + ", or with empty volumes";
             if (refused.add(state.clusterUuid())) {
                 LOG.error("nodes are refused: {}", reason);
             }
             throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, reason);
         }
         newest = offered;
+    }
+
+    /** Feature level 1 records only the last ancestor. But each incarnation raises the versions of its indices. */
+    private static boolean isAncestor(ClusterState state, ClusterState offered) {
+        return offered.admits(state.clusterUuid())
+                || state.allIndices().stream()
+                        .anyMatch(own -> offered.indexByUuid(own.getUuid())
+                                .filter(later -> later.getSettingsVersion() > own.getSettingsVersion())
+                                .isPresent());
     }
 
     /** The time begins with the first data node. */
