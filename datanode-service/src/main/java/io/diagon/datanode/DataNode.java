@@ -227,7 +227,8 @@ public final class DataNode implements AutoCloseable {
         if (newest.known() && !stateFile.has(newest)) {
             applyFeatureLevel(newest.featureLevel());
             dangling.keepIfAdopted(state.current(), newest);
-            if (!state.current().known() || stateFile.isDamaged()) {
+            // After a failed write, the first state has been seen. An index that later ones lack is deleted.
+            if (!state.current().known() || (stateFile.isDamaged() && state.isStored())) {
                 dangling.keepUnknown(state.current(), newest);
             }
             stateFile.write(newest);
