@@ -58,9 +58,10 @@ public final class Buckets {
                         call, value -> floor(Times.toTimestamp(value), call.whole(1), call.text(2), call.time(3))));
         table.function("bin of(number, width)", Type.KEYWORD)
                 .body(call -> each(call, value -> {
-                    BigDecimal width = decimal(call.get(1));
-                    BigDecimal start =
-                            decimal(value).divide(width, 0, RoundingMode.FLOOR).multiply(width);
+                    BigDecimal width = Values.toDecimal(call.get(1));
+                    BigDecimal start = Values.toDecimal(value)
+                            .divide(width, 0, RoundingMode.FLOOR)
+                            .multiply(width);
                     return start.toPlainString() + "-" + start.add(width).toPlainString();
                 }));
         table.function("logarithmic bin of(number, factor, base)", Type.KEYWORD)
@@ -80,10 +81,6 @@ public final class Buckets {
                 ? ArrayFunctions.collect(
                         several.stream().filter(Objects::nonNull).map(function))
                 : function.apply(call.get(0));
-    }
-
-    private static BigDecimal decimal(Object number) {
-        return new BigDecimal(Values.toNumber(number).toString());
     }
 
     private static Object floor(Object value, Object width) {

@@ -36,6 +36,11 @@ public record Scalar(
         Object apply(Arguments arguments);
     }
 
+    /** A function that the planner makes and calls itself. Its result is null if an argument is. */
+    public static Scalar internal(String name, Type result, Body body) {
+        return new Scalar(name, 0, Integer.MAX_VALUE, _ -> result, false, body);
+    }
+
     /** A number that is not finite, and a date that does not exist, are null, as in OpenSearch. */
     public @Nullable Object call(@Nullable Object[] arguments, Type type, Runnable step) {
         for (Object argument : arguments) {

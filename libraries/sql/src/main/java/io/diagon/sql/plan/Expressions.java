@@ -36,10 +36,6 @@ public final class Expressions {
 
     private Expressions() {}
 
-    private static BigDecimal decimal(Object number) {
-        return new BigDecimal(Values.toNumber(number).toString());
-    }
-
     /** A constant of the narrowest type. Fails with ILLEGAL_ARGUMENT if Calcite has no literal for the value. */
     public static RexNode literal(@Nullable Object value) {
         return RelTypes.literal(value, Type.of(value))
@@ -59,7 +55,8 @@ public final class Expressions {
                 Object value = function.call(values, type, () -> {});
                 BinaryOperator<BigDecimal> exact = DECIMAL_ARITHMETIC.get(function.name());
                 if (exact != null && value != null && type == Type.DOUBLE) {
-                    value = exact.apply(decimal(values[0]), decimal(values[1])).doubleValue();
+                    value = exact.apply(Values.toDecimal(values[0]), Values.toDecimal(values[1]))
+                            .doubleValue();
                 }
                 boolean isArithmetic = value instanceof Long
                         && arguments.stream().allMatch(each -> RelTypes.typeOf(each) == Type.INTEGER);
@@ -194,13 +191,7 @@ public final class Expressions {
                 if (!(RelTypes.valueOf(literal) instanceof String text) || text.length() <= MAX_FOLDED_TEXT) {
                     return literal;
                 }
-                return new Scalar(
-                                "text " + Hashing.sha256().hashUnencodedChars(text),
-                                0,
-                                0,
-                                _ -> Type.KEYWORD,
-                                false,
-                                _ -> text)
+                return Scalar.internal("text " + Hashing.sha256().hashUnencodedChars(text), Type.KEYWORD, _ -> text)
                         .of(List.of());
             }
         }.apply(columns);

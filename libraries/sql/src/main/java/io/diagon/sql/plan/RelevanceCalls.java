@@ -98,7 +98,7 @@ record RelevanceCalls(ExpressionPlanner planner) {
             throw planner.invalid(call, "[highlight] takes a field, pre_tags and post_tags");
         }
         return Relevance.highlight(
-                planner.plan(new Expr.Name(List.of("_highlight"), call.offset())),
+                planner.plan(new Expr.Name(List.of(Highlights.COLUMN), call.offset())),
                 constant(plain.getFirst()).toString(),
                 options.getOrDefault("pre_tags", "<em>").toString(),
                 options.getOrDefault("post_tags", "</em>").toString());

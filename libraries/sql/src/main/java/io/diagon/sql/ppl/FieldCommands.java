@@ -115,10 +115,7 @@ final class FieldCommands {
     /** Also joins texts with dots, as in {@code "$".price}. */
     static Pipe fieldformat(Pipe pipe) {
         return assign(pipe, assignments(pipe, () -> {
-            List<Expr> parts = new ArrayList<>();
-            do {
-                parts.add(pipe.query().expressions.parse());
-            } while (pipe.tokens().accept("."));
+            List<Expr> parts = pipe.tokens().list(".", pipe.query().expressions::parse);
             return parts.size() == 1 ? parts.getFirst() : pipe.call("concat", parts.toArray());
         }));
     }

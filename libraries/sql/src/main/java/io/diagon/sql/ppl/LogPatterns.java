@@ -19,16 +19,13 @@ import org.apache.calcite.rex.RexNode;
 /** The command {@code patterns}. It replaces the variable parts of log messages by {@code <*>}. */
 final class LogPatterns {
     private static final Pattern VARIABLE = Pattern.compile("<\\*(?:[A-Z]++\\*)?>");
-    private static final Scalar NUMBERED = new Scalar("numbered pattern", 1, 1, _ -> Type.KEYWORD, false, call -> {
+    private static final Scalar NUMBERED = Scalar.internal("numbered pattern", Type.KEYWORD, call -> {
         int[] number = {0};
         return VARIABLE.matcher(call.text(0)).replaceAll(_ -> "<token" + ++number[0] + ">");
     });
-    private static final Scalar TOKENS = new Scalar(
+    private static final Scalar TOKENS = Scalar.internal(
             "tokens of pattern",
-            2,
-            2,
-            _ -> Type.STRUCT,
-            false,
+            Type.STRUCT,
             call -> tokens(call.text(0), call.get(1) instanceof List<?> several ? several : List.of(call.get(1))));
     private static final int MAX_TOKENS = 100_000;
 
@@ -96,13 +93,8 @@ final class LogPatterns {
                                 Values.toText(row[1]),
                                 pipe.query().execution.memory()));
         brain.finish(pipe.query().execution);
-        Scalar function = new Scalar(
-                "brain " + pipe.query().steps(),
-                2,
-                2,
-                _ -> Type.KEYWORD,
-                false,
-                call -> brain.pattern(call.text(0), call.text(1)));
+        Scalar function = Scalar.internal(
+                "brain " + pipe.query().steps(), Type.KEYWORD, call -> brain.pattern(call.text(0), call.text(1)));
         return new Projection(pipe).set(name, function.of(arguments), "keyword").build();
     }
 

@@ -30,10 +30,7 @@ record SearchTerms(Pipelines query, boolean endsAtSource) {
                         || (endsAtSource
                                 && tokens.peek(1).is("=")
                                 && (tokens.peek().is("source") || tokens.peek().is("index"))))) {
-            List<Function<Pipe, Expr>> alternatives = new ArrayList<>();
-            do {
-                alternatives.add(tokens.nested(this::term));
-            } while (tokens.accept("or"));
+            List<Function<Pipe, Expr>> alternatives = tokens.list("or", () -> tokens.nested(this::term));
             terms.add(any(alternatives));
         }
         return pipe -> pipe.all(terms.stream().map(term -> term.apply(pipe)).toList());

@@ -137,12 +137,9 @@ final class Sources {
                         .mapToObj(i -> ImmutableList.of((RexLiteral) Expressions.literal((long) i)))
                         .collect(ImmutableList.toImmutableList()));
         List<RexNode> cells = IntStream.range(0, names.size())
-                .mapToObj(i -> new Scalar(
+                .mapToObj(i -> Scalar.internal(
                                 "column " + i + " of rows " + query.steps(),
-                                1,
-                                1,
-                                _ -> types.get(i),
-                                false,
+                                types.get(i),
                                 call -> rows.get((int) Values.toLong(call.get(0)))[i])
                         .of(RelTypes.REX.identityProjects(numbers.getRowType())))
                 .toList();

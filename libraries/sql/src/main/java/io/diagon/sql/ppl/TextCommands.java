@@ -107,12 +107,9 @@ final class TextCommands {
                 .sorted(Comparator.<String>comparingInt(each -> pattern.indexOf(":" + each + "}"))
                         .thenComparing(Comparator.naturalOrder()))
                 .toList()) {
-            Scalar capture = new Scalar(
+            Scalar capture = Scalar.internal(
                     "grok" + List.of(pattern, name),
-                    1,
-                    1,
-                    _ -> Type.KEYWORD,
-                    false,
+                    Type.KEYWORD,
                     call -> capture(grok, call.text(0), name, execution));
             result.set(
                     name,

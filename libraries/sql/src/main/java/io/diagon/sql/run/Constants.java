@@ -15,9 +15,4 @@ public record Constants(List<Object[]> rows) implements Operator {
     public Map<String, Object> describe() {
         return Map.of("rows", rows.size());
     }
-
-    @Override
-    public List<Operator> inputs() {
-        return List.of();
-    }
 }

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** Makes a row for each value of a column. A row without a value is left out. */
-public record Expand(Operator input, int column) implements Operator {
+public record Expand(Operator input, int column) implements Operator.Unary {
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
         input.run(
@@ -23,10 +23,5 @@ public record Expand(Operator input, int column) implements Operator {
     @Override
     public Map<String, Object> describe() {
         return Map.of("column", column);
-    }
-
-    @Override
-    public List<Operator> inputs() {
-        return List.of(input);
     }
 }

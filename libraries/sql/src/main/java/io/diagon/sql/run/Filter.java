@@ -1,13 +1,12 @@
 package io.diagon.sql.run;
 
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.apache.calcite.rex.RexNode;
 
 /** Passes the rows for which the condition is true. */
-public record Filter(Operator input, RexNode condition) implements Operator {
+public record Filter(Operator input, RexNode condition) implements Operator.Unary {
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
         Formula formula = Formula.of(condition, execution);
@@ -22,10 +21,5 @@ public record Filter(Operator input, RexNode condition) implements Operator {
     @Override
     public Map<String, Object> describe() {
         return Map.of("condition", condition.toString());
-    }
-
-    @Override
-    public List<Operator> inputs() {
-        return List.of(input);
     }
 }

@@ -23,7 +23,7 @@ import org.apache.calcite.sql.SqlKind;
  *
  * @param keys columns of the input. They are the first columns of the result
  */
-public record HashAggregate(Operator input, List<Integer> keys, List<AggregateCall> calls) implements Operator {
+public record HashAggregate(Operator input, List<Integer> keys, List<AggregateCall> calls) implements Operator.Unary {
     private static final int BYTES_OF_A_GROUP = 100;
 
     /** Up to this many groups are sorted by their keys, as in OpenSearch. A larger result is not worth the sort. */
@@ -131,10 +131,5 @@ public record HashAggregate(Operator input, List<Integer> keys, List<AggregateCa
     @Override
     public Map<String, Object> describe() {
         return Map.of("keys", keys.toString(), "aggregates", calls.toString());
-    }
-
-    @Override
-    public List<Operator> inputs() {
-        return List.of(input);
     }
 }

@@ -1,11 +1,10 @@
 package io.diagon.sql.run;
 
-import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
 /** Passes the rows from position {@code offset} to before {@code end}. */
-public record Limit(Operator input, int offset, int end) implements Operator {
+public record Limit(Operator input, int offset, int end) implements Operator.Unary {
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
         long[] seen = {0};
@@ -17,10 +16,5 @@ public record Limit(Operator input, int offset, int end) implements Operator {
     @Override
     public Map<String, Object> describe() {
         return Map.of("offset", offset, "limit", end - offset);
-    }
-
-    @Override
-    public List<Operator> inputs() {
-        return List.of(input);
     }
 }

@@ -9,13 +9,26 @@ import org.apache.calcite.rel.RelFieldCollation;
 
 /** A step of a plan. It pushes its rows to a sink, and does not change a row afterwards. Immutable. */
 public interface Operator {
+    /** An operator with one input. */
+    interface Unary extends Operator {
+        Operator input();
+
+        @Override
+        default List<Operator> inputs() {
+            return List.of(input());
+        }
+    }
+
     /** @param sink returns false when it needs no more rows */
     void run(Execution execution, Predicate<Object[]> sink);
 
     /** For {@code _explain}. {@code $0} is the first column of the input. */
     Map<String, Object> describe();
 
-    List<Operator> inputs();
+    /** A source of rows has none. */
+    default List<Operator> inputs() {
+        return List.of();
+    }
 
     /** Returns an operator that may leave out the rows whose column has none of these values. */
     default Operator narrowedTo(int column, Collection<Object> values) {

@@ -10,7 +10,7 @@ import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 
 /** Computes the columns of each row. */
-public record Project(Operator input, List<RexNode> columns) implements Operator {
+public record Project(Operator input, List<RexNode> columns) implements Operator.Unary {
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
         Formula[] formulas = Formula.all(columns, execution);
@@ -44,10 +44,5 @@ public record Project(Operator input, List<RexNode> columns) implements Operator
     @Override
     public Map<String, Object> describe() {
         return Map.of("columns", columns.toString());
-    }
-
-    @Override
-    public List<Operator> inputs() {
-        return List.of(input);
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Appends the value of a window function that looks only back, in the order of the input. It keeps a state for each
  * partition, and no rows.
  */
-public record RunningWindow(Operator input, RexOver call) implements Operator {
+public record RunningWindow(Operator input, RexOver call) implements Operator.Unary {
     private static final int BYTES_OF_A_PARTITION = 240 + Accumulator.BYTES;
 
     /** A range with a distance has a key that grows from row to row. */
@@ -107,10 +107,5 @@ public record RunningWindow(Operator input, RexOver call) implements Operator {
     @Override
     public Map<String, Object> describe() {
         return Map.of("function", call.toString());
-    }
-
-    @Override
-    public List<Operator> inputs() {
-        return List.of(input);
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param end only this many first rows are needed, and it keeps at most about twice as many
  */
-public record Sort(Operator input, List<RelFieldCollation> keys, int end) implements Operator {
+public record Sort(Operator input, List<RelFieldCollation> keys, int end) implements Operator.Unary {
     private static final int SPARE_ROWS = 1000;
 
     @Override
@@ -84,10 +84,5 @@ public record Sort(Operator input, List<RelFieldCollation> keys, int end) implem
     @Override
     public Map<String, Object> describe() {
         return Map.of("keys", keys.toString());
-    }
-
-    @Override
-    public List<Operator> inputs() {
-        return List.of(input);
     }
 }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Appends the value of a window function to each row. It keeps all rows in memory, and returns them in the order of the
  * window if it has one.
  */
-public record Window(Operator input, RexOver call) implements Operator {
+public record Window(Operator input, RexOver call) implements Operator.Unary {
 
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
@@ -173,10 +173,5 @@ public record Window(Operator input, RexOver call) implements Operator {
     @Override
     public Map<String, Object> describe() {
         return Map.of("function", call.toString());
-    }
-
-    @Override
-    public List<Operator> inputs() {
-        return List.of(input);
     }
 }

@@ -46,7 +46,7 @@ public record Field(
             ofHit("_routing", Type.KEYWORD),
             ofHit("_score", Type.FLOAT),
             ofHit("_sort", Type.LONG),
-            ofHit("_highlight", Type.STRUCT));
+            ofHit(Highlights.COLUMN, Type.STRUCT));
 
     private static Field ofHit(String name, Type type) {
         return new Field(

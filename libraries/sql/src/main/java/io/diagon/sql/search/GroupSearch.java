@@ -87,9 +87,4 @@ record GroupSearch(
         }
         return description;
     }
-
-    @Override
-    public List<Operator> inputs() {
-        return List.of();
-    }
 }

@@ -86,21 +86,20 @@ public final class Relevance {
         if (before.length() + after.length() > MAX_TAGS) {
             throw invalid("the tags of [highlight] have at most [" + MAX_TAGS + "] characters");
         }
-        Scalar function =
-                new Scalar("highlight" + List.of(field, before, after), 1, 1, _ -> Type.STRUCT, false, call -> {
-                    Map<String, Object> found = new TreeMap<>();
-                    ((Map<?, ?>) call.get(0))
-                            .forEach((name, fragments) -> found.put(
-                                    name.toString(),
-                                    ((List<?>) fragments)
-                                            .stream()
-                                                    .map(each -> each.toString()
-                                                            .replace(START, before)
-                                                            .replace(END, after))
-                                                    .toList()));
-                    found.keySet().removeIf(name -> !Wildcards.matches(field, name));
-                    return Wildcards.isPattern(field) ? found : found.get(field);
-                });
+        Scalar function = Scalar.internal("highlight" + List.of(field, before, after), Type.STRUCT, call -> {
+            Map<String, Object> found = new TreeMap<>();
+            ((Map<?, ?>) call.get(0))
+                    .forEach((name, fragments) -> found.put(
+                            name.toString(),
+                            ((List<?>) fragments)
+                                    .stream()
+                                            .map(each -> each.toString()
+                                                    .replace(START, before)
+                                                    .replace(END, after))
+                                            .toList()));
+            found.keySet().removeIf(name -> !Wildcards.matches(field, name));
+            return Wildcards.isPattern(field) ? found : found.get(field);
+        });
         return function.of(List.of(highlights));
     }
 

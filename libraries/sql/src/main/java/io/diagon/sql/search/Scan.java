@@ -102,7 +102,7 @@ public record Scan(Search search, List<Field> columns) implements Operator {
                 fetch.addFields(named);
             }
         }
-        if (reads("_highlight")) {
+        if (reads(Highlights.COLUMN)) {
             fetch.setHighlight(search.table().highlight);
         }
         int page = Math.min(
@@ -133,10 +133,5 @@ public record Scan(Search search, List<Field> columns) implements Operator {
     public Map<String, Object> describe() {
         return search.describe(
                 (readsColumns() ? search.body(new ColumnPages(search, columns).table()) : body()).build());
-    }
-
-    @Override
-    public List<Operator> inputs() {
-        return List.of();
     }
 }

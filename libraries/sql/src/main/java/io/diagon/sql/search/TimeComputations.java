@@ -111,7 +111,7 @@ final class TimeComputations {
         String name = function == null ? "" : function.name();
         return switch (name) {
             case "extract", "date_trunc" -> OF_DATES.contains(text(operands.getFirst())) ? DAY : 1;
-            case "span" -> Set.of("M", "q", "y").contains(text(operands.getLast())) ? DAY : 1;
+            case "span" -> Buckets.MONTHS.containsKey(text(operands.getLast())) ? DAY : 1;
             case "date_format" ->
                 FORMATS.stream()
                         .filter(format -> RelTypes.constant(operands.getLast()) instanceof String text

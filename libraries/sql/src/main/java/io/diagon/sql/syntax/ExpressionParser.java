@@ -36,10 +36,7 @@ public final class ExpressionParser {
     }
 
     private Expr chain(String operator, Supplier<Expr> operand) {
-        List<Expr> operands = new ArrayList<>();
-        do {
-            operands.add(operand.get());
-        } while (tokens.accept(operator));
+        List<Expr> operands = tokens.list(operator, operand);
         return operands.size() == 1
                 ? operands.getFirst()
                 : new Expr.Call(operator, operands, operands.getFirst().offset());

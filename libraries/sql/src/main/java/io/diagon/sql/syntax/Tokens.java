@@ -156,10 +156,15 @@ public final class Tokens {
 
     /** One or more, with commas between them. */
     public <T> List<T> list(Supplier<T> element) {
+        return list(",", element);
+    }
+
+    /** One or more, with a keyword or a symbol between them. */
+    public <T> List<T> list(String separator, Supplier<T> element) {
         List<T> elements = new ArrayList<>();
         do {
             elements.add(element.get());
-        } while (accept(","));
+        } while (accept(separator));
         return elements;
     }
 

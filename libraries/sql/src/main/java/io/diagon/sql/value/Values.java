@@ -1,6 +1,7 @@
 package io.diagon.sql.value;
 
 import io.diagon.error.SearchException;
+import java.math.BigDecimal;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
@@ -78,6 +79,11 @@ public final class Values {
             }
             default -> throw notA(value, Type.DOUBLE);
         };
+    }
+
+    /** Has the digits of the text of the number, so 0.1 is exact. */
+    public static BigDecimal toDecimal(Object value) {
+        return new BigDecimal(toNumber(value).toString());
     }
 
     /** Drops the decimals. */
