@@ -35,14 +35,28 @@ record Field(String name, @Nullable FieldPath path, boolean ignoresMissing) {
         return path == null ? FieldPath.parse(name) : path;
     }
 
-    /** An operation that gives the text of this field to the action. It skips an ignored missing value. */
-    Operation onText(String purpose, BiConsumer<IngestDocument, String> action) {
+    /**
+     * An operation that gives the value of this field to the action. It skips an ignored missing value.
+     *
+     * @param purpose the end of the message if the value is null
+     */
+    Operation onValue(String purpose, BiConsumer<IngestDocument, Object> action) {
         return document -> {
-            String text = text(document, purpose);
-            if (text != null) {
-                action.accept(document, text);
+            Object value = find(document);
+            if (value == null) {
+                requireIgnored(purpose);
+            } else {
+                action.accept(document, value);
             }
         };
+    }
+
+    Operation onText(String purpose, BiConsumer<IngestDocument, String> action) {
+        return onValue(purpose, (document, value) -> action.accept(document, cast(value, String.class)));
+    }
+
+    Operation onList(String purpose, BiConsumer<IngestDocument, List<?>> action) {
+        return onValue(purpose, (document, value) -> action.accept(document, cast(value, List.class)));
     }
 
     /** The value; null if it is null, or if it is missing and may be. */
@@ -52,19 +66,19 @@ record Field(String name, @Nullable FieldPath path, boolean ignoresMissing) {
         return ignoresMissing && !document.has(valid) ? null : document.get(valid);
     }
 
-    /** @param expected a class that OpenSearch names in its errors as {@code typeName} */
-    private <T> @Nullable T find(IngestDocument document, Class<T> expected, String typeName) {
-        Object value = find(document);
-        if (value == null || expected.isInstance(value)) {
-            return expected.cast(value);
+    /** Fails with the error of OpenSearch if the value of this field has another class. */
+    <T> T cast(Object value, Class<T> expected) {
+        if (!expected.isInstance(value)) {
+            throw invalid("field [" + name + "] of type [" + Values.typeName(value) + "] cannot be cast to ["
+                    + expected.getName() + "]");
         }
-        throw invalid(
-                "field [" + name + "] of type [" + Values.typeName(value) + "] cannot be cast to [" + typeName + "]");
+        return expected.cast(value);
     }
 
     @Nullable
     String text(IngestDocument document) {
-        return find(document, String.class, "java.lang.String");
+        Object value = find(document);
+        return value == null ? null : cast(value, String.class);
     }
 
     /**
@@ -82,21 +96,13 @@ record Field(String name, @Nullable FieldPath path, boolean ignoresMissing) {
     }
 
     @Nullable
-    List<?> list(IngestDocument document, String purpose) {
-        List<?> value = find(document, List.class, "java.util.List");
-        if (value == null) {
-            requireIgnored(purpose);
-        }
-        return value;
-    }
-
-    @Nullable
     Integer integer(IngestDocument document) {
-        return find(document, Integer.class, "java.lang.Integer");
+        Object value = find(document);
+        return value == null ? null : cast(value, Integer.class);
     }
 
     /** Call this for a null value. It fails unless missing values are ignored. */
-    void requireIgnored(String purpose) {
+    private void requireIgnored(String purpose) {
         if (!ignoresMissing) {
             throw invalid("field [" + name + "] is null, " + purpose);
         }

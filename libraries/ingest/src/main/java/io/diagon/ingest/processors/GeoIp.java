@@ -69,12 +69,7 @@ final class GeoIp {
             }
         }
         boolean firstOnly = options.flag("first_only", true);
-        return document -> {
-            Object value = field.find(document);
-            if (value == null) {
-                field.requireIgnored("cannot extract geoip information.");
-                return;
-            }
+        return field.onValue("cannot extract geoip information.", (document, value) -> {
             List<@Nullable Object> places = new ArrayList<>();
             for (Object address : value instanceof List<?> list ? list : List.of(value)) {
                 if (!(address instanceof String text)) {
@@ -87,7 +82,7 @@ final class GeoIp {
                     .filter(Objects::nonNull)
                     .findFirst()
                     .ifPresent(first -> document.set(target, firstOnly || value instanceof String ? first : places));
-        };
+        });
     }
 
     /** @param properties empty: the default ones of the database */

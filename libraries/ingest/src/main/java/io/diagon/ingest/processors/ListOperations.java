@@ -53,15 +53,12 @@ final class ListOperations {
         Field field = Field.of(options.text("field"), false);
         String separator = options.text("separator");
         Field target = field.target(options);
-        return document -> {
-            List<?> list = field.list(document, "cannot join.");
-            if (list != null) {
-                document.reserve((long) separator.length() * list.size());
-                document.set(
-                        target.validPath(),
-                        list.stream().map(ListOperations::joined).collect(Collectors.joining(separator)));
-            }
-        };
+        return field.onList("cannot join.", (document, list) -> {
+            document.reserve((long) separator.length() * list.size());
+            document.set(
+                    target.validPath(),
+                    list.stream().map(ListOperations::joined).collect(Collectors.joining(separator)));
+        });
     }
 
     private static String joined(@Nullable Object element) {
@@ -81,14 +78,11 @@ final class ListOperations {
         }
         Comparator<Object> ascending = ListOperations::compare;
         Comparator<Object> comparator = order.equals("asc") ? ascending : ascending.reversed();
-        return document -> {
-            List<?> list = field.list(document, "cannot sort.");
-            if (list != null) {
-                List<Object> sorted = new ArrayList<>(list);
-                sorted.sort(comparator);
-                document.set(target.validPath(), sorted);
-            }
-        };
+        return field.onList("cannot sort.", (document, list) -> {
+            List<Object> sorted = new ArrayList<>(list);
+            sorted.sort(comparator);
+            document.set(target.validPath(), sorted);
+        });
     }
 
     /** Only values of the same class can be compared. */
@@ -112,12 +106,9 @@ final class ListOperations {
         Map.Entry<String, @Nullable Object> only =
                 processor.entrySet().iterator().next();
         ProcessorStep step = parser.step(only.getKey(), only.getValue(), options.memory());
-        return document -> {
-            List<?> list = field.list(document, "cannot loop over its elements.");
-            if (list != null) {
-                document.set(field.validPath(), forEach(document, step, new ArrayList<>(list)));
-            }
-        };
+        return field.onList(
+                "cannot loop over its elements.",
+                (document, list) -> document.set(field.validPath(), forEach(document, step, new ArrayList<>(list))));
     }
 
     private static List<@Nullable Object> forEach(IngestDocument document, ProcessorStep step, List<?> values) {

@@ -11,7 +11,6 @@ import io.diagon.ingest.pipeline.ProcessorOptions;
 import io.diagon.settings.ByteSizeValues;
 import java.io.IOException;
 import java.io.StringReader;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -60,9 +59,7 @@ final class TextOperations {
 
     private static String stripHtml(String text) {
         try (HTMLStripCharFilter filter = new HTMLStripCharFilter(new StringReader(text))) {
-            StringWriter out = new StringWriter(text.length());
-            var _ = filter.transferTo(out);
-            return out.toString();
+            return filter.readAllAsString();
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -83,24 +80,15 @@ final class TextOperations {
     }
 
     private static Operation each(Field field, Field target, BiFunction<String, IngestDocument, Object> change) {
-        return document -> {
-            Object value = field.find(document);
-            if (value == null) {
-                field.requireIgnored("cannot process it.");
-                return;
-            }
-            document.set(target.validPath(), changed(field, value, change, document));
-        };
+        return field.onValue(
+                "cannot process it.",
+                (document, value) -> document.set(target.validPath(), changed(field, value, change, document)));
     }
 
     private static Object changed(
             Field field, Object value, BiFunction<String, IngestDocument, Object> change, IngestDocument document) {
-        if (value instanceof String text) {
-            return change.apply(text, document);
-        }
         if (!(value instanceof List<?> list)) {
-            throw invalid("field [" + field.name() + "] of type [" + Values.typeName(value)
-                    + "] cannot be cast to [java.lang.String]");
+            return change.apply(field.cast(value, String.class), document);
         }
         List<Object> changed = new ArrayList<>(list.size());
         for (Object element : list) {
