@@ -21,6 +21,7 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
@@ -100,10 +101,7 @@ final class DynamicConfiguration {
 
     private static String describe(BindException invalid) {
         ConfigurationProperty property = invalid.getProperty();
-        Throwable cause = invalid;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = NestedExceptionUtils.getMostSpecificCause(invalid);
         return property == null
                 ? "[" + invalid.getName() + "]: " + cause.getMessage()
                 : "[" + property.getName() + "] [" + property.getValue() + "]: " + cause.getMessage();

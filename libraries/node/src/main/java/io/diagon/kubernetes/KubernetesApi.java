@@ -32,15 +32,8 @@ public final class KubernetesApi {
      *     pod
      */
     public static KubernetesApi starting(@Nullable String server) {
-        CompletableFuture<Clients> clients = new CompletableFuture<>();
-        Thread.ofPlatform().daemon().name("kubernetes-client").start(() -> {
-            try {
-                clients.complete(clients(server));
-            } catch (RuntimeException | LinkageError failure) {
-                clients.completeExceptionally(failure);
-            }
-        });
-        return new KubernetesApi(clients);
+        Thread.Builder thread = Thread.ofPlatform().daemon().name("kubernetes-client");
+        return new KubernetesApi(CompletableFuture.supplyAsync(() -> clients(server), thread::start));
     }
 
     private static Clients clients(@Nullable String server) {

@@ -46,6 +46,12 @@ final class MemoryProbe {
         this.maxMapCount = proc.resolve("sys/vm/max_map_count");
     }
 
+    /** The resident memory of this process. */
+    static OptionalLong residentBytes() {
+        OptionalLong kibibytes = readNumber(Path.of("/proc/self/status"), "VmRSS");
+        return kibibytes.isEmpty() ? kibibytes : OptionalLong.of(kibibytes.getAsLong() * 1024);
+    }
+
     /** The memory of the container without inactive file pages, which the kernel reclaims first. */
     OptionalLong workingSetBytes() {
         OptionalLong used = readNumber(memoryUsed);

@@ -11,18 +11,14 @@ public final class OpenSearchShardMetrics {
     private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Samples samples;
-    private final String prefix;
     private final List<ShardStats> shards;
-    private final String[] labels;
 
     private OpenSearchShardMetrics(Samples samples, String prefix, List<ShardStats> shards, String... labels) {
-        this.samples = samples;
-        this.prefix = prefix;
+        this.samples = samples.scope(prefix, labels);
         this.shards = shards;
-        this.labels = labels;
     }
 
-    /** @param prefix {@code opensearch_index_} or {@code opensearch_indices_} */
+    /** @param prefix completes that of the samples to {@code opensearch_index_} or {@code opensearch_indices_} */
     public static void add(Samples samples, String prefix, List<ShardStats> shards, String... labels) {
         OpenSearchShardMetrics names = new OpenSearchShardMetrics(samples, prefix, shards, labels);
         names.content();
@@ -102,15 +98,15 @@ public final class OpenSearchShardMetrics {
 
     private void memory(String type, ToLongFunction<EngineStats> value) {
         long sum = total(shard -> value.applyAsLong(shard.getEngine()));
-        samples.gauge(prefix + "segments_memory_bytes", "native memory", sum, Samples.with(labels, "type", type));
+        samples.gauge("segments_memory_bytes", "native memory", sum, "type", type);
     }
 
     private void sum(String name, String help, ToLongFunction<ShardStats> value) {
-        samples.gauge(prefix + name, help, total(value), labels);
+        samples.gauge(name, help, total(value));
     }
 
     private void seconds(String name, String help, ToLongFunction<ShardStats> nanos) {
-        samples.gauge(prefix + name, "time spent " + help, total(nanos) / NANOS, labels);
+        samples.gauge(name, "time spent " + help, total(nanos) / NANOS);
     }
 
     private long total(ToLongFunction<ShardStats> value) {

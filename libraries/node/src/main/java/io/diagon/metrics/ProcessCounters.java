@@ -16,8 +16,6 @@ import java.util.Map;
 
 /** Reads statistics of the JVM and the host for the nodes stats API. */
 public final class ProcessCounters {
-    private static final int KIB = 1024;
-
     /** Monitoring programs know the collectors as young and old. */
     private static final Map<String, String> COLLECTORS = Map.of(
             "Copy",
@@ -54,7 +52,7 @@ public final class ProcessCounters {
                 .setOsArch(System.getProperty("os.arch"))
                 .setPid(ProcessHandle.current().pid())
                 .setProcessors(Runtime.getRuntime().availableProcessors())
-                .setResidentBytes(residentBytes());
+                .setResidentBytes(MemoryProbe.residentBytes().orElse(0));
         addMemory(host);
         addHost(host);
         addDisk(host);
@@ -142,19 +140,6 @@ public final class ProcessCounters {
             host.setLoadAverage5M(Double.parseDouble(averages[1])).setLoadAverage15M(Double.parseDouble(averages[2]));
         } catch (IOException notLinux) {
             // they stay unknown
-        }
-    }
-
-    /** The resident memory of the process; 0 if the operating system is not Linux. */
-    public static long residentBytes() {
-        try {
-            return Files.readAllLines(Path.of("/proc/self/status")).stream()
-                    .filter(line -> line.startsWith("VmRSS:"))
-                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) * KIB)
-                    .findFirst()
-                    .orElse(0);
-        } catch (IOException e) {
-            return 0;
         }
     }
 }

@@ -8,7 +8,6 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,20 +17,27 @@ import java.util.Map;
  * thread-safe.
  */
 public final class Samples {
+    private final String prefix;
     private final Labels common;
-    private final Map<String, GaugeSnapshot.Builder> gauges = new LinkedHashMap<>();
-    private final List<MetricSnapshot> others = new ArrayList<>();
+    private final Map<String, GaugeSnapshot.Builder> gauges;
+    private final List<MetricSnapshot> others;
 
     /** @param common labels of all values, as alternating names and values */
     public Samples(String... common) {
-        this.common = Labels.of(common);
+        this("", Labels.of(common), new LinkedHashMap<>(), new ArrayList<>());
     }
 
-    /** Appends labels; names and values alternate. */
-    public static String[] with(String[] labels, String... more) {
-        String[] all = Arrays.copyOf(labels, labels.length + more.length);
-        System.arraycopy(more, 0, all, labels.length, more.length);
-        return all;
+    private Samples(
+            String prefix, Labels common, Map<String, GaugeSnapshot.Builder> gauges, List<MetricSnapshot> others) {
+        this.prefix = prefix;
+        this.common = common;
+        this.gauges = gauges;
+        this.others = others;
+    }
+
+    /** Returns a view of this scrape. It adds the prefix to each name, and the labels to each value. */
+    public Samples scope(String namePrefix, String... labels) {
+        return new Samples(prefix + namePrefix, labels(labels), gauges, others);
     }
 
     /**
@@ -41,7 +47,8 @@ public final class Samples {
      */
     public Samples gauge(String name, String help, Number value, String... labels) {
         gauges.computeIfAbsent(
-                        name, family -> GaugeSnapshot.builder().name(name).help(help))
+                        prefix + name,
+                        family -> GaugeSnapshot.builder().name(family).help(help))
                 .dataPoint(GaugeDataPointSnapshot.builder()
                         .labels(labels(labels))
                         .value(value.doubleValue())
@@ -56,7 +63,7 @@ public final class Samples {
      */
     public Samples info(String name, String help, String... labels) {
         others.add(InfoSnapshot.builder()
-                .name(name)
+                .name(prefix + name)
                 .help(help)
                 .dataPoint(
                         InfoDataPointSnapshot.builder().labels(labels(labels)).build())

@@ -23,7 +23,6 @@ public final class ServiceCollector implements MultiCollector {
     private static final int HASH_BYTES = 6;
 
     private final Labelled self;
-    private final String version;
     private final String configurationHash;
     private final MemoryProbe memory = new MemoryProbe(Path.of("/sys/fs/cgroup"), Path.of("/proc"));
 
@@ -36,9 +35,8 @@ public final class ServiceCollector implements MultiCollector {
     }
 
     /** @param configuration the settings under {@code diagon} that the service started with */
-    private ServiceCollector(Labelled self, String version, Map<String, String> configuration) {
+    private ServiceCollector(Labelled self, Map<String, String> configuration) {
         this.self = self;
-        this.version = version;
         this.configurationHash = configurationHash(configuration);
     }
 
@@ -48,7 +46,7 @@ public final class ServiceCollector implements MultiCollector {
         Map<String, String> configuration = Binder.get(environment)
                 .bind("diagon", Bindable.mapOf(String.class, String.class))
                 .orElseGet(Map::of);
-        ServiceCollector collector = new ServiceCollector(self, BuildVersion.CURRENT, configuration);
+        ServiceCollector collector = new ServiceCollector(self, configuration);
         prometheus.ifAvailable(registry -> registry.register(collector));
         return collector;
     }
@@ -62,7 +60,7 @@ public final class ServiceCollector implements MultiCollector {
                         "role",
                         self.role(),
                         "version",
-                        version,
+                        BuildVersion.CURRENT,
                         "java",
                         Runtime.version().toString())
                 .info(
@@ -72,17 +70,12 @@ public final class ServiceCollector implements MultiCollector {
                         self.role(),
                         "hash",
                         configurationHash);
-        add(samples, "diagon_process_resident_bytes", "resident memory of the process", residentBytes());
+        add(samples, "diagon_process_resident_bytes", "resident memory of the process", MemoryProbe.residentBytes());
         add(samples, "diagon_process_memory_maps", "mapped memory areas of the process", memory.memoryMaps());
         add(samples, "diagon_process_memory_maps_limit", "limit of mapped memory areas", memory.maxMemoryMaps());
         add(samples, "diagon_container_memory_bytes", "working set of the container", memory.workingSetBytes());
         add(samples, "diagon_container_memory_limit_bytes", "memory limit of the container", memory.limitBytes());
         return samples.snapshots();
-    }
-
-    private static OptionalLong residentBytes() {
-        long bytes = ProcessCounters.residentBytes();
-        return bytes > 0 ? OptionalLong.of(bytes) : OptionalLong.empty();
     }
 
     private static void add(Samples samples, String name, String help, OptionalLong value) {

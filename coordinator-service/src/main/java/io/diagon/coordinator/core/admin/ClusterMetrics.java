@@ -81,7 +81,7 @@ public final class ClusterMetrics {
     }
 
     private static void addShardCount(Samples samples, String name, String type, int count, String... labels) {
-        samples.gauge(name, "shard copies by state", count, Samples.with(labels, "type", type));
+        samples.scope("", labels).gauge(name, "shard copies by state", count, "type", type);
     }
 
     /**

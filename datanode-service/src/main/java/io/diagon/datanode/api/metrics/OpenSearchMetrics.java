@@ -1,7 +1,9 @@
 package io.diagon.datanode.api.metrics;
 
+import io.diagon.datanode.base.admission.IndexingPressure;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.base.disk.DiskSpace;
+import io.diagon.datanode.base.settings.DataNodeSettings;
 import io.diagon.metrics.OpenSearchProcessMetrics;
 import io.diagon.metrics.OpenSearchShardMetrics;
 import io.diagon.metrics.Samples;
@@ -14,16 +16,17 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
  * OpenSearch.
  */
 public final class OpenSearchMetrics {
+    /** The name of OpenSearch's breaker for write requests in memory. */
+    private static final String WRITES = "in_flight_requests";
+
     private final String name;
     private final String id;
-    private final String[] node;
     private final MetricSources sources;
     private final ShardStatistics statistics;
 
     public OpenSearchMetrics(String name, String id, MetricSources sources, ShardStatistics statistics) {
         this.name = name;
         this.id = id;
-        this.node = new String[] {"node", name, "nodeid", id};
         this.sources = sources;
         this.statistics = statistics;
     }
@@ -32,21 +35,18 @@ public final class OpenSearchMetrics {
     public MetricSnapshots gather(String cluster) {
         Samples samples = new Samples("cluster", cluster);
         OpenSearchProcessMetrics.add(samples, name, id, NodeRole.DATA);
-        addShards(samples);
-        sources.pools().all().forEach(pool -> addPool(samples, pool));
-        addMemory(samples);
-        addDisk(samples);
+        Samples node = OpenSearchProcessMetrics.ofNode(samples, name, id);
+        addShards(node);
+        sources.pools().all().forEach(pool -> addPool(node, pool));
+        addMemory(node);
+        addDisk(node);
         return samples.snapshots();
     }
 
-    private void addShards(Samples samples) {
+    private void addShards(Samples node) {
         OpenSearchShardMetrics.add(
-                samples,
-                "opensearch_indices_",
-                statistics.recent(sources.shards().all()),
-                node);
-        gauge(
-                samples,
+                node, "indices_", statistics.recent(sources.shards().all()));
+        node.gauge(
                 "indices_requestcache_evictions_count",
                 "answers dropped from the request cache",
                 sources.cache().evictions());
@@ -56,64 +56,45 @@ public final class OpenSearchMetrics {
                         .filter(ShardRecovery.Type.PEER::equals)
                         .isPresent())
                 .count();
-        gauge(samples, "indices_recovery_current_number", "recoveries under way", recovering, "type", "target");
+        node.gauge("indices_recovery_current_number", "recoveries under way", recovering, "type", "target");
     }
 
-    private void addPool(Samples samples, WorkerPool pool) {
-        pool(samples, pool, "threads_number", "threads", "threads", pool.threads());
-        pool(samples, pool, "threads_number", "threads", "active", pool.active());
-        pool(samples, pool, "threads_count", "tasks", "completed", pool.completed());
-        pool(samples, pool, "threads_count", "tasks", "rejected", pool.rejected());
-        pool(samples, pool, "tasks_number", "tasks", "queue", pool.queued());
+    private static void addPool(Samples node, WorkerPool pool) {
+        node.scope("threadpool_", "name", pool.name())
+                .gauge("threads_number", "threads of a pool", pool.threads(), "type", "threads")
+                .gauge("threads_number", "threads of a pool", pool.active(), "type", "active")
+                .gauge("threads_count", "tasks of a pool", pool.completed(), "type", "completed")
+                .gauge("threads_count", "tasks of a pool", pool.rejected(), "type", "rejected")
+                .gauge("tasks_number", "tasks of a pool", pool.queued(), "type", "queue");
     }
 
-    private void pool(Samples samples, WorkerPool pool, String suffix, String help, String type, Number value) {
-        gauge(samples, "threadpool_" + suffix, help + " of a pool", value, "name", pool.name(), "type", type);
+    private void addMemory(Samples node) {
+        DataNodeSettings.Limits limits = sources.limits();
+        IndexingPressure pressure = sources.pressure();
+        addBreaker(node, "native_memory", sources.engines().memoryBytes(), limits.nativeMemoryBytes());
+        addBreaker(node, WRITES, pressure.currentBytes(), limits.writeBytes());
+        node.gauge("circuitbreaker_tripped_count", "requests refused", pressure.rejected(), "name", WRITES);
     }
 
-    private void addMemory(Samples samples) {
-        breaker(
-                samples,
-                "native_memory",
-                sources.engines().memoryBytes(),
-                sources.limits().nativeMemoryBytes());
-        breaker(
-                samples,
-                "in_flight_requests",
-                sources.pressure().currentBytes(),
-                sources.limits().writeBytes());
-        gauge(
-                samples,
-                "circuitbreaker_tripped_count",
-                "requests refused",
-                sources.pressure().rejected(),
-                "name",
-                "in_flight_requests");
-    }
-
-    private void breaker(Samples samples, String breaker, long bytes, long limit) {
-        gauge(samples, "circuitbreaker_estimated_bytes", "memory taken", bytes, "name", breaker);
-        gauge(samples, "circuitbreaker_limit_bytes", "limit of memory", limit, "name", breaker);
+    private static void addBreaker(Samples node, String breaker, long bytes, long limit) {
+        node.gauge("circuitbreaker_estimated_bytes", "memory taken", bytes, "name", breaker);
+        node.gauge("circuitbreaker_limit_bytes", "limit of memory", limit, "name", breaker);
     }
 
     /** All data of the node are in one path, so the totals are those of its disk. */
-    private void addDisk(Samples samples) {
+    private void addDisk(Samples node) {
         DiskSpace disk = sources.disk();
         long total = disk.totalBytes();
         long free = disk.unallocatedBytes();
         long available = disk.freeBytes();
-        gauge(samples, "fs_total_total_bytes", "disk", total);
-        gauge(samples, "fs_total_free_bytes", "free", free);
-        gauge(samples, "fs_total_available_bytes", "free for this process", available);
+        node.gauge("fs_total_total_bytes", "disk", total);
+        node.gauge("fs_total_free_bytes", "free", free);
+        node.gauge("fs_total_available_bytes", "free for this process", available);
         disk.store().ifPresent(store -> {
             String[] path = {"path", disk.path(), "mount", store.toString(), "type", store.type()};
-            gauge(samples, "fs_path_total_bytes", "disk", total, path);
-            gauge(samples, "fs_path_free_bytes", "free", free, path);
-            gauge(samples, "fs_path_available_bytes", "free for this process", available, path);
+            node.gauge("fs_path_total_bytes", "disk", total, path);
+            node.gauge("fs_path_free_bytes", "free", free, path);
+            node.gauge("fs_path_available_bytes", "free for this process", available, path);
         });
-    }
-
-    private void gauge(Samples samples, String suffix, String help, Number value, String... labels) {
-        samples.gauge("opensearch_" + suffix, help, value, Samples.with(node, labels));
     }
 }

@@ -74,13 +74,9 @@ public final class RequestCache {
         }
     }
 
-    /** Removes the entries of the shard; null: all entries. */
-    public void clear(@Nullable IndexShard shard) {
-        if (shard == null) {
-            entries.invalidateAll();
-        } else {
-            entries.asMap().keySet().removeIf(entry -> entry.shard() == shard);
-        }
+    /** Removes the entries of the shard. */
+    public void clear(IndexShard shard) {
+        entries.asMap().keySet().removeIf(entry -> entry.shard() == shard);
     }
 
     /** An entry keeps its shard with the mapping on the heap, and the limit does not count them. */

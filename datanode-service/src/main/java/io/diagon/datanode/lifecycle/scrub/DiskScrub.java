@@ -3,7 +3,6 @@ package io.diagon.datanode.lifecycle.scrub;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureLevels;
-import io.diagon.cluster.Uploads;
 import io.diagon.datanode.storage.repository.BlobRanges;
 import io.diagon.datanode.storage.repository.ShardFiles;
 import io.diagon.error.ErrorCode;
