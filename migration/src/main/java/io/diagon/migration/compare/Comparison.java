@@ -114,8 +114,7 @@ public final class Comparison {
     /** Whether something was compared, and nothing was different or refused. */
     public synchronized boolean isEqual() {
         return shapes.values().stream().anyMatch(shape -> shape.equal() > 0)
-                && shapes.values().stream()
-                        .allMatch(shape -> shape.count(Outcome.Verdict.DIFFERENT, Outcome.Verdict.REFUSED) == 0);
+                && shapes.values().stream().allMatch(shape -> shape.problems() == 0);
     }
 
     /** The results so far, with the worst verdict first. It blocks to read the index sizes of both clusters. */

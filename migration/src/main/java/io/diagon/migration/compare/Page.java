@@ -83,7 +83,7 @@ public final class Page {
                 .formatted(
                         count(Outcome.Verdict.values()),
                         shapes.size(),
-                        count(Outcome.Verdict.EQUAL, Outcome.Verdict.EQUAL_BUT_SCORES),
+                        shapes.stream().mapToLong(ShapeResult::equal).sum(),
                         count(Outcome.Verdict.DIFFERENT),
                         count(Outcome.Verdict.REFUSED),
                         count(Outcome.Verdict.FAILED_IN_BOTH),
@@ -105,7 +105,7 @@ public final class Page {
                             percentiles(shape.oldLatency),
                             percentiles(shape.diagonLatency),
                             shortened(shape.shape)));
-            if (shape.equal() < shape.total()) {
+            if (!shape.isEqual()) {
                 text.append("         %s\n         %s\n".formatted(shape.worst.detail(), shape.example));
             }
         }
@@ -132,7 +132,7 @@ public final class Page {
     }
 
     private String cards() {
-        long problems = count(Outcome.Verdict.DIFFERENT, Outcome.Verdict.REFUSED);
+        long problems = shapes.stream().mapToLong(ShapeResult::problems).sum();
         double speed = Math.exp(measured()
                 .mapToDouble(shape -> Math.log((double) shape.oldLatency.getValueAtPercentile(50)
                         / shape.diagonLatency.getValueAtPercentile(50)))
@@ -161,15 +161,13 @@ public final class Page {
                 <td>%,d</td><td>%,d%s</td><td>%,d</td><td>%,d</td><td>%s</td><td>%s</td><td><div \
                 class="plot">%s%s</div></td></tr>
                 """.formatted(
-                shape.count(Outcome.Verdict.DIFFERENT, Outcome.Verdict.REFUSED) > 0
-                        ? "bad"
-                        : shape.equal() == shape.total() ? "good" : "",
-                shape.equal() == shape.total()
+                shape.problems() > 0 ? "bad" : shape.isEqual() ? "good" : "",
+                shape.isEqual()
                         ? "equal"
                         : shape.worst.verdict().name().toLowerCase(Locale.ROOT).replace('_', ' '),
                 escape(shortened(shape.shape)),
                 escape(shape.example),
-                shape.equal() == shape.total() ? "" : "<p class=\"detail\">" + escape(shape.worst.detail()) + "</p>",
+                shape.isEqual() ? "" : "<p class=\"detail\">" + escape(shape.worst.detail()) + "</p>",
                 shape.total(),
                 shape.equal(),
                 scores == 0 ? "" : "<small>%,d with other scores</small>".formatted(scores),

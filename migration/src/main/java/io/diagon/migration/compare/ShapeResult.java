@@ -54,4 +54,12 @@ final class ShapeResult {
     long equal() {
         return count(Outcome.Verdict.EQUAL, Outcome.Verdict.EQUAL_BUT_SCORES);
     }
+
+    long problems() {
+        return count(Outcome.Verdict.DIFFERENT, Outcome.Verdict.REFUSED);
+    }
+
+    boolean isEqual() {
+        return equal() == total();
+    }
 }
