@@ -1,6 +1,7 @@
 package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Base64;
 import java.util.List;
@@ -91,6 +92,17 @@ class ClientRequestsTest extends SharedClusterTest {
         assertThat(found).isEqualTo(100);
         assertThat(send("POST", "/_reindex?slices=3", """
                 {"source": {"index": "sliced"}, "dest": {"index": "copy"}}""")).contains("\"total\":100,", "\"created\":100,");
+    }
+
+    @Test
+    void aScrollWhoseFirstPageFailsKeepsNoReader() throws Exception {
+        index("failing", List.of("{\"n\": 0}", "{\"n\": 1000000}"));
+
+        assertThatThrownBy(() -> send("POST", "/failing/_search?scroll=10m", """
+                {"aggs": {"h": {"histogram": {"field": "n", "interval": 1}}}}"""))
+                .hasMessageContaining("too_many_buckets_exception");
+
+        await("/failing/_stats/search", "/_all/total/search/open_contexts", "0");
     }
 
     @Test

@@ -45,18 +45,17 @@ final class Scrolls {
                 .setSortFields(sortFields)
                 .setScoresWanted(sortFields == 0 || body.getShard().getTrackScores())
                 .build();
-        SearchResponse first;
-        try {
-            first = page(request, context, keepAliveMillis, SortKey.getDefaultInstance());
-        } catch (SearchPhaseException failure) {
-            pointsInTime.close(List.of(context)); // the caller gets no id that could close it
-            throw failure;
-        }
         SearchContext.Builder next = context.toBuilder();
         // Only the first page contains aggregations.
         next.getBodyBuilder().clearAggregations().getShardBuilder().clearAggregations();
-        return new ScrollPage(
-                request.steps().afterFetch(first), contexts.encode(next.build(), SearchContexts.Kind.SCROLL));
+        try {
+            SearchResponse first = page(request, context, keepAliveMillis, SortKey.getDefaultInstance());
+            return new ScrollPage(
+                    request.steps().afterFetch(first), contexts.encode(next.build(), SearchContexts.Kind.SCROLL));
+        } catch (RuntimeException failure) {
+            pointsInTime.close(List.of(context)); // the caller gets no id that could close it
+            throw failure;
+        }
     }
 
     /** @param request carries the timeout and the memory; its body and targets are replaced by those of the scroll */
