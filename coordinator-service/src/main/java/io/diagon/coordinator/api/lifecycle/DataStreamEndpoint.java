@@ -150,8 +150,7 @@ final class DataStreamEndpoint implements RestEndpoint {
         StatsCollector.Collected collected = stats.ofIndices(state, all);
         Map<String, List<ShardStats>> byIndex = collected.byIndex();
         ToLongFunction<List<IndexMetadata>> bytes = indices -> indices.stream()
-                .flatMap(index -> byIndex.getOrDefault(index.getUuid(), List.of()).stream())
-                .mapToLong(shard -> shard.getEngine().getStoreBytes())
+                .mapToLong(index -> StatsCollector.storeBytes(byIndex.getOrDefault(index.getUuid(), List.of())))
                 .sum();
         Map<String, Long> latest = new HashMap<>();
         streams.forEach((name, indices) -> latest.put(

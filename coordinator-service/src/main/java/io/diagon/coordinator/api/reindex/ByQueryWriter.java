@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes the counts and failures of a {@link ByQueryRun}, for its response and for {@code _tasks}. */
@@ -40,13 +41,9 @@ final class ByQueryWriter {
     void writeStatus(JsonGenerator json) {
         writeSums(run.progress(), run.documentsPerSecond(), json);
         if (run.progress().size() > 1) {
-            json.writeArrayPropertyStart("slices");
-            for (int id = 0; id < run.progress().size(); id++) {
-                json.writeStartObject();
-                writeSlice(id, json);
-                json.writeEndObject();
-            }
-            json.writeEndArray();
+            List<Integer> ids =
+                    IntStream.range(0, run.progress().size()).boxed().toList();
+            JsonMembers.writeObjects(json, "slices", ids, id -> writeSlice(id, json));
         }
     }
 

@@ -43,12 +43,8 @@ public final class NodeSearches {
                 requests.put(node, SearchStatsRequest.getDefaultInstance());
             }
         }
-        client.callAll(requests, ShardSearchServiceGrpc.getCollectSearchStatsMethod(), TIMEOUT)
-                .forEach((node, outcome) -> {
-                    if (outcome instanceof NodeClient.Answered<SearchStats>(SearchStats stats)) {
-                        collected.put(node, stats);
-                    }
-                });
+        collected.putAll(
+                client.collectResponses(requests, ShardSearchServiceGrpc.getCollectSearchStatsMethod(), TIMEOUT));
         return collected;
     }
 }

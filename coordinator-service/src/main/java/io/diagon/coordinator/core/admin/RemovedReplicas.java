@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.admin;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
+import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
@@ -44,12 +45,12 @@ final class RemovedReplicas {
     }
 
     /** One for each of them that would get searches in this state. */
-    List<ShardBroadcast.ShardFailure> failures(ClusterState state) {
+    List<ShardFailure> failures(ClusterState state) {
         return removed.entrySet().stream()
                 .flatMap(entry -> state.shards(entry.getValue().getIndexUuid()).stream()
                         .filter(copy ->
                                 isActiveReplica(copy) && copy.getAllocationId().equals(entry.getKey()))
-                        .map(copy -> new ShardBroadcast.ShardFailure(
+                        .map(copy -> new ShardFailure(
                                 entry.getValue(),
                                 copy.getNodeId(),
                                 new SearchException(ErrorCode.REPLICA_BEHIND, "replica is no longer in sync")

@@ -6,7 +6,7 @@ import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.NodeClient;
-import io.diagon.error.ErrorCode;
+import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexRevision;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -76,13 +76,11 @@ public final class ShardBroadcast {
         }
     }
 
-    public record ShardFailure(ShardId shard, String nodeId, Failure failure) {
-        private boolean isCopyGone() {
-            return switch (ErrorCode.of(failure.getCode())) {
-                case SHARD_NOT_FOUND, NODE_NOT_CONNECTED, CIRCUIT_OPEN -> true;
-                default -> false;
-            };
-        }
+    private static boolean isCopyGone(ShardFailure failure) {
+        return switch (failure.code()) {
+            case SHARD_NOT_FOUND, NODE_NOT_CONNECTED, CIRCUIT_OPEN -> true;
+            default -> false;
+        };
     }
 
     /** The copies that have answered, by shard and node id. */
@@ -114,14 +112,14 @@ public final class ShardBroadcast {
 
         /** Returns whether a copy is no longer on its node. The cluster state is then out of date. */
         boolean hasMissingCopies() {
-            return failures.values().stream().anyMatch(ShardFailure::isCopyGone);
+            return failures.values().stream().anyMatch(ShardBroadcast::isCopyGone);
         }
 
         /** Returns whether the request must be sent to the copy, again or for the first time. */
         boolean isPending(ShardId shard, Node node) {
             Map.Entry<ShardId, String> copy = Map.entry(shard, node.getId());
             ShardFailure failure = failures.get(copy);
-            return failure == null ? !successful.contains(copy) : failure.isCopyGone();
+            return failure == null ? !successful.contains(copy) : isCopyGone(failure);
         }
     }
 
@@ -159,7 +157,7 @@ public final class ShardBroadcast {
                         MAPPING_TIMEOUT)
                 .failures()
                 .stream()
-                .allMatch(ShardFailure::isCopyGone);
+                .allMatch(ShardBroadcast::isCopyGone);
     }
 
     /** @param request creates the request to a node from the shards that it holds */
@@ -194,7 +192,7 @@ public final class ShardBroadcast {
         pending.forEach((node, shards) ->
                 shards.forEach(shard -> present.add(answers.failures.get(Map.entry(shard, node.getId())))));
         List<ShardFailure> failures = answers.failures.values().stream()
-                .filter(failure -> !failure.isCopyGone() || present.contains(failure))
+                .filter(failure -> !isCopyGone(failure) || present.contains(failure))
                 .toList();
         int total = 0;
         for (IndexMetadata index : indices) {

@@ -176,7 +176,7 @@ public final class ClusterStateWatcher implements AutoCloseable {
                         "polled the cluster state, now at term {} version {}",
                         current().term(),
                         current().version());
-                if (!wait && !longPoll) {
+                if (!longPoll) {
                     pause(current().known() ? interval : RETRY);
                 } else if (!current().newerThan(known) && System.nanoTime() - started < RETRY.toNanos()) {
                     pause(RETRY); // the master did not hold the poll open

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -45,7 +45,7 @@ public final class CrashingRequests {
     private final Map<String, Suspect> suspects = new LinkedHashMap<>();
 
     /** The kinds of requests that were late and answered nevertheless. Ordered by their last answer. */
-    private final Set<String> harmless = new LinkedHashSet<>();
+    private final SequencedSet<String> harmless = new LinkedHashSet<>();
 
     /**
      * The keys of the repeated requests that each process has not answered, in the order of their calls, by ephemeral
@@ -148,10 +148,9 @@ public final class CrashingRequests {
     /** Records that a request was late and was answered. */
     void addHarmless(RequestFingerprint request) {
         synchronized (suspects) {
-            harmless.remove(kind(request));
-            harmless.add(kind(request));
+            harmless.addLast(kind(request));
             if (harmless.size() > MAX_KEYS) {
-                harmless.remove(harmless.iterator().next());
+                harmless.removeFirst();
             }
         }
     }

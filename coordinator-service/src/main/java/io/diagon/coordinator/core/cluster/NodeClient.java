@@ -147,6 +147,17 @@ public final class NodeClient {
         return outcomes;
     }
 
+    /** Like {@link #callAll}, but leaves out the nodes whose call has failed. */
+    public <Q, R> Map<Node, R> collectResponses(Map<Node, Q> requests, MethodDescriptor<Q, R> method, Duration limit) {
+        Map<Node, R> responses = new LinkedHashMap<>();
+        callAll(requests, method, limit).forEach((node, outcome) -> {
+            if (outcome instanceof Answered<R> answered) {
+                responses.put(node, answered.response());
+            }
+        });
+        return responses;
+    }
+
     /** Sends one write or maintenance request to one node. Fails if the call fails. */
     public <Q, R> R call(Node node, MethodDescriptor<Q, R> method, Q request, Duration limit) {
         return switch (outcome(guard(node, request).write(() -> start(node, method, request, limit)))) {

@@ -83,11 +83,6 @@ public final class NodeConnections implements AutoCloseable {
         unreachable.removeIf(id -> state.node(id) == null);
     }
 
-    /** The number of open channels. */
-    public int size() {
-        return connections.size();
-    }
-
     @Override
     public void close() {
         connections.values().forEach(connection -> connection.channel.shutdownNow());

@@ -9,6 +9,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Resolves the expressions by which requests select nodes: ids, names, addresses, roles and attributes. */
 public final class NodeResolver {
@@ -28,18 +30,21 @@ public final class NodeResolver {
         Set<Node> resolved = new LinkedHashSet<>();
         for (String expression : expressions) {
             int colon = expression.indexOf(':');
-            String value = colon < 0 ? "" : expression.substring(colon + 1);
-            String name = colon < 0 ? "" : expression.substring(0, colon).toLowerCase(Locale.ROOT);
-            for (Node node : nodes) {
-                if (colon >= 0 && isRole(name)) {
-                    if (hasRole(node, name)) {
-                        var _ = Boolean.parseBoolean(value) ? resolved.add(node) : resolved.remove(node);
-                    }
-                } else if (colon >= 0
-                        ? hasAttribute(node, expression.substring(0, colon), value)
-                        : isCalled(state, node, expression, localId)) {
-                    resolved.add(node);
-                }
+            if (colon < 0) {
+                nodes.stream()
+                        .filter(node -> isCalled(state, node, expression, localId))
+                        .forEach(resolved::add);
+                continue;
+            }
+            String name = expression.substring(0, colon);
+            String value = expression.substring(colon + 1);
+            Predicate<Node> hasRole = role(name.toLowerCase(Locale.ROOT));
+            if (hasRole == null) {
+                nodes.stream().filter(node -> hasAttribute(node, name, value)).forEach(resolved::add);
+            } else if (Boolean.parseBoolean(value)) {
+                nodes.stream().filter(hasRole).forEach(resolved::add);
+            } else {
+                resolved.removeIf(hasRole);
             }
         }
         return resolved;
@@ -57,20 +62,15 @@ public final class NodeResolver {
         };
     }
 
-    private static boolean isRole(String name) {
+    /** Tests whether a node has the role; null if no role has this name. */
+    private static @Nullable Predicate<Node> role(String name) {
         return switch (name) {
-            case "data", "search", "master", "cluster_manager", "ingest", "coordinating_only" -> true;
-            default -> false;
-        };
-    }
-
-    private static boolean hasRole(Node node, String name) {
-        return switch (name) {
-            case "data" -> node.getRolesList().contains(NodeRole.DATA) && !node.getSearchOnly();
-            case "search" -> node.getSearchOnly();
-            case "master", "cluster_manager" -> node.getRolesList().contains(NodeRole.MASTER);
-            case "coordinating_only" -> node.getRolesList().contains(NodeRole.COORDINATOR);
-            default -> false;
+            case "data" -> node -> node.getRolesList().contains(NodeRole.DATA) && !node.getSearchOnly();
+            case "search" -> Node::getSearchOnly;
+            case "master", "cluster_manager" -> node -> node.getRolesList().contains(NodeRole.MASTER);
+            case "coordinating_only" -> node -> node.getRolesList().contains(NodeRole.COORDINATOR);
+            case "ingest" -> _ -> false;
+            default -> null;
         };
     }
 

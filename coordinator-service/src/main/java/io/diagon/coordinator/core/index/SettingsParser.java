@@ -60,10 +60,7 @@ public final class SettingsParser {
 
     /** Joins the elements of an array with commas; returns a scalar as text. */
     public static String text(Json value) {
-        if (value.isArray()) {
-            return String.join(",", value.elements().stream().map(Json::asText).toList());
-        }
-        return value.asText();
+        return String.join(",", value.asTexts());
     }
 
     private static void flatten(String prefix, Json value, Map<String, Json> flat) {

@@ -124,10 +124,7 @@ public final class SettingsWriter {
     public static void write(SortedMap<String, List<String>> settings, boolean flat, JsonGenerator json) {
         json.writeStartObject();
         if (flat) {
-            settings.forEach((name, values) -> {
-                json.writeName(name);
-                value(values, json);
-            });
+            settings.forEach((name, values) -> writeSetting(name, values, json));
         } else {
             nested(settings, "", json);
         }
@@ -146,12 +143,8 @@ public final class SettingsWriter {
             String path = prefix + head;
             SortedMap<String, List<String>> below = settings.subMap(path + '.', path + '/');
             if (dot < 0) {
-                json.writeName(head);
-                value(setting.getValue(), json);
-                below.forEach((name, values) -> {
-                    json.writeName(name.substring(prefix.length()));
-                    value(values, json);
-                });
+                writeSetting(head, setting.getValue(), json);
+                below.forEach((name, values) -> writeSetting(name.substring(prefix.length()), values, json));
             } else {
                 JsonMembers.writeObject(json, head, () -> nested(below, path + '.', json));
             }
@@ -159,15 +152,13 @@ public final class SettingsWriter {
         }
     }
 
-    private static void value(List<String> values, JsonGenerator json) {
+    private static void writeSetting(String name, List<String> values, JsonGenerator json) {
         if (values instanceof NullValue) {
-            json.writeNull();
+            json.writeNullProperty(name);
         } else if (values.size() != 1 || values instanceof ArrayValue) {
-            json.writeStartArray();
-            values.forEach(json::writeString);
-            json.writeEndArray();
+            JsonMembers.writeTexts(json, name, values);
         } else {
-            json.writeString(values.getFirst());
+            json.writeStringProperty(name, values.getFirst());
         }
     }
 }

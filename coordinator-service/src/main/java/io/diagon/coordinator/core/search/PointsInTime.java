@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.search;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.cluster.ClusterState;
@@ -267,19 +268,14 @@ public final class PointsInTime {
 
     /** Lists the points in time, the oldest first. Those of which no data node answers are missing. */
     public List<Listed> list() {
-        Map<Node, ListReadersRequest> requests = new LinkedHashMap<>();
-        dataNodes().forEach(node -> requests.put(node, ListReadersRequest.getDefaultInstance()));
+        Map<Node, ListReadersRequest> requests = Maps.toMap(dataNodes(), _ -> ListReadersRequest.getDefaultInstance());
         record NodeReader(String nodeId, ListReadersResponse.Reader reader) {}
         Map<ByteString, List<NodeReader>> byPointInTime = new HashMap<>();
-        client.callAll(requests, ShardSearchServiceGrpc.getListReadersMethod(), timeout)
-                .forEach((node, outcome) -> {
-                    if (outcome instanceof NodeClient.Answered<ListReadersResponse>(ListReadersResponse answer)) {
-                        answer.getReadersList()
-                                .forEach(reader -> byPointInTime
-                                        .computeIfAbsent(reader.getPointInTime(), key -> new ArrayList<>())
-                                        .add(new NodeReader(node.getId(), reader)));
-                    }
-                });
+        client.collectResponses(requests, ShardSearchServiceGrpc.getListReadersMethod(), timeout)
+                .forEach((node, response) -> response.getReadersList()
+                        .forEach(reader -> byPointInTime
+                                .computeIfAbsent(reader.getPointInTime(), key -> new ArrayList<>())
+                                .add(new NodeReader(node.getId(), reader))));
         List<Listed> listed = new ArrayList<>();
         byPointInTime.forEach((encoded, readers) -> {
             readers.sort(Comparator.comparingInt(reader -> reader.reader.getOrdinal()));
@@ -300,16 +296,12 @@ public final class PointsInTime {
     }
 
     private int send(Collection<Node> nodes, Function<Node, CloseReadersRequest.Builder> request) {
-        Map<Node, CloseReadersRequest> requests = new HashMap<>();
-        nodes.forEach(node -> requests.put(node, request.apply(node).build()));
-        int closed = 0;
-        for (NodeClient.Outcome<CloseReadersResponse> outcome : client.callAll(
-                        requests, ShardSearchServiceGrpc.getCloseReadersMethod(), timeout)
-                .values()) {
-            if (outcome instanceof NodeClient.Answered<CloseReadersResponse>(CloseReadersResponse answer)) {
-                closed += answer.getClosedReaderIdsCount();
-            }
-        }
-        return closed;
+        Map<Node, CloseReadersRequest> requests =
+                Maps.toMap(nodes, node -> request.apply(node).build());
+        Map<Node, CloseReadersResponse> responses =
+                client.collectResponses(requests, ShardSearchServiceGrpc.getCloseReadersMethod(), timeout);
+        return responses.values().stream()
+                .mapToInt(CloseReadersResponse::getClosedReaderIdsCount)
+                .sum();
     }
 }

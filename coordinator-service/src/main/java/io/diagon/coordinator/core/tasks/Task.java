@@ -25,7 +25,6 @@ public final class Task implements RunningSearch {
     private final @Nullable String opaqueId;
     private final @Nullable Task parent;
     private final long startMillis;
-    private final boolean cancellable;
     private final Cancellation cancellation = new Cancellation();
     private volatile int threads = 1;
     private final Set<RequestMemory> memory = ConcurrentHashMap.newKeySet();
@@ -36,30 +35,7 @@ public final class Task implements RunningSearch {
         void write(JsonGenerator json);
     }
 
-    private Task(
-            String node,
-            long number,
-            String action,
-            Supplier<String> description,
-            Status status,
-            @Nullable String opaqueId,
-            @Nullable Task parent,
-            long startMillis,
-            boolean cancellable) {
-        this.node = node;
-        this.number = number;
-        this.action = action;
-        this.description = description;
-        this.status = status;
-        this.opaqueId = opaqueId;
-        this.parent = parent;
-        this.startMillis = startMillis;
-        this.cancellable = cancellable;
-    }
-
     /**
-     * A task that starts now.
-     *
      * @param action its name in OpenSearch, such as {@code indices:data/write/reindex}
      * @param opaqueId the header {@code X-Opaque-Id} of the request; null: none
      * @param parent the task that this one works for, and is cancelled with; null: none
@@ -71,8 +47,16 @@ public final class Task implements RunningSearch {
             Supplier<String> description,
             Status status,
             @Nullable String opaqueId,
-            @Nullable Task parent) {
-        this(node, number, action, description, status, opaqueId, parent, System.currentTimeMillis(), true);
+            @Nullable Task parent,
+            long startMillis) {
+        this.node = node;
+        this.number = number;
+        this.action = action;
+        this.description = description;
+        this.status = status;
+        this.opaqueId = opaqueId;
+        this.parent = parent;
+        this.startMillis = startMillis;
         if (parent != null) {
             parent.cancellation.add(cancellation);
         }
@@ -80,7 +64,7 @@ public final class Task implements RunningSearch {
 
     /** The recovery of a shard copy on a data node. Users can not cancel it. */
     public static Task recovery(String node, long number, String description, long startMillis) {
-        return new Task(node, number, RECOVERY, () -> description, json -> {}, null, null, startMillis, false);
+        return new Task(node, number, RECOVERY, () -> description, json -> {}, null, null, startMillis);
     }
 
     long number() {
@@ -165,9 +149,8 @@ public final class Task implements RunningSearch {
             json.writeEndObject();
         }
         json.writeNumberProperty("start_time_in_millis", startMillis);
-        json.writeNumberProperty(
-                "running_time_in_nanos", TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - startMillis));
-        json.writeBooleanProperty("cancellable", cancellable);
+        json.writeNumberProperty("running_time_in_nanos", TimeUnit.MILLISECONDS.toNanos(elapsedMillis()));
+        json.writeBooleanProperty("cancellable", !action.equals(RECOVERY));
         json.writeBooleanProperty("cancelled", isCancelled());
         if (parent != null) {
             json.writeStringProperty("parent_task_id", parent.id());

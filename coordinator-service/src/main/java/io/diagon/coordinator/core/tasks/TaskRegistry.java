@@ -43,10 +43,7 @@ public final class TaskRegistry {
 
     /** Runs a part of a task, as a task of its own, on the calling thread. */
     public void runPart(Task parent, String description, Task.Status status, Consumer<Task> work) {
-        call(register(parent.action(), () -> description, status, parent), part -> {
-            work.accept(part);
-            return part;
-        });
+        run(register(parent.action(), () -> description, status, parent), work);
     }
 
     /** Starts a task and returns without waiting for it. */
@@ -59,10 +56,7 @@ public final class TaskRegistry {
         Task task = register(action, () -> description, status, null);
         Thread.ofVirtual().name("task-" + task.id()).start(CurrentUser.bound(() -> {
             try {
-                call(task, running -> {
-                    work.accept(running);
-                    return running;
-                });
+                run(task, work);
             } catch (RuntimeException failure) {
                 LOG.error("task failed [{}] [{}]", task.id(), action, failure);
             } finally {
@@ -87,9 +81,17 @@ public final class TaskRegistry {
 
     private Task register(String action, Supplier<String> description, Task.Status status, @Nullable Task parent) {
         long number = lastNumber.incrementAndGet();
-        Task task = new Task(node, number, action, description, status, MDC.get("opaque_id"), parent);
+        long now = System.currentTimeMillis();
+        Task task = new Task(node, number, action, description, status, MDC.get("opaque_id"), parent, now);
         running.put(number, task);
         return task;
+    }
+
+    private void run(Task task, Consumer<Task> work) {
+        call(task, _ -> {
+            work.accept(task);
+            return task;
+        });
     }
 
     private <T> T call(Task task, Function<Task, T> work) {

@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.NodeConnections;
 import io.diagon.coordinator.core.cluster.NodeLoad;
 import io.diagon.coordinator.core.cluster.TestClient;
+import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -152,9 +153,7 @@ class ShardBroadcastTest {
                         .setAllocationId("removed")
                         .build());
         watcher.refresh();
-        assertThat(refresh().failures())
-                .extracting(ShardBroadcast.ShardFailure::nodeId)
-                .containsExactly("b");
+        assertThat(refresh().failures()).extracting(ShardFailure::nodeId).containsExactly("b");
 
         newest = state(3, "a");
         failure = _ -> {
@@ -176,8 +175,6 @@ class ShardBroadcastTest {
         failure = node -> ErrorCode.SHARD_NOT_FOUND;
         ShardBroadcast.Result result = refresh();
         assertThat(result.successful()).isZero();
-        assertThat(result.failures())
-                .extracting(ShardBroadcast.ShardFailure::nodeId)
-                .containsExactly("a");
+        assertThat(result.failures()).extracting(ShardFailure::nodeId).containsExactly("a");
     }
 }

@@ -1,11 +1,10 @@
 package io.diagon.coordinator.core.search.model;
 
 /** What the pipeline of a search does with its response. */
+@FunctionalInterface
 public interface SearchSteps {
-    SearchSteps NONE = new SearchSteps() {};
+    SearchSteps NONE = response -> response;
 
     /** Changes the hits of the response. May block. */
-    default SearchResponse afterFetch(SearchResponse response) {
-        return response;
-    }
+    SearchResponse afterFetch(SearchResponse response);
 }

@@ -2,8 +2,6 @@ package io.diagon.coordinator.core.search.phase;
 
 import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.cluster.PendingResult;
-import io.diagon.coordinator.core.cluster.TrackedRequest;
-import io.diagon.coordinator.core.search.fanout.Deadline;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.dsl.reduce.TermsKind;
@@ -30,9 +28,7 @@ final class CanMatchPhase {
     }
 
     PendingResult<SearchRun> start(SearchRun run) {
-        return isUseful(run.plan())
-                ? PendingResult.blocking(() -> run.with(skipShards(run.plan(), run.deadline(), run.tracked())))
-                : PendingResult.done(run);
+        return isUseful(run.plan()) ? PendingResult.blocking(() -> run.with(skipShards(run))) : PendingResult.done(run);
     }
 
     private static boolean isUseful(SearchPlan plan) {
@@ -73,7 +69,8 @@ final class CanMatchPhase {
     }
 
     /** Returns the plan without the shards that have no match. One shard always stays, to return an empty result. */
-    private SearchPlan skipShards(SearchPlan plan, Deadline deadline, TrackedRequest tracked) {
+    private SearchPlan skipShards(SearchRun run) {
+        SearchPlan plan = run.plan();
         ShardSearchRequest search = plan.body().getShard();
         Query ranges = Query.newBuilder()
                 .setBool(BoolQuery.newBuilder()
@@ -81,7 +78,7 @@ final class CanMatchPhase {
                 .build();
         SearchPlan filter =
                 plan.withRequest(probe(ranges, search.getNowMillis()).build());
-        Set<Integer> skipped = queryPhase.start(filter, deadline, tracked).finish().shardResults().stream()
+        Set<Integer> skipped = queryPhase.start(filter, run.deadline(), run.tracked()).finish().shardResults().stream()
                 .filter(CanMatchPhase::isEmpty)
                 .map(result -> result.shard().ordinal())
                 .collect(Collectors.toSet());

@@ -36,23 +36,28 @@ import org.jspecify.annotations.Nullable;
  * Fetches the documents of the hits on the page. Each shard is asked on the node and reader that found its hits, so
  * there is no other copy to retry on. Data nodes send large results in several responses, so that neither side holds
  * more memory than the request has accounted for.
+ *
+ * <p>An instance belongs to one search, and is used by one thread at a time.
  */
-public final class FetchPhase {
+final class FetchPhase {
     /** The objects and references that a document needs on the heap besides its bytes. */
     private static final long OVERHEAD_BYTES = 128;
 
     private final NodeClient client;
+    private final SearchPlan plan;
+    private final List<SearchHit> hits;
+    private final Deadline deadline;
+    private final TrackedRequest tracked;
+    /** The documents that the shards have not sent with the hits, by the ordinal of the shard. */
+    private final Map<Integer, ShardFetch> shards = new LinkedHashMap<>();
 
-    public FetchPhase(NodeClient client) {
-        this.client = client;
-    }
+    private final List<ShardFailure> failures = new ArrayList<>();
 
     /**
      * @param failures the shards that failed; their hits are left out
      * @param profiles where each shard spent its time, by ordinal; empty if the search is not profiled
      */
-    public record Results(
-            List<SearchHit> hits, List<ShardFailure> failures, Map<Integer, List<ProfiledPart>> profiles) {}
+    record Results(List<SearchHit> hits, List<ShardFailure> failures, Map<Integer, List<ProfiledPart>> profiles) {}
 
     /**
      * The documents to fetch from one shard.
@@ -95,129 +100,113 @@ public final class FetchPhase {
         }
     }
 
-    /** Sends the first requests and returns without waiting. */
-    public PendingResult<Results> start(
-            SearchPlan plan, List<SearchHit> hits, Deadline deadline, TrackedRequest tracked) {
-        return new PageFetch(plan, hits, deadline, tracked).start();
+    FetchPhase(NodeClient client, SearchPlan plan, List<SearchHit> hits, Deadline deadline, TrackedRequest tracked) {
+        this.client = client;
+        this.plan = plan;
+        this.hits = hits;
+        this.deadline = deadline;
+        this.tracked = tracked;
+        for (SearchHit hit : hits) {
+            if (fetchedByQuery(hit) == null) {
+                ShardQueryResult found = hit.shardResult();
+                shards.computeIfAbsent(
+                                found.shard().ordinal(),
+                                ordinal ->
+                                        new ShardFetch(found, new ArrayList<>(), new ArrayList<>(), new ArrayList<>()))
+                        .docs()
+                        .add(hit.doc());
+            }
+        }
     }
 
-    /** The fetch phase of one search. Used by one thread at a time. */
-    private final class PageFetch {
-        private final SearchPlan plan;
-        private final List<SearchHit> hits;
-        private final Deadline deadline;
-        private final TrackedRequest tracked;
-        /** The documents that the shards have not sent with the hits, by the ordinal of the shard. */
-        private final Map<Integer, ShardFetch> shards = new LinkedHashMap<>();
-
-        private final List<ShardFailure> failures = new ArrayList<>();
-
-        PageFetch(SearchPlan plan, List<SearchHit> hits, Deadline deadline, TrackedRequest tracked) {
-            this.plan = plan;
-            this.hits = hits;
-            this.deadline = deadline;
-            this.tracked = tracked;
-            for (SearchHit hit : hits) {
-                if (fetchedByQuery(hit) == null) {
-                    ShardQueryResult found = hit.shardResult();
-                    shards.computeIfAbsent(
-                                    found.shard().ordinal(),
-                                    ordinal -> new ShardFetch(
-                                            found, new ArrayList<>(), new ArrayList<>(), new ArrayList<>()))
-                            .docs()
-                            .add(hit.doc());
+    /** Sends the first requests and returns without waiting. */
+    PendingResult<Results> start() {
+        if (shards.isEmpty()) {
+            return PendingResult.done(assemble());
+        }
+        return send(List.copyOf(shards.values())).then(first -> {
+            List<ShardFetch> incomplete = receive(first);
+            while (!incomplete.isEmpty()) {
+                int before = countFetched(incomplete);
+                List<ShardFetch> requested = incomplete;
+                incomplete = receive(send(requested).finish());
+                if (!incomplete.isEmpty() && countFetched(requested) == before) {
+                    throw new SearchException(ErrorCode.INTERNAL, "data nodes returned no documents");
                 }
             }
-        }
+            return assemble();
+        });
+    }
 
-        PendingResult<Results> start() {
-            if (shards.isEmpty()) {
-                return PendingResult.done(assemble());
+    private PendingResult<ShardFanOut<ShardFetch>> send(List<ShardFetch> incomplete) {
+        List<ByteString> specs = plan.requests().stream()
+                .map(each -> plan.request().fetchSpec(each).toByteString())
+                .toList();
+        ShardFanOut<ShardFetch> fanOut = new ShardFanOut<>(
+                group -> plan.request()
+                        .cancellation()
+                        .add(client.fetch(group.node(), request(group, specs.get(group.variant())))),
+                (shard, node, result) -> get(shard.ordinal())
+                        .add(result.getResponse(), plan.request().memory()),
+                shard -> shard.withCopies(List.of(), false),
+                null,
+                tracked,
+                plan.request().memory());
+        return fanOut.start(
+                incomplete.stream().map(ShardFetch::shard).toList(),
+                deadline,
+                fetched -> fetched.missing().isEmpty());
+    }
+
+    /** Returns the shards that have more documents to send. */
+    private List<ShardFetch> receive(ShardFanOut<ShardFetch> round) {
+        failures.addAll(round.failures());
+        return round.results().stream()
+                .filter(shard -> !shard.missing().isEmpty())
+                .toList();
+    }
+
+    private ShardFetch get(int ordinal) {
+        return Objects.requireNonNull(shards.get(ordinal));
+    }
+
+    private NodeFetchRequest request(NodeGroup group, ByteString spec) {
+        NodeFetchRequest.Builder request =
+                NodeFetchRequest.newBuilder().setFetchSpec(spec).setUser(CurrentUser.name());
+        for (PlannedShard shard : group.shards()) {
+            ShardFetch fetch = get(shard.ordinal());
+            request.addShards(NodeFetchRequest.ShardFetch.newBuilder()
+                    .setTarget(shard.target())
+                    .setReaderGeneration(fetch.found().readerGeneration())
+                    .addAllDocs(fetch.missing()));
+        }
+        return request.build();
+    }
+
+    /** The document that the shard has sent with the hit; null if it has not. */
+    private @Nullable FetchedDocument fetchedByQuery(SearchHit hit) {
+        List<FetchedDocument> documents =
+                hit.shardResult().response().getFetched().getDocumentsList();
+        int index = hit.position() - plan.requests().getFirst().getFetchFrom();
+        return index >= 0 && index < documents.size() ? documents.get(index) : null;
+    }
+
+    private Results assemble() {
+        List<SearchHit> fetched = new ArrayList<>(hits.size());
+        Map<Integer, Integer> positions = new HashMap<>();
+        for (SearchHit hit : hits) {
+            FetchedDocument known = fetchedByQuery(hit);
+            int ordinal = hit.shardResult().shard().ordinal();
+            if (known != null) {
+                fetched.add(hit.with(() -> known));
+            } else if (get(ordinal).missing().isEmpty()) {
+                ByteString document = get(ordinal).fetched().get(positions.merge(ordinal, 1, Integer::sum) - 1);
+                fetched.add(hit.with(() -> decode(document)));
             }
-            return send(List.copyOf(shards.values())).then(first -> {
-                List<ShardFetch> incomplete = receive(first);
-                while (!incomplete.isEmpty()) {
-                    int before = countFetched(incomplete);
-                    List<ShardFetch> requested = incomplete;
-                    incomplete = receive(send(requested).finish());
-                    if (!incomplete.isEmpty() && countFetched(requested) == before) {
-                        throw new SearchException(ErrorCode.INTERNAL, "data nodes returned no documents");
-                    }
-                }
-                return assemble();
-            });
         }
-
-        private PendingResult<ShardFanOut<ShardFetch>> send(List<ShardFetch> incomplete) {
-            List<ByteString> specs = plan.requests().stream()
-                    .map(each -> plan.request().fetchSpec(each).toByteString())
-                    .toList();
-            ShardFanOut<ShardFetch> fanOut = new ShardFanOut<>(
-                    group -> plan.request()
-                            .cancellation()
-                            .add(client.fetch(group.node(), request(group, specs.get(group.variant())))),
-                    (shard, node, result) -> get(shard.ordinal())
-                            .add(result.getResponse(), plan.request().memory()),
-                    shard -> shard.withCopies(List.of(), false),
-                    null,
-                    tracked,
-                    plan.request().memory());
-            return fanOut.start(
-                    incomplete.stream().map(ShardFetch::shard).toList(),
-                    deadline,
-                    fetched -> fetched.missing().isEmpty());
-        }
-
-        /** Returns the shards that have more documents to send. */
-        private List<ShardFetch> receive(ShardFanOut<ShardFetch> round) {
-            failures.addAll(round.failures());
-            return round.results().stream()
-                    .filter(shard -> !shard.missing().isEmpty())
-                    .toList();
-        }
-
-        private ShardFetch get(int ordinal) {
-            return Objects.requireNonNull(shards.get(ordinal));
-        }
-
-        private NodeFetchRequest request(NodeGroup group, ByteString spec) {
-            NodeFetchRequest.Builder request =
-                    NodeFetchRequest.newBuilder().setFetchSpec(spec).setUser(CurrentUser.name());
-            for (PlannedShard shard : group.shards()) {
-                ShardFetch fetch = get(shard.ordinal());
-                request.addShards(NodeFetchRequest.ShardFetch.newBuilder()
-                        .setTarget(shard.target())
-                        .setReaderGeneration(fetch.found().readerGeneration())
-                        .addAllDocs(fetch.missing()));
-            }
-            return request.build();
-        }
-
-        /** The document that the shard has sent with the hit; null if it has not. */
-        private @Nullable FetchedDocument fetchedByQuery(SearchHit hit) {
-            List<FetchedDocument> documents =
-                    hit.shardResult().response().getFetched().getDocumentsList();
-            int index = hit.position() - plan.requests().getFirst().getFetchFrom();
-            return index >= 0 && index < documents.size() ? documents.get(index) : null;
-        }
-
-        private Results assemble() {
-            List<SearchHit> fetched = new ArrayList<>(hits.size());
-            Map<Integer, Integer> positions = new HashMap<>();
-            for (SearchHit hit : hits) {
-                FetchedDocument known = fetchedByQuery(hit);
-                int ordinal = hit.shardResult().shard().ordinal();
-                if (known != null) {
-                    fetched.add(hit.with(() -> known));
-                } else if (get(ordinal).missing().isEmpty()) {
-                    ByteString document = get(ordinal).fetched().get(positions.merge(ordinal, 1, Integer::sum) - 1);
-                    fetched.add(hit.with(() -> decode(document)));
-                }
-            }
-            Map<Integer, List<ProfiledPart>> profiles = new HashMap<>();
-            shards.forEach((ordinal, shard) -> profiles.put(ordinal, shard.profiles()));
-            return new Results(fetched, failures, profiles);
-        }
+        Map<Integer, List<ProfiledPart>> profiles = new HashMap<>();
+        shards.forEach((ordinal, shard) -> profiles.put(ordinal, shard.profiles()));
+        return new Results(fetched, failures, profiles);
     }
 
     private static int countFetched(List<ShardFetch> shards) {

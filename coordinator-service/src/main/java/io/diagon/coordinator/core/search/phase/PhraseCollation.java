@@ -2,8 +2,6 @@ package io.diagon.coordinator.core.search.phase;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.cluster.PendingResult;
-import io.diagon.coordinator.core.cluster.TrackedRequest;
-import io.diagon.coordinator.core.search.fanout.Deadline;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.core.search.model.ExpensiveQueries;
 import io.diagon.coordinator.core.search.model.SearchPlan;
@@ -51,10 +49,8 @@ final class PhraseCollation {
         if (!isNeeded(run.plan())) {
             return PendingResult.done(queried);
         }
-        return PendingResult.blocking(() -> new SearchRun.Queried(
-                run,
-                collate(run.plan(), queried.results(), state.get(), run.deadline(), run.tracked()),
-                queried.startNanos()));
+        return PendingResult.blocking(
+                () -> new SearchRun.Queried(run, collate(run, queried.results(), state.get()), queried.startNanos()));
     }
 
     private static boolean isNeeded(SearchPlan plan) {
@@ -65,8 +61,8 @@ final class PhraseCollation {
      * Returns the results of the query phase with the phrases that are left. A shard whose queries fail has failed, as
      * in OpenSearch.
      */
-    private QueryPhase.Results collate(
-            SearchPlan plan, QueryPhase.Results found, ClusterState state, Deadline deadline, TrackedRequest tracked) {
+    private QueryPhase.Results collate(SearchRun run, QueryPhase.Results found, ClusterState state) {
+        SearchPlan plan = run.plan();
         ShardSearchRequest search = plan.body().getShard();
         List<Phrase> phrases = phrases(search, found.shardResults());
         if (phrases.isEmpty()) {
@@ -83,7 +79,7 @@ final class PhraseCollation {
         found.shardResults().forEach(result -> failed.remove(result.shard().ordinal()));
         SearchPlan collating = plan.without(failed).withRequest(request);
         QueryPhase.Results collated =
-                queryPhase.start(collating, deadline, tracked).finish();
+                queryPhase.start(collating, run.deadline(), run.tracked()).finish();
         Map<Integer, Set<Phrase>> matching = new HashMap<>();
         for (ShardQueryResult shard : collated.shardResults()) {
             List<Boolean> matches = shard.response().getCollateMatchesList();

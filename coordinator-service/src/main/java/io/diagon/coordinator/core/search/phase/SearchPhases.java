@@ -45,7 +45,7 @@ public final class SearchPhases {
     private final CanMatchPhase canMatchPhase;
     private final PhraseCollation phraseCollation;
     private final ReducePhase reducePhase;
-    private final FetchPhase fetchPhase;
+    private final NodeClient client;
     private final SearchMetrics metrics;
     private final CrashingRequests crashes;
     private volatile Duration defaultTimeout;
@@ -66,7 +66,7 @@ public final class SearchPhases {
         this.canMatchPhase = new CanMatchPhase(queryPhase);
         this.phraseCollation = new PhraseCollation(queryPhase);
         this.reducePhase = new ReducePhase(planner, metrics, scriptThreads);
-        this.fetchPhase = new FetchPhase(client);
+        this.client = client;
         this.metrics = metrics;
         this.crashes = crashes;
         this.defaultTimeout = defaultTimeout;
@@ -155,8 +155,9 @@ public final class SearchPhases {
 
     private PendingResult<SearchResponse> fetch(SearchRun.Reduced reduced) {
         SearchRun run = reduced.run();
-        return fetchPhase
-                .start(run.plan(), reduced.hits().hits(), run.deadline().extended(MIN_FETCH_TIME), run.tracked())
+        Deadline deadline = run.deadline().extended(MIN_FETCH_TIME);
+        return new FetchPhase(client, run.plan(), reduced.hits().hits(), deadline, run.tracked())
+                .start()
                 .then(fetched -> {
                     run.tracked().requireAllowed();
                     long end = metrics.phase(Phase.FETCH, reduced.endNanos());

@@ -13,6 +13,7 @@ import io.diagon.coordinator.core.search.model.SearchLimits;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchSlice;
+import io.diagon.dsl.Queries;
 import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.common.ShardId;
@@ -177,8 +178,7 @@ public final class SearchPlanner {
                 .setQuery(boosted(query, variant.boost));
         if (!variant.filters.isEmpty()) {
             Query filter = anyOf(variant.filters);
-            shard.setQuery(Query.newBuilder()
-                    .setBool(BoolQuery.newBuilder().addMust(shard.getQuery()).addFilter(filter)));
+            shard.setQuery(Queries.filtered(shard.getQuery(), filter));
             if (!CanMatchPhase.readsOnlyMatches(body.getShard())) {
                 shard.setAliasFilter(filter);
             }
@@ -233,8 +233,9 @@ public final class SearchPlanner {
     }
 
     private static Query boosted(Query query, float boost) {
-        float own = query.hasBoost() ? query.getBoost() : 1;
-        return boost == 1 ? query : query.toBuilder().setBoost(own * boost).build();
+        return boost == 1
+                ? query
+                : Queries.multiplyBoost(query.toBuilder(), boost).build();
     }
 
     private static Query anyOf(List<Query> filters) {

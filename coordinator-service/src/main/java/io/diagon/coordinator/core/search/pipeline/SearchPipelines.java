@@ -7,6 +7,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.core.search.PipelineRunner;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
+import io.diagon.coordinator.core.search.model.SearchHits;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.search.model.SearchSteps;
 import io.diagon.dsl.QueryContext;
@@ -117,23 +118,16 @@ public final class SearchPipelines implements PipelineRunner {
         });
         run(pipeline.request(true), step -> step.accept(search));
         run(pipeline.phaseResults, step -> step.accept(search));
-        return new SearchSteps() {
-            @Override
-            public SearchResponse afterFetch(SearchResponse response) {
-                return pipeline.response.isEmpty()
-                        ? response
-                        : threads.call(_ -> {
-                            List<EditableHit> hits = new ArrayList<>();
-                            response.hits()
-                                    .hits()
-                                    .forEach(hit -> hits.add(
-                                            new EditableHit(hit, response.plan().request())));
-                            run(pipeline.response, step -> step.apply(hits, search));
-                            return response.with(response.hits()
-                                    .with(hits.stream().map(EditableHit::toHit).toList()));
-                        });
-            }
-        };
+        return response ->
+                pipeline.response.isEmpty() ? response : threads.call(_ -> changeHits(pipeline, search, response));
+    }
+
+    private static SearchResponse changeHits(Pipeline pipeline, PipelineSearch search, SearchResponse response) {
+        SearchHits page = response.hits();
+        List<EditableHit> hits = new ArrayList<>();
+        page.hits().forEach(hit -> hits.add(new EditableHit(hit, response.plan().request())));
+        run(pipeline.response, step -> step.apply(hits, search));
+        return response.with(page.with(hits.stream().map(EditableHit::toHit).toList()));
     }
 
     private static <T> void run(List<Configured<T>> processors, Consumer<T> apply) {
