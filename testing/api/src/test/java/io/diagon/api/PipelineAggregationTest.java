@@ -83,6 +83,9 @@ class PipelineAggregationTest extends SharedClusterTest {
                         "\"value\":12.279",
                         "\"value\":10.815929999999998",
                         "\"value\":11.210432999999998");
+        assertThat(aggregate("""
+                {'h': {'auto_date_histogram': {'field': 'at', 'buckets': 5},
+                  'aggs': {'x': {'moving_avg': {'buckets_path': '_count', 'predict': 1}}}}}""")).contains("2024-06-01T00:00:00.000Z");
         assertRejected(
                 "{'h': {'histogram': {'field': 'n', 'interval': 1}, 'aggs': {'x': {'moving_fn': {'buckets_path':"
                         + " '_count', 'window': 2, 'script': 'values[0]'}}}}}",

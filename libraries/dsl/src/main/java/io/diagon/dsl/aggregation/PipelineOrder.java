@@ -1,6 +1,7 @@
 package io.diagon.dsl.aggregation;
 
 import io.diagon.dsl.reduce.BucketKeys;
+import io.diagon.dsl.reduce.pipeline.BucketMetrics;
 import io.diagon.dsl.reduce.pipeline.Buckets;
 import io.diagon.dsl.reduce.pipeline.BucketsPath;
 import io.diagon.dsl.reduce.pipeline.PipelineReducer;
@@ -164,14 +165,13 @@ final class PipelineOrder {
                                     + " to use bucket_sort");
                 }
             }
-            case AVG_BUCKET,
-                    MIN_BUCKET,
-                    MAX_BUCKET,
-                    SUM_BUCKET,
-                    STATS_BUCKET,
-                    EXTENDED_STATS_BUCKET,
-                    PERCENTILES_BUCKET -> validateSibling(name, pipeline.getBucketsPath(), siblings);
-            default -> validateParent(type + " aggregation [" + name + "]", parent);
+            default -> {
+                if (BucketMetrics.isComputedBy(pipeline)) {
+                    validateSibling(name, pipeline.getBucketsPath(), siblings);
+                } else {
+                    validateParent(type + " aggregation [" + name + "]", parent);
+                }
+            }
         }
     }
 

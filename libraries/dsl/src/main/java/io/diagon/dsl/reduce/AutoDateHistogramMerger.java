@@ -40,12 +40,15 @@ final class AutoDateHistogramMerger {
         this.aggregation = aggregation;
         this.request = aggregation.getAutoHistogram();
         this.reducer = reducer;
-        this.roundings = INTERVALS.stream()
-                .map(each -> new DateRounding(DateHistogramAggregation.newBuilder()
-                        .setCalendarUnit(each.unit)
-                        .setTimeZone(request.getTimeZone())
-                        .build()))
-                .toList();
+        this.roundings =
+                INTERVALS.stream().map(each -> rounding(request, each.unit)).toList();
+    }
+
+    static DateRounding rounding(AutoHistogramAggregation request, CalendarUnit unit) {
+        return new DateRounding(DateHistogramAggregation.newBuilder()
+                .setCalendarUnit(unit)
+                .setTimeZone(request.getTimeZone())
+                .build());
     }
 
     private static final class Bucket extends MergedBucket {
@@ -53,11 +56,6 @@ final class AutoDateHistogramMerger {
 
         Bucket(long key) {
             this.key = key;
-        }
-
-        @Override
-        int compareKey(MergedBucket other) {
-            return Long.compare(key, ((Bucket) other).key);
         }
     }
 
@@ -141,8 +139,9 @@ final class AutoDateHistogramMerger {
             }
         }
         reducer.addBuckets(merged.size());
-        HistogramPartial.Builder histogram =
-                HistogramPartial.newBuilder().setInterval(units + INTERVALS.get(interval).name);
+        HistogramPartial.Builder histogram = HistogramPartial.newBuilder()
+                .setUnit(INTERVALS.get(interval).unit)
+                .setInterval(units + INTERVALS.get(interval).name);
         for (Bucket bucket : merged) {
             bucket.mergeSubAggregations(aggregation, reducer);
             histogram

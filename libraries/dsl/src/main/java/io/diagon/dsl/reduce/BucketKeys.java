@@ -3,6 +3,7 @@ package io.diagon.dsl.reduce;
 import io.diagon.dsl.TimeZones;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.aggregation.CalendarUnit;
 import io.diagon.protocol.aggregation.FiltersAggregation;
 import io.diagon.protocol.aggregation.GeoGrid;
 import io.diagon.protocol.aggregation.PartialAggregation;
@@ -21,11 +22,14 @@ public final class BucketKeys {
     private final Aggregation aggregation;
     private final ValueFormatter formatter;
     private final CompositeKeys composite;
+    /** Of an {@code auto_date_histogram}. */
+    private final CalendarUnit unit;
 
     public BucketKeys(Aggregation aggregation, PartialAggregation partial) {
         this.aggregation = aggregation;
         this.formatter = formatter(aggregation, partial);
         this.composite = new CompositeKeys(aggregation, partial.getTerms());
+        this.unit = partial.getHistogram().getUnit();
     }
 
     private static ValueFormatter formatter(Aggregation aggregation, PartialAggregation partial) {
@@ -97,9 +101,12 @@ public final class BucketKeys {
         return areDates(aggregation) ? formatter.text((long) key) : formatter.text(key);
     }
 
-    /** Returns the key of the next bucket of a histogram. */
+    /** Returns the key of the next bucket. As in OpenSearch, an {@code auto_date_histogram} adds only one unit. */
     public double next(double key) {
-        return HistogramMerger.next(aggregation).applyAsDouble(key);
+        return aggregation.hasAutoHistogram()
+                ? AutoDateHistogramMerger.rounding(aggregation.getAutoHistogram(), unit)
+                        .next((long) key)
+                : HistogramMerger.next(aggregation).applyAsDouble(key);
     }
 
     /** @param i the position of the bucket in the result */

@@ -4,12 +4,14 @@ import io.diagon.dsl.SortKeyComparator;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.CompositeAggregation;
 import io.diagon.protocol.aggregation.CompositeValue;
-import io.diagon.protocol.aggregation.KeySource;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.TermsPartial;
 import io.diagon.protocol.common.ValueFormat;
+import io.diagon.protocol.search.SortField;
+import io.diagon.protocol.search.SortKey;
 import io.diagon.protocol.search.SortValue;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,12 +25,12 @@ final class CompositeMerger {
         Map<List<CompositeValue>, Bucket> byKey = new HashMap<>();
         for (PartialAggregation partial : partials) {
             for (TermsPartial.Bucket bucket : partial.getTerms().getBucketsList()) {
-                byKey.computeIfAbsent(bucket.getCompositeKeyList(), key -> new Bucket(request, key))
+                byKey.computeIfAbsent(bucket.getCompositeKeyList(), Bucket::new)
                         .add(bucket.getDocCount(), bucket.getSubAggregationsList());
             }
         }
         List<Bucket> buckets = new ArrayList<>(byKey.values());
-        buckets.sort(Bucket::compareKey);
+        buckets.sort(Comparator.comparing(bucket -> bucket.sortKey, order(request)));
         TermsPartial.Builder merged =
                 TermsPartial.newBuilder().addAllFormats(formats(request.getSourcesCount(), partials));
         List<Bucket> page = buckets.subList(0, Math.min(request.getSize(), buckets.size()));
@@ -44,6 +46,15 @@ final class CompositeMerger {
             merged.addAllAfterKey(page.getLast().key);
         }
         return merged.build();
+    }
+
+    private static SortKeyComparator order(CompositeAggregation request) {
+        return new SortKeyComparator(request.getSourcesList().stream()
+                .map(source -> SortField.newBuilder()
+                        .setDescending(source.getDescending())
+                        .setMissingFirst(!source.getMissingLast())
+                        .build())
+                .toList());
     }
 
     /** Returns the format of each source, from the first shard that has its field. */
@@ -69,43 +80,20 @@ final class CompositeMerger {
             case LONG_VALUE -> out.setLongValue(value.getLongValue());
             case DOUBLE_VALUE -> out.setDoubleValue(value.getDoubleValue());
             case UNSIGNED_LONG_VALUE -> out.setUnsignedLongValue(value.getUnsignedLongValue());
-            case KIND_NOT_SET -> {}
+            case KIND_NOT_SET -> out.setNullValue(true);
         }
         return out.build();
     }
 
     private static final class Bucket extends MergedBucket {
-        private final CompositeAggregation request;
         private final List<CompositeValue> key;
-        private final List<SortValue> sortValues;
+        private final SortKey sortKey;
 
-        Bucket(CompositeAggregation request, List<CompositeValue> key) {
-            this.request = request;
+        Bucket(List<CompositeValue> key) {
             this.key = key;
-            this.sortValues = key.stream().map(CompositeMerger::sortValue).toList();
-        }
-
-        @Override
-        int compareKey(MergedBucket bucket) {
-            Bucket other = (Bucket) bucket;
-            for (int i = 0; i < key.size(); i++) {
-                KeySource source = request.getSources(i);
-                boolean isMissing = key.get(i).getKindCase() == CompositeValue.KindCase.KIND_NOT_SET;
-                boolean isOtherMissing = other.key.get(i).getKindCase() == CompositeValue.KindCase.KIND_NOT_SET;
-                int order;
-                if (isMissing || isOtherMissing) {
-                    order = source.getMissingLast()
-                            ? Boolean.compare(isMissing, isOtherMissing)
-                            : Boolean.compare(isOtherMissing, isMissing);
-                } else {
-                    int natural = SortKeyComparator.compareAscending(sortValues.get(i), other.sortValues.get(i));
-                    order = source.getDescending() ? -natural : natural;
-                }
-                if (order != 0) {
-                    return order;
-                }
-            }
-            return 0;
+            this.sortKey = SortKey.newBuilder()
+                    .addAllValues(key.stream().map(CompositeMerger::sortValue).toList())
+                    .build();
         }
     }
 }

@@ -79,9 +79,8 @@ final class HistogramMerger {
             this.key = key;
         }
 
-        @Override
-        int compareKey(MergedBucket other) {
-            return Double.compare(key, ((Bucket) other).key);
+        int compareKey(Bucket other) {
+            return Double.compare(key, other.key);
         }
     }
 
@@ -97,7 +96,7 @@ final class HistogramMerger {
         // So the buckets with documents come first, and the reducer remembers their bounds.
         buckets.stream().filter(bucket -> !bucket.isEmpty()).forEach(this::mergeSubAggregations);
         buckets.stream().filter(MergedBucket::isEmpty).forEach(this::mergeSubAggregations);
-        buckets.sort(MergedBucket.comparator(aggregation, orders));
+        buckets.sort(MergedBucket.comparator(aggregation, orders, Bucket::compareKey));
         HistogramPartial.Builder merged = HistogramPartial.newBuilder();
         for (Bucket bucket : buckets) {
             if (dates) {

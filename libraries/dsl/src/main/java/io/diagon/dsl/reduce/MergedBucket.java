@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** A bucket during the merge. */
-abstract class MergedBucket {
+class MergedBucket {
     /** The sub-aggregations of the bucket from each shard that has it. */
     private final List<List<PartialAggregation>> shards = new ArrayList<>(4);
 
@@ -43,17 +43,15 @@ abstract class MergedBucket {
         subAggregations = reducer.mergeSubAggregations(aggregation, shards);
     }
 
-    /** @param other a bucket of the same aggregation */
-    abstract int compareKey(MergedBucket other);
-
     /** Compares buckets by the orders of the request, then by ascending key. */
-    static Comparator<MergedBucket> comparator(Aggregation aggregation, List<BucketOrder> orders) {
+    static <B extends MergedBucket> Comparator<B> comparator(
+            Aggregation aggregation, List<BucketOrder> orders, Comparator<B> byKey) {
         return (a, b) -> {
             for (BucketOrder order : orders) {
                 int result =
                         switch (order.getPath()) {
                             case "_count" -> direction(order, Long.compareUnsigned(a.docCount, b.docCount));
-                            case "_key" -> direction(order, a.compareKey(b));
+                            case "_key" -> direction(order, byKey.compare(a, b));
                             default ->
                                 metric(
                                         order,
@@ -64,7 +62,7 @@ abstract class MergedBucket {
                     return result;
                 }
             }
-            return a.compareKey(b);
+            return byKey.compare(a, b);
         };
     }
 

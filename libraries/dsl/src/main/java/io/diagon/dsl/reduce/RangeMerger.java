@@ -1,12 +1,13 @@
 package io.diagon.dsl.reduce;
 
+import static io.diagon.dsl.reduce.AggregationReducer.ofBucket;
+
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.FiltersAggregation;
 import io.diagon.protocol.aggregation.FiltersPartial;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.RangeAggregation;
 import io.diagon.protocol.aggregation.RangePartial;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
@@ -39,14 +40,12 @@ final class RangeMerger {
                 .toList();
         RangePartial.Builder merged = RangePartial.newBuilder().addAllPositions(byBounds);
         for (int range : byBounds) {
-            long docCount = 0;
-            List<List<PartialAggregation>> subAggregations = new ArrayList<>(shards.size());
+            MergedBucket bucket = new MergedBucket();
             for (RangePartial shard : shards) {
-                docCount += shard.getDocCounts(range);
-                subAggregations.add(AggregationReducer.ofBucket(aggregation, shard.getSubAggregationsList(), range));
+                bucket.add(shard.getDocCounts(range), ofBucket(aggregation, shard.getSubAggregationsList(), range));
             }
-            merged.addDocCounts(docCount);
-            merged.addAllSubAggregations(reducer.mergeSubAggregations(aggregation, subAggregations));
+            bucket.mergeSubAggregations(aggregation, reducer);
+            merged.addDocCounts(bucket.docCount).addAllSubAggregations(bucket.subAggregations);
             merged.addFrom(from.applyAsDouble(range)).addTo(to.applyAsDouble(range));
         }
         return merged.build();
@@ -59,19 +58,16 @@ final class RangeMerger {
                 filters.getFiltersCount() == 0 ? 1 : filters.getFiltersCount() + (filters.getOtherBucket() ? 1 : 0);
         reducer.addBuckets(buckets);
         FiltersPartial.Builder merged = FiltersPartial.newBuilder();
-        for (int bucket = 0; bucket < buckets; bucket++) {
-            long docCount = 0;
-            List<List<PartialAggregation>> subAggregations = new ArrayList<>(partials.size());
+        for (int i = 0; i < buckets; i++) {
+            MergedBucket bucket = new MergedBucket();
             for (PartialAggregation partial : partials) {
                 FiltersPartial shard = partial.getFilters();
-                if (bucket < shard.getDocCountsCount()) {
-                    docCount += shard.getDocCounts(bucket);
-                    subAggregations.add(
-                            AggregationReducer.ofBucket(aggregation, shard.getSubAggregationsList(), bucket));
+                if (i < shard.getDocCountsCount()) {
+                    bucket.add(shard.getDocCounts(i), ofBucket(aggregation, shard.getSubAggregationsList(), i));
                 }
             }
-            merged.addDocCounts(docCount).addPositions(bucket);
-            merged.addAllSubAggregations(reducer.mergeSubAggregations(aggregation, subAggregations));
+            bucket.mergeSubAggregations(aggregation, reducer);
+            merged.addDocCounts(bucket.docCount).addPositions(i).addAllSubAggregations(bucket.subAggregations);
         }
         return merged.build();
     }

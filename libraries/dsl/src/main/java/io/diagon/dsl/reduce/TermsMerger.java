@@ -86,7 +86,7 @@ final class TermsMerger {
         if (byMetric) {
             buckets.forEach(this::mergeSubAggregations);
         }
-        buckets.sort(MergedBucket.comparator(aggregation, terms.getOrderList()));
+        buckets.sort(MergedBucket.comparator(aggregation, terms.getOrderList(), Bucket::compareKey));
         int kept = Math.min(terms.getSize(), buckets.size());
         for (Bucket dropped : buckets.subList(kept, buckets.size())) {
             otherDocCount += dropped.docCount;
@@ -223,12 +223,10 @@ final class TermsMerger {
                     .build();
         }
 
-        @Override
-        int compareKey(MergedBucket other) {
-            List<SortValue> otherKey = ((Bucket) other).key;
+        int compareKey(Bucket other) {
             int order = 0;
             for (int i = 0; i < key.size() && order == 0; i++) {
-                order = SortKeyComparator.compareAscending(key.get(i), otherKey.get(i));
+                order = SortKeyComparator.compareAscending(key.get(i), other.key.get(i));
             }
             return order;
         }

@@ -44,9 +44,8 @@ final class VariableWidthHistogramMerger {
             add(other);
         }
 
-        @Override
-        int compareKey(MergedBucket other) {
-            return Double.compare(mean, ((Bucket) other).mean);
+        int compareKey(Bucket other) {
+            return Double.compare(mean, other.mean);
         }
     }
 

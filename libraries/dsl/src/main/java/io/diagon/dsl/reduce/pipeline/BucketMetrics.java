@@ -14,10 +14,11 @@ import java.util.List;
  * Computes the sibling pipeline aggregations, such as {@code avg_bucket}: metrics over the buckets of another
  * aggregation.
  */
-final class BucketMetrics {
+public final class BucketMetrics {
     private BucketMetrics() {}
 
-    static boolean isComputedBy(PipelineAggregation pipeline) {
+    /** Whether this is a sibling pipeline aggregation. */
+    public static boolean isComputedBy(PipelineAggregation pipeline) {
         return switch (pipeline.getType()) {
             case AVG_BUCKET,
                     MIN_BUCKET,
