@@ -5,10 +5,12 @@
 #include <cstdint>
 #include <memory>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/bit_set.h"
+#include "base/error.h"
 #include "columns/code_kernels.h"
 #include "columns/column.h"
 #include "diagon/v1/aggregation.pb.h"
@@ -136,6 +138,11 @@ class Aggregator {
   // empty. Fails with kIllegalArgument if the aggregation has no such value.
   virtual double metric(uint32_t owner, std::string_view property) const = 0;
 };
+
+// Aggregator::metric of an aggregation without such values. what: "a histogram".
+[[noreturn]] inline void reject_order_by(const std::string& what) {
+  reject_argument("buckets cannot be ordered by " + what);
+}
 
 // Stands for any bucket without documents.
 inline constexpr uint32_t kNoBucket = UINT32_MAX;

@@ -86,10 +86,8 @@ class AutoDateHistogramAggregator final : public Aggregator {
     if (source_.format()) *out.mutable_format() = *source_.format();
     v1::HistogramPartial& partial = *out.mutable_histogram();
     partial.set_unit(kUnits[owner < spans_.size() ? spans_[owner].unit : first_unit()].unit);
-    auto unordered = buckets_.ords_of_owner(owner);
-    consume_buckets(context_, unordered.size());
-    std::vector<uint32_t> mine(unordered.begin(), unordered.end());
-    std::sort(mine.begin(), mine.end(), [this](uint32_t a, uint32_t b) { return buckets_.key(a) < buckets_.key(b); });
+    const std::vector<uint32_t> mine = buckets_.sorted_by_key(owner);
+    consume_buckets(context_, mine.size());
     for (uint32_t bucket : mine) {
       partial.add_long_keys(buckets_.key(bucket));
       partial.add_doc_counts(sub_aggregators_.doc_count(bucket, buckets_.counts[bucket]));
@@ -97,9 +95,7 @@ class AutoDateHistogramAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override {
-    throw Error(ErrorCode::kIllegalArgument, "buckets cannot be ordered by a histogram");
-  }
+  double metric(uint32_t, std::string_view) const override { reject_order_by("a histogram"); }
 
  private:
   static constexpr uint32_t kMostBuckets = 1 << 16;
@@ -138,11 +134,7 @@ class AutoDateHistogramAggregator final : public Aggregator {
   // Calls f(i, milliseconds) for each time of docs[i].
   template <typename F>
   void each_time(const Column* column, std::span<const uint32_t> docs, F&& f) const {
-    each_value(
-        column, docs, [&](size_t i, int64_t value) { f(i, millis_of(value)); },
-        [&](size_t i) {
-          if (source_.missing()) f(i, millis_of(*source_.missing()));
-        });
+    each_value_or(column, docs, source_.missing(), [&](size_t i, int64_t value) { f(i, millis_of(value)); });
   }
 
   size_t first_unit() const {

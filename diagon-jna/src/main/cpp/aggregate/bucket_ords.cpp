@@ -87,4 +87,11 @@ std::span<const uint32_t> BucketOrds::ords_of_owner(uint32_t owner) {
   return {by_owner_.data() + begin, owner_ends_[owner] - begin};
 }
 
+std::vector<uint32_t> BucketOrds::sorted_by_key(uint32_t owner) {
+  const auto unordered = ords_of_owner(owner);
+  std::vector<uint32_t> sorted(unordered.begin(), unordered.end());
+  std::sort(sorted.begin(), sorted.end(), [this](uint32_t a, uint32_t b) { return keys_[a] < keys_[b]; });
+  return sorted;
+}
+
 }  // namespace diagon

@@ -53,6 +53,8 @@ class BucketOrds {
 
   // The buckets of an owner in order of creation. No bucket may be added afterwards.
   std::span<const uint32_t> ords_of_owner(uint32_t owner);
+  // The same in ascending order of their keys.
+  std::vector<uint32_t> sorted_by_key(uint32_t owner);
 
   std::vector<uint64_t> counts;
 

@@ -94,9 +94,7 @@ class CompositeAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override {
-    throw Error(ErrorCode::kIllegalArgument, "buckets cannot be ordered by a composite aggregation");
-  }
+  double metric(uint32_t, std::string_view) const override { reject_order_by("a composite aggregation"); }
 
  private:
   // Small pages would prune too often.

@@ -12,23 +12,23 @@ namespace diagon {
 // * width + s.
 class FixedBuckets {
  public:
-  FixedBuckets(const Aggregations& sub_aggregations, const AggregationContext& context)
-      : context_(context), sub_aggregators_(sub_aggregations, context) {}
-  // Must be called before documents are added.
+  FixedBuckets(const Aggregations& sub_aggregations, const AggregationContext& context, uint32_t width = 0)
+      : context_(context), sub_aggregators_(sub_aggregations, context), width_(width) {}
+  // For a width that is known only later. Must be called before documents are added.
   void set_width(uint32_t width) noexcept { width_ = width; }
 
   bool counts_only() const noexcept { return sub_aggregators_.empty(); }
   void begin_segment(size_t segment) { sub_aggregators_.begin_segment(segment); }
 
-  // Adds one document of a batch.
-  void add(uint32_t doc, uint32_t owner, uint32_t slot) {
+  // Adds one document of a batch. Flushes when most_docs documents are buffered.
+  void add(uint32_t doc, uint32_t owner, uint32_t slot, size_t most_docs = kMostDocs) {
     uint64_t bucket = uint64_t{owner} * width_ + slot;
     if (bucket >= counts_.size()) grow(owner);
     ++counts_[bucket];
     if (sub_aggregators_.empty()) return;
     docs_.push_back(doc);
     buckets_.push_back(static_cast<uint32_t>(bucket));
-    if (docs_.size() >= kMostDocs) flush();
+    if (docs_.size() >= most_docs) flush();
   }
   // Adds each document to its slot, unless that is the width. Replaces add() and flush().
   void add_all(std::span<const uint32_t> docs, const uint32_t* owners, const uint32_t* slots) {
@@ -91,8 +91,7 @@ class FixedBuckets {
 
   // The metric of the only bucket of an owner, if there is one.
   double metric(uint32_t owner, std::string_view path) const {
-    if (width_ != 1)
-      throw Error(ErrorCode::kIllegalArgument, "buckets cannot be ordered by an aggregation with several buckets");
+    if (width_ != 1) reject_order_by("an aggregation with several buckets");
     bool counted = owner < counts_.size();
     return sub_aggregators_.single_bucket_metric(counted ? owner : kNoBucket, counted ? counts_[owner] : 0, path);
   }
@@ -111,7 +110,7 @@ class FixedBuckets {
 
   const AggregationContext& context_;
   SubAggregators sub_aggregators_;
-  uint32_t width_ = 0;
+  uint32_t width_;
   std::vector<uint64_t> counts_;
   std::vector<uint32_t> docs_, buckets_;  // of the current batch
 };

@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "aggregate/aggregator.h"
+#include "aggregate/bucket_order.h"
 #include "aggregate/bucket_ords.h"
 #include "aggregate/geo_cell.h"
 #include "aggregate/values_source.h"
@@ -51,20 +52,15 @@ class GeoGridAggregator final : public Aggregator {
       else if (is_in_box(point))
         cells_.push_back(has_hexagons ? hexagons_.at(hexagon++) : grid_.cell_of(point));
     };
-    for_each_value(docs, add);
+    each_value_or(column_, docs, source_.missing(), add);
     if (!docs.empty()) add_document(docs[last], owner_at(owners, last));
     sub_aggregators_.collect(matched_, matched_buckets_.data());
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override {
-    struct Candidate {
-      uint64_t count;
-      int64_t key;
-      uint32_t bucket;
-    };
     std::vector<Candidate> all;
     for (uint32_t bucket : buckets_.ords_of_owner(owner))
-      all.push_back({sub_aggregators_.doc_count(bucket, buckets_.counts[bucket]), buckets_.key(bucket), bucket});
+      all.push_back({buckets_.key(bucket), sub_aggregators_.doc_count(bucket, buckets_.counts[bucket]), bucket});
     size_t wanted = std::min<size_t>(spec_.shard_size(), all.size());
     std::partial_sort(
         all.begin(), all.begin() + static_cast<std::ptrdiff_t>(wanted), all.end(),
@@ -80,9 +76,7 @@ class GeoGridAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override {
-    throw Error(ErrorCode::kIllegalArgument, "buckets cannot be ordered by a grid aggregation");
-  }
+  double metric(uint32_t, std::string_view) const override { reject_order_by("a grid aggregation"); }
 
  private:
   static constexpr uint32_t kMaxResolution = 15;
@@ -92,14 +86,6 @@ class GeoGridAggregator final : public Aggregator {
   }
 
   bool is_in_box(int64_t point) const { return !box_ || (!box_->empty() && box_->contains(point)); }
-
-  template <typename F>
-  void for_each_value(std::span<const uint32_t> docs, F&& f) const {
-    const auto missing = source_.missing();
-    each_value(column_, docs, f, [&](size_t i) {
-      if (missing) f(i, *missing);
-    });
-  }
 
   // H3 is a library of the host. One call takes many points, because it costs more than the cell of one.
   void find_hexagons(std::span<const uint32_t> docs) {
@@ -114,7 +100,7 @@ class GeoGridAggregator final : public Aggregator {
       points.clear_degrees();
       context_.deadline->expired();
     };
-    for_each_value(docs, [&](size_t, int64_t value) {
+    each_value_or(column_, docs, source_.missing(), [&](size_t, int64_t value) {
       if (!is_in_box(value)) return;
       const GeoPoint point = decode_point(value);
       points.add_degrees(point.latitude);

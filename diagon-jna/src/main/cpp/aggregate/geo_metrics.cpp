@@ -3,7 +3,6 @@
 
 #include "aggregate/aggregator.h"
 #include "aggregate/values_source.h"
-#include "base/error.h"
 #include "columns/compensated_sum.h"
 #include "geo/stored_shape.h"
 #include "values/geo_point.h"
@@ -80,10 +79,7 @@ class GeoMetricAggregator final : public Aggregator {
       metric.add({box.south, box.west});
       metric.add({box.north, box.east});
     };
-    auto missing = source_.missing();
-    each_value(column_, docs, add, [&](size_t i) {
-      if (missing) add(i, *missing);
-    });
+    each_value_or(column_, docs, source_.missing(), add);
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override {
@@ -91,8 +87,7 @@ class GeoMetricAggregator final : public Aggregator {
   }
 
   double metric(uint32_t, std::string_view) const override {
-    throw Error(ErrorCode::kIllegalArgument,
-                std::string("buckets cannot be ordered by a ") + Metric::kName + " aggregation");
+    reject_order_by(std::string("a ") + Metric::kName + " aggregation");
   }
 
  private:

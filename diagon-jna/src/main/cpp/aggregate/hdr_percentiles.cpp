@@ -41,10 +41,7 @@ class HdrPercentilesAggregator final : public Aggregator {
       uint64_t cell = std::bit_cast<uint64_t>(value + 0.0) & cell_bits_;  // adding 0 turns -0 into 0
       ++cells_.counts[cells_.find_or_add(owner_at(owners, i), static_cast<int64_t>(cell))];
     };
-    auto missing = source_.missing();
-    each_value(column_, docs, add, [&](size_t i) {
-      if (missing) add(i, *missing);
-    });
+    each_value_or(column_, docs, source_.missing(), add);
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override {

@@ -68,10 +68,7 @@ class HistogramAggregator final : public Aggregator {
       matched_.push_back(docs[i]);
       matched_buckets_.push_back(bucket);
     };
-    auto missing = source_.missing();
-    each_value(column_, docs, add, [&](size_t i) {
-      if (missing) add(i, *missing);
-    });
+    each_value_or(column_, docs, source_.missing(), add);
     sub_aggregators_.collect(matched_, matched_buckets_.data());
   }
 
@@ -117,19 +114,15 @@ class HistogramAggregator final : public Aggregator {
         if (counts_[i] != 0) write(first_ + static_cast<int64_t>(i), counts_[i], partial);
       }
     }
-    auto unordered = buckets_.ords_of_owner(owner);
-    consume_buckets(context_, unordered.size());
-    std::vector<uint32_t> mine(unordered.begin(), unordered.end());
-    std::sort(mine.begin(), mine.end(), [this](uint32_t a, uint32_t b) { return buckets_.key(a) < buckets_.key(b); });
+    const std::vector<uint32_t> mine = buckets_.sorted_by_key(owner);
+    consume_buckets(context_, mine.size());
     for (uint32_t bucket : mine) {
       write(buckets_.key(bucket), sub_aggregators_.doc_count(bucket, buckets_.counts[bucket]), partial);
       sub_aggregators_.result(bucket, *partial.mutable_sub_aggregations());
     }
   }
 
-  double metric(uint32_t, std::string_view) const override {
-    throw Error(ErrorCode::kIllegalArgument, "buckets cannot be ordered by a histogram");
-  }
+  double metric(uint32_t, std::string_view) const override { reject_order_by("a histogram"); }
 
  private:
   // Up to this many buckets are always counted in an array.
@@ -149,23 +142,11 @@ class HistogramAggregator final : public Aggregator {
   }
 
   void find_range() {
-    bool any = false;
-    int64_t min = 0, max = 0;
-    uint64_t docs = 0;
-    auto take = [&](int64_t low, int64_t high) {
-      min = any ? std::min(min, low) : low;
-      max = any ? std::max(max, high) : high;
-      any = true;
-    };
-    for (size_t segment = 0; segment < context_.snapshot.segment_count(); ++segment) {
-      const Column* column = source_.column(segment);
-      if (column == nullptr || column->value_count == 0) continue;
-      take(column->min, column->max);
-      docs += column->docs_with_value;
-    }
-    if (source_.missing()) take(*source_.missing(), *source_.missing());
+    const auto bounds = source_.bounds();
+    if (!bounds) return;
+    const auto [min, max, docs] = *bounds;
     constexpr int64_t kFar = INT64_MAX / 2;  // the sum of two such values fits into 64 bits
-    if (!any || source_.kind() != Column::Kind::kLong || min < -kFar || max > kFar) return;
+    if (min < -kFar || max > kFar) return;
     fixed_intervals_ = rounding_.fixed_intervals(min, max);
     uint64_t size;
     if (fixed_intervals_) {

@@ -16,11 +16,7 @@ void add(const v1::Value& value, const ValuesSource& source, std::set<std::strin
   const FieldDef* field = source.field();
   if (source.is_string()) {
     std::string text = text_of(value);
-    if (field != nullptr && field->type == v1::IP) {
-      auto address = parse_ip(text);
-      if (!address) throw Error(ErrorCode::kIllegalArgument, "'" + text + "' is not an IP string literal.");
-      text = *address;
-    }
+    if (field != nullptr && field->type == v1::IP) text = ip_of(text);
     keys.insert(text);
   } else if (field != nullptr && field->type == v1::DATE) {
     keys.insert(number_key(field->format->parse(text_of(value), ZoneRules(), false).value_or(INT64_MIN)));

@@ -3,7 +3,6 @@
 #include "aggregate/aggregator.h"
 #include "aggregate/fixed_buckets.h"
 #include "aggregate/values_source.h"
-#include "base/error.h"
 #include "values/ip.h"
 
 namespace diagon {
@@ -15,11 +14,8 @@ class IpRangeAggregator final : public Aggregator {
       : source_(aggregation.range().source(), context, "ip_range", Accepts::kKeys),
         buckets_(aggregation.sub_aggregations(), context) {
     const v1::RangeAggregation& spec = aggregation.range();
-    if (source_.field() != nullptr && source_.field()->type != v1::IP) {
-      throw Error(ErrorCode::kIllegalArgument, "Field [" + source_.field()->name + "] of type [" +
-                                                   source_.field()->type_name() +
-                                                   "] is not supported for aggregation [ip_range]");
-    }
+    if (source_.field() != nullptr && source_.field()->type != v1::IP)
+      reject_field_type(source_.field()->name, source_.field()->type_name(), "ip_range");
     for (const auto& range : spec.ranges()) bounds_.push_back({parse(range.from_date()), parse(range.to_date())});
     buckets_.set_width(static_cast<uint32_t>(bounds_.size()));
   }
@@ -69,9 +65,7 @@ class IpRangeAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override {
-    throw Error(ErrorCode::kIllegalArgument, "buckets cannot be ordered by a range aggregation");
-  }
+  double metric(uint32_t, std::string_view) const override { reject_order_by("a range aggregation"); }
 
  private:
   // Addresses of 16 bytes; empty: no bound.
@@ -79,12 +73,7 @@ class IpRangeAggregator final : public Aggregator {
     std::string from, to;
   };
 
-  static std::string parse(const std::string& text) {
-    if (text.empty()) return text;
-    auto address = parse_ip(text);
-    if (!address) throw Error(ErrorCode::kIllegalArgument, "'" + text + "' is not an IP string literal.");
-    return *address;
-  }
+  static std::string parse(const std::string& text) { return text.empty() ? text : ip_of(text); }
 
   ValuesSource source_;
   FixedBuckets buckets_;

@@ -5,7 +5,6 @@
 
 #include "aggregate/aggregator.h"
 #include "aggregate/fixed_buckets.h"
-#include "base/error.h"
 #include "query/clauses/clauses.h"
 #include "query/parent_ids.h"
 
@@ -30,9 +29,7 @@ class JoinAggregator final : public Aggregator {
         parents_(documents_of(context, {relation.parent})),
         to_parents_(aggregation.join().parent()),
         joined_context_(without_query(context)),
-        buckets_(aggregation.sub_aggregations(), joined_context_) {
-    buckets_.set_width(1);
-  }
+        buckets_(aggregation.sub_aggregations(), joined_context_, 1) {}
 
   void begin_segment(size_t segment) override {
     ids_.emplace(context_.snapshot, parent_id_, segment);
@@ -80,7 +77,7 @@ class JoinAggregator final : public Aggregator {
         uint32_t end = std::min(from + kBatch, reader.max_doc());
         for (uint32_t doc = to.next_set(from); doc < end; doc = to.next_set(doc + 1)) {
           uint32_t id = ids.of(doc);
-          if (id == ParentIds::kNone || (reader.live_docs() != nullptr && !reader.live_docs()->get(doc))) continue;
+          if (id == ParentIds::kNone || !reader.is_live(doc)) continue;
           auto begin = owners_.begin() + ends_[id], end_of_owners = owners_.begin() + ends_[id + 1];
           if (to_parents_) {  // an owner may have several children of one parent
             std::sort(begin, end_of_owners);

@@ -20,7 +20,7 @@ BucketKeys::BucketKeys(const ValuesSource& source, const QueryContext& context, 
     : source_(source), context_(context), kind_(source.kind()) {
   if (!source.is_string()) {
     missing_ = source.missing();
-    find_range(source, context);
+    find_range();
     return;
   }
   uint64_t terms = 0;
@@ -56,28 +56,14 @@ int64_t BucketKeys::number(std::string_view term) {
   return key;
 }
 
-void BucketKeys::find_range(const ValuesSource& source, const QueryContext& context) {
-  if (kind_ != Column::Kind::kLong) return;
-  bool any = false;
-  int64_t min = 0, max = 0;
-  uint64_t docs = 0;
-  auto take = [&](int64_t low, int64_t high) {
-    min = any ? std::min(min, low) : low;
-    max = any ? std::max(max, high) : high;
-    any = true;
-  };
-  for (size_t segment = 0; segment < context.snapshot.segment_count(); ++segment) {
-    const Column* column = source.column(segment);
-    if (column == nullptr || column->value_count == 0) continue;
-    take(column->min, column->max);
-    docs += column->docs_with_value;
-  }
-  if (missing_) take(*missing_, *missing_);
-  uint64_t spread = static_cast<uint64_t>(max) - static_cast<uint64_t>(min);
+void BucketKeys::find_range() {
+  const auto bounds = source_.bounds();
+  if (!bounds) return;
+  uint64_t spread = static_cast<uint64_t>(bounds->max) - static_cast<uint64_t>(bounds->min);
   // An array needs no hashing, but all its slots are cleared and scanned. So a large one may have at most one slot per
   // document.
-  if (!any || spread >= std::max(kAlwaysDenseKeys, docs)) return;
-  first_ = min;
+  if (spread >= std::max(kAlwaysDenseKeys, bounds->docs_with_value)) return;
+  first_ = bounds->min;
   size_ = spread + 1;
 }
 
@@ -96,7 +82,7 @@ void BucketKeys::write(int64_t key, v1::TermsPartial::Bucket& out) const {
 }
 
 KeyCounts::KeyCounts(BucketKeys& keys, const QueryContext& context) : keys_(keys) {
-  if (context.memory != nullptr) context.memory->reserve(SlotCounts::bytes(keys.size()), "aggregation buckets");
+  context.memory->reserve(SlotCounts::bytes(keys.size()), "aggregation buckets");
   counts_.resize(keys.size());
 }
 

@@ -54,7 +54,7 @@ class BucketKeys {
     return key == ordinals_->size() ? missing_rank_ : 2 * key + 1;
   }
   int64_t number(std::string_view term);
-  void find_range(const ValuesSource& source, const QueryContext& context);
+  void find_range();
 
   const ValuesSource& source_;
   const QueryContext& context_;

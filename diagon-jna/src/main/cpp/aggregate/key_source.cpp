@@ -88,11 +88,7 @@ class Ordinals {
       throw Error(ErrorCode::kIllegalArgument, std::string("invalid value, expected string, got ") + type);
     }
     std::string term = value.string_value();
-    if (is_ip_) {
-      auto address = parse_ip(term);
-      if (!address) throw Error(ErrorCode::kIllegalArgument, "'" + term + "' is not an IP string literal.");
-      term = *address;
-    }
+    if (is_ip_) term = ip_of(term);
     uint32_t place = ordinals_->terms().lower_bound(term);
     if (place == ordinals_->size()) return {Place::kAboveAll, 0};
     return {ordinals_->terms().term(place) == term ? Place::kAt : Place::kBefore, place};
@@ -386,10 +382,8 @@ std::unique_ptr<KeySource> reader(ValuesSource source, const QueryContext& conte
 
 ValuesSource numbers(const v1::ValueSource& spec, const QueryContext& context, const char* type) {
   ValuesSource source(spec, context, type, Accepts::kNumbers);
-  if (source.field() != nullptr && source.field()->type == v1::BOOLEAN) {
-    throw Error(ErrorCode::kIllegalArgument,
-                "Field [" + spec.field() + "] of type [boolean] is not supported for aggregation [" + type + "]");
-  }
+  if (source.field() != nullptr && source.field()->type == v1::BOOLEAN)
+    reject_field_type(spec.field(), "boolean", type);
   return source;
 }
 

@@ -5,7 +5,6 @@
 
 #include "aggregate/aggregator.h"
 #include "aggregate/values_source.h"
-#include "base/error.h"
 
 namespace diagon {
 namespace {
@@ -70,9 +69,7 @@ class MatrixStatsAggregator final : public Aggregator {
     partial.mutable_covariances()->Add(stats.covariances.begin(), stats.covariances.end());
   }
 
-  double metric(uint32_t, std::string_view) const override {
-    throw Error(ErrorCode::kIllegalArgument, "buckets cannot be ordered by a matrix_stats aggregation");
-  }
+  double metric(uint32_t, std::string_view) const override { reject_order_by("a matrix_stats aggregation"); }
 
  private:
   struct Stats {

@@ -5,7 +5,6 @@
 #include "aggregate/bucket_order.h"
 #include "aggregate/bucket_ords.h"
 #include "aggregate/composite_keys.h"
-#include "base/error.h"
 
 namespace diagon {
 namespace {
@@ -82,9 +81,7 @@ class MultiTermsAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override {
-    throw Error(ErrorCode::kIllegalArgument, "buckets cannot be ordered by a multi_terms aggregation");
-  }
+  double metric(uint32_t, std::string_view) const override { reject_order_by("a multi_terms aggregation"); }
 
  private:
   // Limits the buffer, because a document may have any number of keys.

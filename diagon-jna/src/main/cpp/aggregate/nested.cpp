@@ -2,61 +2,26 @@
 #include <optional>
 
 #include "aggregate/aggregator.h"
+#include "aggregate/fixed_buckets.h"
 #include "base/error.h"
 #include "mapping/schema.h"
 
 namespace diagon {
 namespace {
 
-// The one bucket that each owner has, with documents of another level than the owner's: its nested documents, or the
-// documents around it.
-class LevelBuckets {
- public:
-  // at: the nested object of the level; null: the documents of the shard.
-  LevelBuckets(const v1::Aggregation& aggregation, const AggregationContext& context, const NestedDef* at)
-      : context_{context.at(at), context.buckets, context.hits, context.make_top_hits, context.joined},
-        sub_aggregators_(aggregation.sub_aggregations(), context_) {}
-
-  void begin_segment(size_t segment) { sub_aggregators_.begin_segment(segment); }
-
-  void add(uint32_t doc, uint32_t owner) {
-    make_room(counts_, owner, context_);
-    ++counts_[owner];
-    if (sub_aggregators_.empty()) return;
-    docs_.push_back(doc);
-    owners_.push_back(owner);
-    if (docs_.size() == kBatch) flush();
-  }
-  // Must be called at the end of each batch.
-  void flush() {
-    sub_aggregators_.collect(docs_, owners_.data());
-    docs_.clear();
-    owners_.clear();
-  }
-
-  void result(uint32_t owner, v1::FiltersPartial& out) {
-    consume_buckets(context_, 1);
-    bool counted = owner < counts_.size();
-    out.add_doc_counts(counted ? sub_aggregators_.doc_count(owner, counts_[owner]) : 0);
-    sub_aggregators_.result(counted ? owner : kNoBucket, *out.mutable_sub_aggregations());
-  }
-
-  double metric(uint32_t owner, std::string_view path) const {
-    bool counted = owner < counts_.size();
-    return sub_aggregators_.single_bucket_metric(counted ? owner : kNoBucket, counted ? counts_[owner] : 0, path);
-  }
-
- private:
-  const AggregationContext context_;
-  SubAggregators sub_aggregators_;
-  std::vector<uint64_t> counts_;         // by owner
-  std::vector<uint32_t> docs_, owners_;  // of the current batch
-};
+// The context for documents of another level than the owner's: its nested documents, or the documents around it.
+// at: the nested object of the level; null: the documents of the shard.
+AggregationContext level_context(const AggregationContext& context, const NestedDef* at) {
+  return {context.at(at), context.buckets, context.hits, context.make_top_hits, context.joined};
+}
 
 class NestedAggregator final : public Aggregator {
  public:
   NestedAggregator(const v1::Aggregation& aggregation, const AggregationContext& context, const NestedDef& nested)
-      : context_(context), nested_(nested), buckets_(aggregation, context, &nested) {}
+      : context_(context),
+        nested_(nested),
+        level_(level_context(context, &nested)),
+        buckets_(aggregation.sub_aggregations(), level_, 1) {}
 
   void begin_segment(size_t segment) override {
     parents_.emplace(context_.snapshot, segment, nested_, context_.nested);
@@ -72,7 +37,7 @@ class NestedAggregator final : public Aggregator {
       last_ = docs[i];
       next_ = parents_->first_of(docs[i], next_);
       for (uint32_t end = parents_->first_of(docs[i] + 1, next_); next_ < end; ++next_) {
-        for (size_t at = i; at < next; ++at) buckets_.add(next_, owner_at(owners, at));
+        for (size_t at = i; at < next; ++at) buckets_.add(next_, owner_at(owners, at), 0, kBatch);
       }
     }
     buckets_.flush();
@@ -86,14 +51,18 @@ class NestedAggregator final : public Aggregator {
   const NestedDef& nested_;
   std::optional<NestedParents> parents_;
   uint32_t last_ = 0, next_ = 0;  // the last document, and the first nested document behind its own
-  LevelBuckets buckets_;
+  const AggregationContext level_;
+  FixedBuckets buckets_;
 };
 
 class ReverseNestedAggregator final : public Aggregator {
  public:
   // to: null: the documents of the shard.
   ReverseNestedAggregator(const v1::Aggregation& aggregation, const AggregationContext& context, const NestedDef* to)
-      : context_(context), to_(to), buckets_(aggregation, context, to) {}
+      : context_(context),
+        to_(to),
+        level_(level_context(context, to)),
+        buckets_(aggregation.sub_aggregations(), level_, 1) {}
 
   void begin_segment(size_t segment) override {
     parents_.emplace(context_.snapshot, segment, *context_.nested, to_);
@@ -109,7 +78,7 @@ class ReverseNestedAggregator final : public Aggregator {
       if (last_.size() > known) std::fill(last_.begin() + static_cast<std::ptrdiff_t>(known), last_.end(), UINT32_MAX);
       if (last_[owner] == parent) continue;
       last_[owner] = parent;
-      buckets_.add(parent, owner);
+      buckets_.add(parent, owner, 0, kBatch);
     }
     buckets_.flush();
   }
@@ -123,29 +92,23 @@ class ReverseNestedAggregator final : public Aggregator {
   std::optional<NestedParents> parents_;
   // By owner: the last document of this segment in its bucket. The documents ascend, so each is counted once.
   std::vector<uint32_t> last_;
-  LevelBuckets buckets_;
+  const AggregationContext level_;
+  FixedBuckets buckets_;
 };
 
 // There are no documents: the path is not mapped, or not a part of the current nested object.
 class EmptyAggregator final : public Aggregator {
  public:
   EmptyAggregator(const v1::Aggregation& aggregation, AggregationContext context)
-      : context_((context.empty = true, std::move(context))),
-        sub_aggregators_(aggregation.sub_aggregations(), context_) {}
+      : context_((context.empty = true, std::move(context))), buckets_(aggregation.sub_aggregations(), context_, 1) {}
   void begin_segment(size_t) override {}
   void collect(std::span<const uint32_t>, const uint32_t*) override {}
-  void result(uint32_t, v1::PartialAggregation& out) override {
-    consume_buckets(context_, 1);
-    out.mutable_filters()->add_doc_counts(0);
-    sub_aggregators_.result(kNoBucket, *out.mutable_filters()->mutable_sub_aggregations());
-  }
-  double metric(uint32_t, std::string_view path) const override {
-    return sub_aggregators_.single_bucket_metric(kNoBucket, 0, path);
-  }
+  void result(uint32_t owner, v1::PartialAggregation& out) override { buckets_.result(owner, *out.mutable_filters()); }
+  double metric(uint32_t owner, std::string_view path) const override { return buckets_.metric(owner, path); }
 
  private:
   const AggregationContext context_;
-  SubAggregators sub_aggregators_;
+  FixedBuckets buckets_;
 };
 
 }  // namespace

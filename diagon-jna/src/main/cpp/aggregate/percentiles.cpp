@@ -26,10 +26,8 @@ class PercentilesAggregator final : public Aggregator {
                   "[compression] must be greater than or equal to 0. Found [" + std::to_string(compression_) + "]");
     }
     const FieldDef* field = source_.field();
-    if (name == "median_absolute_deviation" && field != nullptr && !field->is_numeric()) {
-      throw Error(ErrorCode::kIllegalArgument, "Field [" + field->name + "] of type [" + field->type_name() +
-                                                   "] is not supported for aggregation [median_absolute_deviation]");
-    }
+    if (name == "median_absolute_deviation" && field != nullptr && !field->is_numeric())
+      reject_field_type(field->name, field->type_name(), "median_absolute_deviation");
   }
 
   void begin_segment(size_t segment) override {
@@ -67,10 +65,7 @@ class PercentilesAggregator final : public Aggregator {
       return;
     }
     auto add = [&](size_t i, int64_t value) { digest_of(owner_at(owners, i)).add(source_.to_finite(value)); };
-    auto missing = source_.missing();
-    each_value(column_, docs, add, [&](size_t i) {
-      if (missing) add(i, *missing);
-    });
+    each_value_or(column_, docs, source_.missing(), add);
   }
   void result(uint32_t owner, v1::PartialAggregation& out) override {
     take_codes();

@@ -36,13 +36,13 @@ class RangeAggregator final : public Aggregator {
         throw Error(ErrorCode::kParsing, std::string("a geo_distance aggregation has one origin"));
       origin_ = {spec.distance().origins(0).latitude(), spec.distance().origins(0).longitude()};
       unit_ = spec.distance().unit_meters();
+      if (spec.distance().plane()) meters_ = plane_distance_meters;
     }
     ZoneRules zone = spec.has_time_zone() ? ZoneRules(spec.time_zone()) : ZoneRules();
     const DateFormat format = !spec.date()                      ? DateFormat("epoch_millis")
                               : !spec.source().format().empty() ? DateFormat(spec.source().format())
-                              : source_.field() != nullptr && source_.field()->format
-                                  ? *source_.field()->format
-                                  : DateFormat("strict_date_optional_time||epoch_millis");
+                              : source_.field() != nullptr && source_.field()->format ? *source_.field()->format
+                                                                                      : DateFormat(kDefaultDateFormat);
     for (const auto& range : spec.ranges()) {
       Bounds bounds;
       if (range.has_from()) bounds.from = range.from();
@@ -89,17 +89,14 @@ class RangeAggregator final : public Aggregator {
     auto ranges = static_cast<uint32_t>(bounds_.size());
     last_doc_.assign(ranges, SIZE_MAX);
     auto add = [&](size_t i, int64_t encoded) {
-      double value = origin_ ? distance_meters(*origin_, decode_point(encoded)) / unit_ : source_.to_double(encoded);
+      double value = origin_ ? meters_(*origin_, decode_point(encoded)) / unit_ : source_.to_double(encoded);
       for (uint32_t r = 0; r < ranges; ++r) {
         if (!(value >= bounds_[r].from && value < bounds_[r].to) || last_doc_[r] == i) continue;
         last_doc_[r] = i;  // a document counts once per range
         buckets_.add(docs[i], owner_at(owners, i), r);
       }
     };
-    auto missing = source_.missing();
-    each_value(column_, docs, add, [&](size_t i) {
-      if (missing) add(i, *missing);
-    });
+    each_value_or(column_, docs, source_.missing(), add);
     buckets_.flush();
   }
 
@@ -133,9 +130,7 @@ class RangeAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override {
-    throw Error(ErrorCode::kIllegalArgument, "buckets cannot be ordered by a range aggregation");
-  }
+  double metric(uint32_t, std::string_view) const override { reject_order_by("a range aggregation"); }
 
  private:
   // The codes in [from, to).
@@ -225,6 +220,7 @@ class RangeAggregator final : public Aggregator {
   ValuesSource source_;
   std::optional<GeoPoint> origin_;  // set if the ranges are those of distances
   double unit_ = 1;                 // meters
+  decltype(&distance_meters) meters_ = distance_meters;
   FixedBuckets buckets_;
   std::vector<Bounds> bounds_;
   const Column* column_ = nullptr;

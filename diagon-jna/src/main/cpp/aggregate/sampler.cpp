@@ -21,15 +21,13 @@ class SamplerAggregator final : public Aggregator {
   SamplerAggregator(const v1::Aggregation& aggregation, const AggregationContext& context)
       : context_(context),
         size_(aggregation.sampler().shard_size()),
-        buckets_(aggregation.sub_aggregations(), context) {
-    buckets_.set_width(1);
+        buckets_(aggregation.sub_aggregations(), context, 1) {
     if (aggregation.sampler().has_source()) {
       values_.emplace(aggregation.sampler().source(), context, "diversified_sampler", Accepts::kKeys);
       keys_.emplace(*values_, context, context.max_matches);
       per_value_ = aggregation.sampler().max_docs_per_value();
     }
-    if (context.query != nullptr && context.query->kind_case() != v1::Query::KIND_NOT_SET)
-      weight_ = compile(*context.query, context, true);
+    if (context.has_query()) weight_ = compile(*context.query, context, true);
   }
 
   void begin_segment(size_t segment) override {

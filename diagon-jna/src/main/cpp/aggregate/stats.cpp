@@ -73,10 +73,7 @@ class StatsAggregator final : public Aggregator {
       if (value > stats.max) stats.max = value;
       if (extended_) squares_[owner].add(value * value);
     };
-    auto missing = source_.missing();
-    each_value(column_, docs, add, [&](size_t i) {
-      if (missing) add(i, *missing);
-    });
+    each_value_or(column_, docs, source_.missing(), add);
   }
 
   bool try_collect_window(const DocWindow& window) override {
@@ -212,10 +209,7 @@ class StatsAggregator final : public Aggregator {
       double value = source_.to_double(encoded);
       squares_[0].add(value * value);
     };
-    auto missing = source_.missing();
-    each_value(column_, docs, add, [&](size_t i) {
-      if (missing) add(i, *missing);
-    });
+    each_value_or(column_, docs, source_.missing(), add);
   }
   double sum_of_doubles(std::span<const uint64_t> codes) const {
     // Four sums in parallel, because each addition has to wait for the one before.

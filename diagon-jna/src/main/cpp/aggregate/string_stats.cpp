@@ -5,7 +5,6 @@
 #include "aggregate/aggregator.h"
 #include "aggregate/bucket_ords.h"
 #include "aggregate/values_source.h"
-#include "base/error.h"
 #include "base/utf8.h"
 
 namespace diagon {
@@ -16,10 +15,8 @@ class StringStatsAggregator final : public Aggregator {
   StringStatsAggregator(const v1::ValueSource& source, const AggregationContext& context)
       : context_(context), source_(source, context, "string_stats", Accepts::kKeys), characters_(context) {
     const FieldDef* field = source_.field();
-    if (field != nullptr && (!source_.is_string() || field->type == v1::IP || field->type == v1::BINARY)) {
-      throw Error(ErrorCode::kIllegalArgument, "Field [" + field->name + "] of type [" + field->type_name() +
-                                                   "] is not supported for aggregation [string_stats]");
-    }
+    if (field != nullptr && (!source_.is_string() || field->type == v1::IP || field->type == v1::BINARY))
+      reject_field_type(field->name, field->type_name(), "string_stats");
   }
 
   void begin_segment(size_t segment) override { column_ = source_.column(segment); }

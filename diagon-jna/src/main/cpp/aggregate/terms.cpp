@@ -16,7 +16,6 @@
 #include "aggregate/key_counts.h"
 #include "aggregate/significance.h"
 #include "aggregate/values_source.h"
-#include "base/error.h"
 #include "base/hash.h"
 #include "query/script/script.h"
 
@@ -143,9 +142,7 @@ class TermsAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override {
-    throw Error(ErrorCode::kIllegalArgument, "buckets cannot be ordered by a terms aggregation");
-  }
+  double metric(uint32_t, std::string_view) const override { reject_order_by("a terms aggregation"); }
 
  private:
   bool wants_empty_buckets() const { return spec_.min_doc_count() == 0 && spec_.shard_min_doc_count() == 0; }

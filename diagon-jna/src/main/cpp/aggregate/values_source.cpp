@@ -1,5 +1,7 @@
 #include "aggregate/values_source.h"
 
+#include <algorithm>
+
 #include "base/error.h"
 #include "mapping/number_encoding.h"
 #include "values/geo_point.h"
@@ -21,6 +23,11 @@ v1::ValueSource resolved(const v1::ValueSource& source, const QueryContext& cont
 
 }  // namespace
 
+void reject_field_type(const std::string& field, const std::string& type, const char* aggregation) {
+  reject_argument("Field [" + field + "] of type [" + type + "] is not supported for aggregation [" + aggregation +
+                  "]");
+}
+
 ValuesSource::ValuesSource(const v1::ValueSource& requested, const QueryContext& context, const char* aggregation,
                            Accepts accepts, const ZoneRules& zone)
     : context_(context) {
@@ -28,13 +35,9 @@ ValuesSource::ValuesSource(const v1::ValueSource& requested, const QueryContext&
   bool numbers_only = accepts == Accepts::kNumbers || accepts == Accepts::kRanges || accepts >= Accepts::kPoints;
   field_ = context.field(source.field());
   v1::ValueFormat::Kind type = v1::ValueFormat::KIND_UNSPECIFIED;  // of an unmapped field
-  if (source.field() == "_index" && numbers_only)
-    throw Error(ErrorCode::kIllegalArgument,
-                std::string("Field [_index] of type [_index] is not supported for aggregation [") + aggregation + "]");
+  if (source.field() == "_index" && numbers_only) reject_field_type("_index", "_index", aggregation);
   if (field_ != nullptr && (field_->type == v1::FLAT_OBJECT || !field_->path.empty()))
-    throw Error(
-        ErrorCode::kIllegalArgument,
-        "Field [" + source.field() + "] of type [flat_object] is not supported for aggregation [" + aggregation + "]");
+    reject_field_type(source.field(), "flat_object", aggregation);
   if (field_ != nullptr) {
     if (accepts == Accepts::kTokens && field_->is_text())
       load_fielddata(context, *field_);
@@ -47,10 +50,8 @@ ValuesSource::ValuesSource(const v1::ValueSource& requested, const QueryContext&
     bool accepted =
         accepts == Accepts::kAll || shapes || (accepts == Accepts::kRanges && field_->is_range()) ||
         (accepts >= Accepts::kPoints ? points : !points && !field_->is_range() && field_->type != v1::GEO_SHAPE);
-    if (!accepted || (numbers_only && is_string() && !field_->is_range() && !shapes)) {
-      throw Error(ErrorCode::kIllegalArgument, "Field [" + field_->name + "] of type [" + field_->type_name() +
-                                                   "] is not supported for aggregation [" + aggregation + "]");
-    }
+    if (!accepted || (numbers_only && is_string() && !field_->is_range() && !shapes))
+      reject_field_type(field_->name, field_->type_name(), aggregation);
     if (field_->is_range() && source.has_missing())
       throw Error(ErrorCode::kIllegalArgument,
                   "Can't apply missing values on a field of type [" + field_->type_name() + "]");
@@ -74,14 +75,11 @@ ValuesSource::ValuesSource(const v1::ValueSource& requested, const QueryContext&
   const v1::Value& missing = source.missing();
   if (is_string()) {
     missing_term_ = text_of(missing);
-    if (type == v1::ValueFormat::IP || (field_ != nullptr && field_->type == v1::IP)) {
-      auto address = parse_ip(*missing_term_);
-      if (!address) throw Error(ErrorCode::kIllegalArgument, "'" + *missing_term_ + "' is not an IP string literal.");
-      missing_term_ = *address;
-    }
+    if (type == v1::ValueFormat::IP || (field_ != nullptr && field_->type == v1::IP))
+      missing_term_ = ip_of(*missing_term_);
   } else if (type == v1::ValueFormat::DATE || (field_ != nullptr && field_->type == v1::DATE)) {
     const DateFormat format = !source.format().empty() ? DateFormat(source.format())
-                              : field_ == nullptr      ? DateFormat("strict_date_optional_time||epoch_millis")
+                              : field_ == nullptr      ? DateFormat(kDefaultDateFormat)
                                                        : *field_->format;
     missing_ = parse_date_math(text_of(missing), format, zone, context.now_millis, false);
   } else if (field_ != nullptr && field_->type == v1::GEO_POINT) {
@@ -111,6 +109,22 @@ const Column* ValuesSource::column(size_t segment) const {
   if (field_ == nullptr) return nullptr;
   const Column* column = context_.snapshot.segment(segment).column(field_->name);
   return column != nullptr && column->kind == kind_ ? column : nullptr;
+}
+
+std::optional<ValuesSource::Bounds> ValuesSource::bounds() const {
+  if (kind_ != Column::Kind::kLong) return std::nullopt;
+  Bounds all{missing_.value_or(INT64_MAX), missing_.value_or(INT64_MIN), 0};
+  bool any = missing_.has_value();
+  for (size_t segment = 0; segment < context_.snapshot.segment_count(); ++segment) {
+    const Column* values = column(segment);
+    if (values == nullptr || values->value_count == 0) continue;
+    all.min = std::min<int64_t>(all.min, values->min);
+    all.max = std::max<int64_t>(all.max, values->max);
+    all.docs_with_value += values->docs_with_value;
+    any = true;
+  }
+  if (!any) return std::nullopt;
+  return all;
 }
 
 }  // namespace diagon

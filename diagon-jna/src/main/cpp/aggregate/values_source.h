@@ -30,6 +30,9 @@ enum class Accepts : uint8_t {
   kShapes    // geo_point and geo_shape
 };
 
+// Fails with kIllegalArgument: Field [x] of type [y] is not supported for aggregation [z].
+[[noreturn]] void reject_field_type(const std::string& field, const std::string& type, const char* aggregation);
+
 // The doc values that an aggregation reads: the column of each segment, and the value for documents without one.
 class ValuesSource {
  public:
@@ -46,6 +49,13 @@ class ValuesSource {
   const std::optional<std::string>& missing_term() const noexcept { return missing_term_; }
   const std::optional<v1::ValueFormat>& format() const noexcept { return format_; }
   const Column* column(size_t segment) const;
+
+  struct Bounds {
+    int64_t min, max;  // column values, including the missing value
+    uint64_t docs_with_value;
+  };
+  // Covers all segments. Empty if there is no value, or if the kind is not kLong.
+  std::optional<Bounds> bounds() const;
 
   double to_double(int64_t value) const noexcept { return as_double(kind_, value); }
   // For aggregations that sort or interpolate values. Only scripts return values that are not finite.
@@ -65,6 +75,14 @@ class ValuesSource {
   std::optional<std::string> missing_term_;  // for strings
   std::optional<v1::ValueFormat> format_;
 };
+
+// Calls f(i, v) for every value v of docs[i], and f(i, *missing) if docs[i] has no value and `missing` is set.
+template <typename F>
+void each_value_or(const Column* column, std::span<const uint32_t> docs, std::optional<int64_t> missing, F&& f) {
+  each_value(column, docs, f, [&](size_t i) {
+    if (missing) f(i, *missing);
+  });
+}
 
 // A batch of documents with the owner of each; owners = null: all are 0.
 struct OwnedDocs {

@@ -16,11 +16,8 @@ class VariableWidthHistogramAggregator final : public Aggregator {
         spec_(aggregation.auto_histogram()),
         source_(spec_.source(), context, "variable_width_histogram", Accepts::kNumbers),
         sub_aggregators_(aggregation.sub_aggregations(), context) {
-    if (source_.field() != nullptr && !source_.field()->is_numeric()) {
-      throw Error(ErrorCode::kIllegalArgument, "Field [" + source_.field()->name + "] of type [" +
-                                                   source_.field()->type_name() +
-                                                   "] is not supported for aggregation [variable_width_histogram]");
-    }
+    if (source_.field() != nullptr && !source_.field()->is_numeric())
+      reject_field_type(source_.field()->name, source_.field()->type_name(), "variable_width_histogram");
   }
 
   void begin_segment(size_t segment) override {
@@ -36,9 +33,7 @@ class VariableWidthHistogramAggregator final : public Aggregator {
     }
     size_t before = matches_.capacity();
     auto add = [&](size_t i, int64_t value) { matches_.push_back({source_.to_finite(value), segment_, docs[i]}); };
-    each_value(column_, docs, add, [&](size_t i) {
-      if (source_.missing()) add(i, *source_.missing());
-    });
+    each_value_or(column_, docs, source_.missing(), add);
     reserve_memory(context_, (matches_.capacity() - before) * sizeof(Match));
   }
 
@@ -65,9 +60,7 @@ class VariableWidthHistogramAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override {
-    throw Error(ErrorCode::kIllegalArgument, "buckets cannot be ordered by a histogram");
-  }
+  double metric(uint32_t, std::string_view) const override { reject_order_by("a histogram"); }
 
  private:
   struct Match {

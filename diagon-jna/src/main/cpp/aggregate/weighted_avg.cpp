@@ -31,9 +31,7 @@ class WeightedAverageAggregator final : public Aggregator {
       }
       weight_of_[i] = weights_.to_double(weight);
     };
-    each_value(weight_column_, docs, set_weight, [&](size_t i) {
-      if (weights_.missing()) set_weight(i, *weights_.missing());
-    });
+    each_value_or(weight_column_, docs, weights_.missing(), set_weight);
     auto add = [&](size_t i, int64_t value) {
       if (std::isnan(weight_of_[i])) return;
       make_room(sums_, owner_at(owners, i), context_);
@@ -42,9 +40,7 @@ class WeightedAverageAggregator final : public Aggregator {
       sums.values.add(values_.to_double(value) * weight_of_[i]);
       sums.weights.add(weight_of_[i]);
     };
-    each_value(value_column_, docs, add, [&](size_t i) {
-      if (values_.missing()) add(i, *values_.missing());
-    });
+    each_value_or(value_column_, docs, values_.missing(), add);
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override {

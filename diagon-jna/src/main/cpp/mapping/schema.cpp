@@ -237,8 +237,7 @@ FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& 
       field.normalizer = analyzers_->collation(other_parameters_as_json(mapping));
     field.freqs = options == "freqs" || field.norms;
   } else if (field.is_date() || field.type == v1::DATE_RANGE) {
-    const char* standard = "strict_date_optional_time||epoch_millis";
-    field.format = std::make_shared<const DateFormat>(mapping.format().empty() ? standard : mapping.format(),
+    field.format = std::make_shared<const DateFormat>(mapping.format().empty() ? kDefaultDateFormat : mapping.format(),
                                                       text_parameter(mapping, "locale"));
     field.print_format = text_parameter(mapping, "print_format");
     if (!field.print_format.empty()) DateFormat{field.print_format};

@@ -396,9 +396,7 @@ void ValueParser::string(const FieldDef& field, std::string_view value) {
     return;
   }
   if (field.type == v1::IP) {
-    auto address = parse_ip(value);
-    if (!address) throw Error(ErrorCode::kIllegalArgument, "'" + std::string(value) + "' is not an IP string literal.");
-    sink_.term(field, *address);
+    sink_.term(field, ip_of(value));
     return;
   }
   if (field.is_version) {

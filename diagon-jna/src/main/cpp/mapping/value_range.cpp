@@ -68,11 +68,7 @@ bool step(std::string& address, int by) {
   return false;
 }
 
-std::string address_of(const v1::Value& value) {
-  std::string text = text_of(value);
-  if (auto address = parse_ip(text)) return *address;
-  throw Error(ErrorCode::kIllegalArgument, "'" + text + "' is not an IP string literal.");
-}
+std::string address_of(const v1::Value& value) { return ip_of(text_of(value)); }
 
 std::optional<RangeTerms> address_range(const v1::RangeQuery& range) {
   RangeTerms terms{std::string(16, '\0'), std::string(16, '\xFF')};

@@ -181,7 +181,7 @@ Compiler::FieldStatistics Compiler::statistics(const FieldDef& field) const {
   return sum;
 }
 
-Compiler::TermStatistics Compiler::statistics(const FieldDef& field, const std::string& term) const {
+TermStatistics Compiler::statistics(const FieldDef& field, const std::string& term) const {
   if (context_.statistics != nullptr) {
     for (const auto& statistics : context_.statistics->fields()) {
       if (statistics.name() != field.name) continue;
@@ -190,15 +190,7 @@ Compiler::TermStatistics Compiler::statistics(const FieldDef& field, const std::
       }
     }
   }
-  TermStatistics sum;
-  const Snapshot& documents = documents_with(field);
-  for (size_t i = 0; i < documents.segment_count(); ++i) {
-    const InvertedField* inverted = documents.segment(i).inverted(field.name);
-    if (inverted == nullptr) continue;
-    if (auto found = inverted->find(term))
-      sum = {sum.doc_freq + found->doc_freq, sum.total_term_freq + found->total_term_freq};
-  }
-  return sum;
+  return term_statistics(documents_with(field), field.name, term);
 }
 
 }  // namespace diagon

@@ -68,9 +68,6 @@ class Compiler {
   }
   // Uses the statistics of the whole index if the request has them, otherwise those of this shard.
   std::shared_ptr<const Bm25> similarity(const FieldDef& field);
-  struct TermStatistics {
-    uint64_t doc_freq = 0, total_term_freq = 0;
-  };
   TermStatistics statistics(const FieldDef& field, const std::string& term) const;
   uint64_t doc_freq(const FieldDef& field, const std::string& term) const { return statistics(field, term).doc_freq; }
   struct FieldStatistics {

@@ -89,11 +89,28 @@ QueryContext QueryContext::at(const NestedDef* other) const {
   return context;
 }
 
+QueryContext QueryContext::without_statistics() const {
+  QueryContext context = *this;
+  context.statistics = nullptr;
+  return context;
+}
+
 QueryContext QueryContext::for_thread(MemoryBudget& its_memory, const Deadline& its_deadline) const {
   QueryContext context{snapshot, now_millis, statistics, max_buckets, &its_memory, &its_deadline,
                        nested,   query,      search,     unmapped,    explains};
   context.derived = derived;
   return context;
+}
+
+TermStatistics term_statistics(const Snapshot& snapshot, std::string_view field, std::string_view term) {
+  TermStatistics sum;
+  for (size_t i = 0; i < snapshot.segment_count(); ++i) {
+    const InvertedField* inverted = snapshot.segment(i).inverted(field);
+    if (inverted == nullptr) continue;
+    if (auto found = inverted->find(term))
+      sum = {sum.doc_freq + found->doc_freq, sum.total_term_freq + found->total_term_freq};
+  }
+  return sum;
 }
 
 NestedParents::NestedParents(const Snapshot& snapshot, size_t segment, const NestedDef& inner, const NestedDef* outer) {

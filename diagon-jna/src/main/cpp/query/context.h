@@ -7,6 +7,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/error.h"
@@ -93,16 +94,25 @@ struct QueryContext {
   mutable std::map<std::string, std::shared_ptr<PercolatedDocuments>> percolated{};
 
   const Schema& schema() const { return snapshot.schema(); }
+  bool has_query() const { return query != nullptr && query->kind_case() != v1::Query::KIND_NOT_SET; }
   // Returns the field with this name, or the one that stands for this path in a flat_object. Null if there is neither.
   const FieldDef* field(const std::string& name) const;
   // The same request on the documents of another nested object; null: on those of the shard.
   QueryContext at(const NestedDef* other) const;
+  // The same request, scored by the statistics of the snapshot.
+  QueryContext without_statistics() const;
   // The same request for another thread. It shares nothing that a search changes, and has no profiler.
   QueryContext for_thread(MemoryBudget& its_memory, const Deadline& its_deadline) const;
 };
 
 // Returns the documents of the shard that a relative frequency refers to. As in Lucene, nested and deleted ones count.
 uint64_t documents_with_nested(const Snapshot& snapshot);
+
+struct TermStatistics {
+  uint64_t doc_freq = 0, total_term_freq = 0;
+};
+// Sums the statistics of a term over all segments. Deleted documents count.
+TermStatistics term_statistics(const Snapshot& snapshot, std::string_view field, std::string_view term);
 
 // Finds the documents around the nested documents of one segment, over one or more levels.
 class NestedParents {

@@ -4,8 +4,7 @@
 namespace diagon {
 
 HitScores::HitScores(const QueryContext& context, const QueryContext* hits) : context_(context) {
-  if (hits != nullptr && hits->query != nullptr && hits->query->kind_case() != v1::Query::KIND_NOT_SET)
-    weight_ = compile(*hits->query, *hits, true);
+  if (hits != nullptr && hits->has_query()) weight_ = compile(*hits->query, *hits, true);
 }
 
 void HitScores::begin_segment(size_t segment) {

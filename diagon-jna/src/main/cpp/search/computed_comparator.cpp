@@ -16,11 +16,7 @@ class ComputedComparator final : public FieldComparator {
   int compare(const v1::SortValue& a, const v1::SortValue& b) const override {
     return compare_values(a.long_value(), b.long_value(), flip_ != 0);
   }
-  v1::ValueFormat format() const override {
-    v1::ValueFormat format;
-    format.set_kind(v1::ValueFormat::LONG);
-    return format;
-  }
+  v1::ValueFormat format() const override { return format_of(v1::ValueFormat::LONG); }
 
  private:
   class Keys final : public SegmentSortKeys {

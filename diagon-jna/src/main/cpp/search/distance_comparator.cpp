@@ -21,7 +21,8 @@ class DistanceComparator final : public FieldComparator {
         mode_(sort.mode() != v1::SortField::MODE_UNSPECIFIED ? sort.mode()
               : sort.descending()                            ? v1::SortField::MAX
                                                              : v1::SortField::MIN),
-        unit_(sort.distance().unit_meters()) {
+        unit_(sort.distance().unit_meters()),
+        is_plane_(sort.distance().plane()) {
     if (field != nullptr) values_.emplace(context, sort, *field);
     for (const auto& origin : sort.distance().origins()) origins_.push_back({origin.latitude(), origin.longitude()});
   }
@@ -33,11 +34,7 @@ class DistanceComparator final : public FieldComparator {
   int compare(const v1::SortValue& a, const v1::SortValue& b) const override {
     return compare_values(a.double_value(), b.double_value(), descending_);
   }
-  v1::ValueFormat format() const override {
-    v1::ValueFormat format;
-    format.set_kind(v1::ValueFormat::DOUBLE);
-    return format;
-  }
+  v1::ValueFormat format() const override { return format_of(v1::ValueFormat::DOUBLE); }
 
  private:
   class Keys final : public SegmentSortKeys {
@@ -49,10 +46,11 @@ class DistanceComparator final : public FieldComparator {
     void keys(std::span<const uint32_t> docs, const double*, int64_t* out) const override {
       std::vector<double> distances;
       std::vector<int64_t> points;
+      const auto meters = order_.is_plane_ ? plane_distance_meters : distance_meters;
       auto add = [&](int64_t point) {
         if (near_ && !near_->contains(point)) return;
         for (const GeoPoint& origin : order_.origins_)
-          distances.push_back(distance_meters(origin, decode_point(point)) / order_.unit_);
+          distances.push_back(meters(origin, decode_point(point)) / order_.unit_);
       };
       std::optional<ColumnCursor> values;
       if (column_ != nullptr) values.emplace(*column_);
@@ -69,7 +67,8 @@ class DistanceComparator final : public FieldComparator {
     }
     // The distances of points outside of the box around the origin need not be computed if the nearest point counts.
     void set_max_key(int64_t key) override {
-      if (order_.descending_ || order_.mode_ != v1::SortField::MIN || order_.origins_.size() > 1 || key >= max_key_)
+      if (order_.descending_ || order_.is_plane_ || order_.mode_ != v1::SortField::MIN || order_.origins_.size() > 1 ||
+          key >= max_key_)
         return;
       max_key_ = key;
       GeoPoint origin = order_.origins_[0];
@@ -118,6 +117,7 @@ class DistanceComparator final : public FieldComparator {
   bool descending_;
   v1::SortField::Mode mode_;
   double unit_;  // meters
+  bool is_plane_;
   std::vector<GeoPoint> origins_;
 };
 

@@ -60,11 +60,7 @@ class DocComparator final : public FieldComparator {
     return compare_values(a.long_value(), b.long_value(), descending_);
   }
   bool has_bounds() const override { return true; }
-  v1::ValueFormat format() const override {
-    v1::ValueFormat format;
-    format.set_kind(v1::ValueFormat::LONG);
-    return format;
-  }
+  v1::ValueFormat format() const override { return format_of(v1::ValueFormat::LONG); }
 
  private:
   class Keys final : public SegmentSortKeys {
@@ -126,7 +122,7 @@ std::unique_ptr<FieldComparator> make_field_comparator(const v1::SortField& sort
     if (!type) throw Error(ErrorCode::kQueryShard, "No mapping found for [" + sort.field() + "] in order to sort on");
     unmapped.name = sort.field();
     unmapped.type = *type;
-    if (unmapped.is_date()) unmapped.format = std::make_shared<DateFormat>("strict_date_optional_time||epoch_millis");
+    if (unmapped.is_date()) unmapped.format = std::make_shared<DateFormat>(kDefaultDateFormat);
     field = &unmapped;
   } else {
     require_doc_values(context, *field);

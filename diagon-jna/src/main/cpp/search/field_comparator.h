@@ -31,6 +31,12 @@ inline void set_number(Column::Kind kind, int64_t value, v1::SortValue& out) {
     out.set_long_value(value);
 }
 
+inline v1::ValueFormat format_of(v1::ValueFormat::Kind kind) {
+  v1::ValueFormat format;
+  format.set_kind(kind);
+  return format;
+}
+
 struct KeyBounds {
   int64_t least = INT64_MIN, greatest = INT64_MAX;
 };

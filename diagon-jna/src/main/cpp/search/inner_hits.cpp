@@ -51,7 +51,7 @@ class JoinedHits final : public InnerHitsFetcher {
   // kinds: of the hits; inner_kinds: of their inner hits.
   JoinedHits(const QueryContext& outer, const JoinDef::Relation& relation, std::vector<std::string> kinds,
              std::vector<std::string> inner_kinds, const v1::InnerHits& hits, const v1::Query& query)
-      : InnerHitsFetcher(outer, without_statistics(outer), hits, query),
+      : InnerHitsFetcher(outer, outer.without_statistics(), hits, query),  // as in the query
         parent_id_(*relation.parent_id),
         kinds_(std::move(kinds)),
         inner_kinds_(std::move(inner_kinds)) {}
@@ -80,11 +80,6 @@ class JoinedHits final : public InnerHitsFetcher {
   }
 
  private:
-  static QueryContext without_statistics(QueryContext context) {
-    context.statistics = nullptr;  // as in the query
-    return context;
-  }
-
   void collect_segment(size_t segment, const Weight& weight, const std::multimap<uint32_t, uint32_t>& owners) {
     auto scorer = weight.scorer(segment);
     if (scorer == nullptr) return;
@@ -104,7 +99,7 @@ class JoinedHits final : public InnerHitsFetcher {
     for (uint32_t from = 0; from < reader.max_doc();) {
       uint32_t count = scorer->next_batch(from, reader.max_doc(), docs.data(), scores.data());
       for (uint32_t i = 0; i < count; ++i) {
-        if (reader.live_docs() != nullptr && !reader.live_docs()->get(docs[i])) continue;
+        if (!reader.is_live(docs[i])) continue;
         for (auto [owner, end] = owners.equal_range(parents.of(docs[i])); owner != end; ++owner) {
           found.push_back(docs[i]);
           found_scores.push_back(scores[i]);

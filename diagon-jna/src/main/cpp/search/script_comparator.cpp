@@ -16,11 +16,7 @@ class NumberScriptComparator final : public FieldComparator {
     return compare_values(key(a.double_value()), key(b.double_value()), false);
   }
   bool needs_scores() const override { return script_.needs_scores(); }
-  v1::ValueFormat format() const override {
-    v1::ValueFormat format;
-    format.set_kind(v1::ValueFormat::DOUBLE);
-    return format;
-  }
+  v1::ValueFormat format() const override { return format_of(v1::ValueFormat::DOUBLE); }
 
  private:
   class Keys final : public SegmentSortKeys {
@@ -54,17 +50,16 @@ class NumberScriptComparator final : public FieldComparator {
 
 // The live documents that match the query of the context, by segment. Without a query, all of them.
 std::vector<std::vector<uint32_t>> candidates(const QueryContext& context) {
-  bool has_query = context.query != nullptr && context.query->kind_case() != v1::Query::KIND_NOT_SET;
   v1::Query all;
   all.mutable_match_all();
-  auto weight = compile(has_query ? *context.query : all, context, false);
+  auto weight = compile(context.has_query() ? *context.query : all, context, false);
   std::vector<std::vector<uint32_t>> docs(context.snapshot.segment_count());
   for (size_t segment = 0; segment < docs.size(); ++segment) {
     const SegmentReader& reader = context.snapshot.segment(segment);
     BitSet matches = matching_docs(*weight, reader, segment);
     context.memory->reserve(matches.count() * sizeof(uint32_t), "script");
     for (uint32_t doc = matches.next_set(0); doc < matches.size(); doc = matches.next_set(doc + 1)) {
-      if (reader.live_docs() == nullptr || reader.live_docs()->get(doc)) docs[segment].push_back(doc);
+      if (reader.is_live(doc)) docs[segment].push_back(doc);
     }
   }
   return docs;

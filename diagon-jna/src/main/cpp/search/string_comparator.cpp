@@ -115,10 +115,7 @@ class StringComparator final : public FieldComparator {
         order_(order_of(sort)) {
     if (sort.missing_case() != v1::SortField::kMissingValue) return;
     order_.missing = text_of(sort.missing_value());
-    if (!ip_) return;
-    auto address = parse_ip(*order_.missing);
-    if (!address) throw Error(ErrorCode::kIllegalArgument, "'" + *order_.missing + "' is not an IP string literal.");
-    order_.missing = *address;
+    if (ip_) order_.missing = ip_of(*order_.missing);
   }
 
   std::unique_ptr<SegmentSortKeys> segment(size_t index) const override {
@@ -199,15 +196,11 @@ class MetadataComparator final : public FieldComparator {
   std::unique_ptr<SegmentSortKeys> segment(size_t index) const override {
     if (is_index_) return std::make_unique<IndexKeys>(context_.snapshot.name().index, order_);
     const SegmentReader& reader = context_.snapshot.segment(index);
-    if (context_.memory != nullptr) context_.memory->reserve(uint64_t{reader.max_doc()} * 100, "sort by _id");
+    context_.memory->reserve(uint64_t{reader.max_doc()} * 100, "sort by _id");
     return std::make_unique<IdKeys>(reader, order_);
   }
   int compare(const v1::SortValue& a, const v1::SortValue& b) const override { return order_.compare(a, b); }
-  v1::ValueFormat format() const override {
-    v1::ValueFormat format;
-    format.set_kind(v1::ValueFormat::STRING);
-    return format;
-  }
+  v1::ValueFormat format() const override { return format_of(v1::ValueFormat::STRING); }
 
  private:
   const QueryContext& context_;

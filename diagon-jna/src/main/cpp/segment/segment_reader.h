@@ -50,6 +50,10 @@ class SegmentReader {
   virtual uint32_t counted_docs() const { return max_doc(); }
   // Null if no document is deleted.
   virtual const BitSet* live_docs() const = 0;
+  bool is_live(uint32_t doc) const {
+    const BitSet* live = live_docs();
+    return live == nullptr || live->get(doc);
+  }
 
   // Null if no document of this segment has the field.
   virtual const InvertedField* inverted(std::string_view field) const = 0;

@@ -19,6 +19,9 @@ struct Instant {
 // The column value of a date_nanos field. Throws kIllegalArgument if the time is before 1970 or after April 2262.
 int64_t to_nanos(Instant time, std::string_view text);
 
+// The format of a date field whose mapping names none.
+inline constexpr const char* kDefaultDateFormat = "strict_date_optional_time||epoch_millis";
+
 // Parses dates in one or more formats, separated by "||". A format is a name, such as epoch_millis, or a pattern of
 // java.time letters. The text library defines all formats. The usual spellings of ISO 8601 and of epochs are read
 // natively, which saves a call into Java for each value.

@@ -179,4 +179,10 @@ double distance_meters(GeoPoint a, GeoPoint b) noexcept {
   return 2 * kEarthRadiusMeters * std::asin(std::min(1.0, std::sqrt(haversine(a, b))));
 }
 
+double plane_distance_meters(GeoPoint a, GeoPoint b) noexcept {
+  double x = to_radians(b.longitude - a.longitude) * std::cos(to_radians((a.latitude + b.latitude) / 2));
+  double y = to_radians(b.latitude - a.latitude);
+  return std::sqrt(x * x + y * y) * kEarthRadiusMeters;
+}
+
 }  // namespace diagon

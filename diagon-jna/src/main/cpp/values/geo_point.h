@@ -57,5 +57,7 @@ constexpr double to_radians(double degrees) noexcept { return degrees * (3.14159
 // formula).
 double haversine(GeoPoint a, GeoPoint b) noexcept;
 double distance_meters(GeoPoint a, GeoPoint b) noexcept;
+// The equirectangular approximation. As in OpenSearch, it does not take the shorter way across the date line.
+double plane_distance_meters(GeoPoint a, GeoPoint b) noexcept;
 
 }  // namespace diagon

@@ -3,6 +3,9 @@
 #include <arpa/inet.h>
 
 #include <charconv>
+#include <utility>
+
+#include "base/error.h"
 
 namespace diagon {
 
@@ -17,6 +20,14 @@ std::optional<std::string> parse_ip(std::string_view text) {
   return std::nullopt;
 }
 
+std::string ip_of(std::string_view text) {
+  auto address = parse_ip(text);
+  if (!address) reject_ip(text);
+  return std::move(*address);
+}
+
+void reject_ip(std::string_view text) { reject_argument("'" + std::string(text) + "' is not an IP string literal."); }
+
 std::optional<IpRange> parse_cidr(std::string_view text) {
   size_t slash = text.find('/');
   if (slash == std::string_view::npos) return std::nullopt;
@@ -25,10 +36,10 @@ std::optional<IpRange> parse_cidr(std::string_view text) {
   std::string_view digits = text.substr(slash + 1);
   auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), prefix);
   if (!address || error != std::errc{} || end != digits.data() + digits.size()) return std::nullopt;
-  if (text.find(':') == std::string_view::npos) prefix += 96;
-  if (prefix < 0 || prefix > 128) return std::nullopt;
+  const int bits = text.find(':') == std::string_view::npos ? 32 : 128;
+  if (prefix < 0 || prefix > bits) return std::nullopt;
   IpRange range{*address, *address};
-  for (int bit = prefix; bit < 128; ++bit) {
+  for (int bit = 128 - bits + prefix; bit < 128; ++bit) {
     auto mask = static_cast<char>(0x80 >> (bit % 8));
     range.first[static_cast<size_t>(bit / 8)] = static_cast<char>(range.first[static_cast<size_t>(bit / 8)] & ~mask);
     range.last[static_cast<size_t>(bit / 8)] = static_cast<char>(range.last[static_cast<size_t>(bit / 8)] | mask);

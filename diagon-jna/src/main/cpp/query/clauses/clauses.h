@@ -48,9 +48,9 @@ WeightPtr field_term_weight(Compiler& compiler, const FieldDef& field, const std
 bool scores_by_model(const Compiler& compiler, const FieldDef& field);
 // Scores the matches of a term, phrase or span by their frequencies. terms: those that they consist of.
 WeightPtr model_weight(Compiler& compiler, const FieldDef& field, WeightPtr matches,
-                       const std::vector<Compiler::TermStatistics>& terms, float boost);
+                       const std::vector<TermStatistics>& terms, float boost);
 WeightPtr scripted_similarity_weight(Compiler& compiler, const FieldDef& field, WeightPtr matches,
-                                     const std::vector<Compiler::TermStatistics>& terms, float boost);
+                                     const std::vector<TermStatistics>& terms, float boost);
 
 // Documents that contain one of several terms at the same position, scored as if they were one term.
 WeightPtr synonym_weight(Compiler& compiler, const FieldDef& field, const std::vector<std::string>& terms, float boost);
@@ -172,8 +172,6 @@ void require_positions(const FieldDef& field);
 // Fails with kIllegalArgument: Cannot search on field [x] since it is not indexed.
 [[noreturn]] void fail_not_indexed(const FieldDef& field);
 bool boolean_of(const v1::Value& value);
-// The 16 bytes of an IPv4 or IPv6 address.
-std::string ip_of(const std::string& text);
 // The indexed term of a value: unchanged for text, normalized for keyword, 16 bytes for ip.
 std::string term_of(const FieldDef& field, const v1::Value& value);
 // The column value of a number or boolean. Empty if the field cannot contain it, such as a fraction in an integer

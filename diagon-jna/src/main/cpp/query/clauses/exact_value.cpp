@@ -20,11 +20,6 @@ bool boolean_of(const v1::Value& value) {
   throw Error(ErrorCode::kIllegalArgument, "Can't parse boolean value [" + text + "], expected [true] or [false]");
 }
 
-std::string ip_of(const std::string& text) {
-  if (auto ip = parse_ip(text)) return *ip;
-  throw Error(ErrorCode::kIllegalArgument, "'" + text + "' is not an IP string literal.");
-}
-
 std::string term_of(const FieldDef& field, const v1::Value& value) {
   std::string text = text_of(value);
   if (field.type == v1::IP) return ip_of(text);
@@ -116,7 +111,7 @@ WeightPtr exact_value_weight(Compiler& compiler, const FieldDef& field, const v1
       std::string text = text_of(value);
       if (text.find('/') != std::string::npos) {
         auto network = parse_cidr(text);
-        if (!network) throw Error(ErrorCode::kIllegalArgument, "'" + text + "' is not an IP string literal.");
+        if (!network) reject_ip(text);
         return term_range_weight(compiler, field, {network->first, network->last, true, true}, boost);
       }
       if (!field.has_terms()) return term_range_weight(compiler, field, {ip_of(text), ip_of(text), true, true}, boost);

@@ -53,7 +53,7 @@ class JoinWeight final : public Weight {
   // from: the kinds of documents that the query is for; to: those of the documents that are found.
   JoinWeight(Compiler& outer, const FieldDef& parent_id, std::vector<std::string> from, std::vector<std::string> to,
              const v1::Query& query, NestedQuery::ScoreMode mode, MatchingParents::Limits limits, float boost)
-      : context_(without_statistics(outer.context())),
+      : context_(outer.context().without_statistics()),
         parent_id_(parent_id),
         mode_(mode),
         limits_(limits),
@@ -131,11 +131,6 @@ class JoinWeight final : public Weight {
   }
 
   // As in OpenSearch, the inner query is always scored by the statistics of the shard.
-  static QueryContext without_statistics(QueryContext context) {
-    context.statistics = nullptr;
-    return context;
-  }
-
   const QueryContext context_;
   const FieldDef& parent_id_;
   NestedQuery::ScoreMode mode_;

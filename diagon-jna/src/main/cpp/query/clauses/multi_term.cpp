@@ -135,10 +135,8 @@ class TermUnionWeight final : public Weight {
 }  // namespace
 
 WeightPtr term_union_weight(Compiler& compiler, const FieldDef& field, AddTerms add, float boost) {
-  if (compiler.context().memory != nullptr) {
-    for (size_t i = 0; i < compiler.snapshot().segment_count(); ++i)
-      compiler.context().memory->reserve(compiler.snapshot().segment(i).max_doc() / 8, "terms");
-  }
+  for (size_t i = 0; i < compiler.snapshot().segment_count(); ++i)
+    compiler.context().memory->reserve(compiler.snapshot().segment(i).max_doc() / 8, "terms");
   return constant_score_weight(std::make_unique<TermUnionWeight>(compiler.snapshot(), field.name, std::move(add)),
                                boost);
 }

@@ -216,7 +216,7 @@ WeightPtr phrase_weight(Compiler& compiler, const FieldDef& field, std::vector<s
   auto result = std::make_unique<PhraseWeight>(&compiler.snapshot(), field.name, terms, std::move(positions), slop,
                                                similarity, scores_by_model(compiler, field));
   if (scores_by_model(compiler, field)) {
-    std::vector<Compiler::TermStatistics> statistics;
+    std::vector<TermStatistics> statistics;
     for (const auto& alternatives : terms) {
       for (const std::string& term : alternatives) statistics.push_back(compiler.statistics(field, term));
     }

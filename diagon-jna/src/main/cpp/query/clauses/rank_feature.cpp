@@ -32,15 +32,7 @@ void check(const v1::RankFeatureQuery& query, const FieldDef& field) {
 
 // The value of the average frequency, which is about the geometric mean of the values.
 float default_pivot(const Snapshot& snapshot, const FieldDef& field, const std::string& feature) {
-  uint64_t documents = 0, frequencies = 0;
-  for (size_t i = 0; i < snapshot.segment_count(); ++i) {
-    const InvertedField* inverted = snapshot.segment(i).inverted(field.name);
-    if (inverted == nullptr) continue;
-    if (auto found = inverted->find(feature)) {
-      documents += found->doc_freq;
-      frequencies += found->total_term_freq;
-    }
-  }
+  const auto [documents, frequencies] = term_statistics(snapshot, field.name, feature);
   return documents == 0 ? 1 : FeatureFunction::value_of(static_cast<uint32_t>(frequencies / documents));
 }
 

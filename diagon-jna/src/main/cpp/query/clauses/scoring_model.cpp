@@ -16,7 +16,7 @@ using Definition = v1::Similarity;
 // The score of one term, without the boost.
 class TermModel {
  public:
-  TermModel(const Definition& definition, Compiler::FieldStatistics field, Compiler::TermStatistics term)
+  TermModel(const Definition& definition, Compiler::FieldStatistics field, TermStatistics term)
       : definition_(definition),
         parameter_(definition.parameter()),
         documents_(static_cast<double>(field.doc_count)),
@@ -153,7 +153,7 @@ bool scores_by_model(const Compiler& compiler, const FieldDef& field) {
 }
 
 WeightPtr model_weight(Compiler& compiler, const FieldDef& field, WeightPtr matches,
-                       const std::vector<Compiler::TermStatistics>& terms, float boost) {
+                       const std::vector<TermStatistics>& terms, float boost) {
   if (field.similarity->type() == Definition::SCRIPTED)
     return scripted_similarity_weight(compiler, field, std::move(matches), terms, boost);
   std::vector<TermModel> models;

@@ -85,7 +85,7 @@ class ScriptedSimilarityWeight final : public Weight {
 }  // namespace
 
 WeightPtr scripted_similarity_weight(Compiler& compiler, const FieldDef& field, WeightPtr matches,
-                                     const std::vector<Compiler::TermStatistics>& terms, float boost) {
+                                     const std::vector<TermStatistics>& terms, float boost) {
   const Compiler::FieldStatistics all = compiler.statistics(field);
   auto real = [](uint64_t count) { return static_cast<double>(count); };
   std::vector<ScriptedSimilarityWeight::Arguments> arguments;

@@ -32,8 +32,8 @@ class SpanCompiler {
   SpanCompiler(Compiler& compiler, PositionsQuery& query) : compiler_(compiler), query_(query) {}
 
   // Of all terms that spans can have.
-  std::vector<Compiler::TermStatistics> statistics() const {
-    std::vector<Compiler::TermStatistics> all;
+  std::vector<TermStatistics> statistics() const {
+    std::vector<TermStatistics> all;
     for (const auto& [field, terms] : scored_terms_) {
       for (const std::string& term : terms) all.push_back(compiler_.statistics(*field, term));
     }

@@ -104,7 +104,7 @@ class SynonymWeight final : public Weight {
 
 WeightPtr synonym_weight(Compiler& compiler, const FieldDef& field, const std::vector<std::string>& terms,
                          float boost) {
-  Compiler::TermStatistics all;
+  TermStatistics all;
   for (const std::string& term : terms) {
     if (compiler.visitor() != nullptr) compiler.visitor()->visit_term(field, term);
     const auto [doc_freq, total_term_freq] = compiler.statistics(field, term);

@@ -80,9 +80,8 @@ SelectedFields select_fields(Compiler& compiler, const google::protobuf::Repeate
   if (selected.fields.size() > kMaxClauses)
     reject_argument("field expansion matches too many fields, limit: " + std::to_string(kMaxClauses) +
                     ", got: " + std::to_string(selected.fields.size()));
-  if (compiler.context().deadline != nullptr) compiler.context().deadline->expired();
-  if (compiler.context().memory != nullptr)
-    compiler.context().memory->reserve(selected.fields.size() * kFieldClauseBytes, "query");
+  compiler.context().deadline->expired();
+  compiler.context().memory->reserve(selected.fields.size() * kFieldClauseBytes, "query");
   return selected;
 }
 

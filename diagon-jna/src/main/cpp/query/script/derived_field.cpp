@@ -37,7 +37,7 @@ v1::FieldType infer_type(const QueryContext& context, const v1::DerivedField& de
     const SegmentReader& reader = context.snapshot.segment(segment);
     std::vector<uint32_t> docs;
     for (uint32_t doc = 0; doc < reader.max_doc() && docs.size() < DIAGON_SCRIPT_BLOCK; ++doc) {
-      if (reader.live_docs() == nullptr || reader.live_docs()->get(doc)) docs.push_back(doc);
+      if (reader.is_live(doc)) docs.push_back(doc);
     }
     const v1::ScriptValues values = script.values(segment, docs, nullptr);
     for (const std::string& value : values.texts()) {

@@ -20,7 +20,7 @@ FieldDef definition_of(const v1::ScriptField& script) {
     case v1::ValueFormat::BOOLEAN: field.type = v1::BOOLEAN; break;
     case v1::ValueFormat::DATE:
       field.type = v1::DATE;
-      field.format = std::make_shared<DateFormat>("strict_date_optional_time||epoch_millis");
+      field.format = std::make_shared<DateFormat>(kDefaultDateFormat);
       break;
     default: field.type = v1::DOUBLE;
   }

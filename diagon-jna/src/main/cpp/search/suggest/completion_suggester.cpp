@@ -104,7 +104,7 @@ void collect(const SegmentReader& reader, uint32_t base, const Match& match, Top
   if (!top.accepts(match.score)) return;
   auto postings = match.field.postings(match.postings);
   for (uint32_t doc = postings->next(); doc != kNoMoreDocs; doc = postings->next()) {
-    if (reader.live_docs() != nullptr && !reader.live_docs()->get(doc)) continue;
+    if (!reader.is_live(doc)) continue;
     top.add({match.score, std::string(match.completion.input), base + doc});
     if (!top.accepts(match.score)) return;
   }

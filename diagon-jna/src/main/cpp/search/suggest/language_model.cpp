@@ -35,13 +35,7 @@ LanguageModel::LanguageModel(const Snapshot& snapshot, const FieldDef& field, co
 }
 
 uint64_t LanguageModel::total_term_freq(std::string_view term) const {
-  uint64_t sum = 0;
-  for (size_t i = 0; i < snapshot_.segment_count(); ++i) {
-    const InvertedField* inverted = snapshot_.segment(i).inverted(field_.name);
-    auto postings = inverted == nullptr ? std::nullopt : inverted->find(term);
-    if (postings) sum += postings->total_term_freq;
-  }
-  return sum;
+  return term_statistics(snapshot_, field_.name, term).total_term_freq;
 }
 
 double LanguageModel::frequency(std::initializer_list<std::string_view> terms) const {

@@ -132,7 +132,7 @@ class CandidateGenerator {
     std::string term = filtered(original);
     float min_doc_freq = options_.min_doc_freq();
     if (options_.mode() != v1::TermSuggester::ALWAYS)
-      min_doc_freq = std::max(min_doc_freq, threshold(doc_freq(context_.snapshot, field_, term)));
+      min_doc_freq = std::max(min_doc_freq, threshold(term_statistics(context_.snapshot, field_.name, term).doc_freq));
     for (const SimilarTerm& similar : similar_terms(context_, field_, term, options_, options_.size(), min_doc_freq)) {
       uint64_t frequency = model_.total_term_freq(similar.text);
       CandidateTerm found{similar.text, frequency, similar.similarity, score(frequency, similar.similarity), true};

@@ -48,8 +48,8 @@ class BestTerms {
                                ? 1 - static_cast<float>(distance) / static_cast<float>(std::min(length, length_))
                                : diagon::similarity(options_.distance(), term_, text);
         if (similarity < options_.accuracy() || !is_competitive(similarity, text)) return;
-        uint64_t frequency =
-            snapshot_.segment_count() == 1 ? terms->postings().doc_freq : doc_freq(snapshot_, field_, text);
+        uint64_t frequency = snapshot_.segment_count() == 1 ? terms->postings().doc_freq
+                                                            : term_statistics(snapshot_, field_.name, text).doc_freq;
         if (frequency > min_doc_freq_) add({std::string(text), similarity, frequency});
       });
     }
@@ -96,22 +96,12 @@ class BestTerms {
 
 }  // namespace
 
-uint64_t doc_freq(const Snapshot& snapshot, const FieldDef& field, std::string_view term) {
-  uint64_t sum = 0;
-  for (size_t i = 0; i < snapshot.segment_count(); ++i) {
-    const InvertedField* inverted = snapshot.segment(i).inverted(field.name);
-    auto postings = inverted == nullptr ? std::nullopt : inverted->find(term);
-    if (postings) sum += postings->doc_freq;
-  }
-  return sum;
-}
-
 std::vector<SimilarTerm> similar_terms(const QueryContext& context, const FieldDef& field, const std::string& term,
                                        const v1::TermSuggester& options, size_t count, float min_doc_freq) {
   const Snapshot& snapshot = context.snapshot;
   if (count_code_points(term) < options.min_word_length()) return {};
   auto documents = static_cast<double>(documents_with_nested(snapshot));
-  uint64_t frequency = doc_freq(snapshot, field, term);
+  uint64_t frequency = term_statistics(snapshot, field.name, term).doc_freq;
   if (options.mode() == v1::TermSuggester::MISSING && frequency > 0) return {};
   double highest =
       options.max_term_freq() >= 1 ? options.max_term_freq() : std::ceil(options.max_term_freq() * documents);

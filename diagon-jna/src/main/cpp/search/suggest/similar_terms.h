@@ -19,9 +19,6 @@ struct SimilarTerm {
 // The memory that an entry or an option takes in the response, besides its text.
 inline constexpr uint64_t kResponseBytes = 128;
 
-// Returns the number of documents with the term.
-uint64_t doc_freq(const Snapshot& snapshot, const FieldDef& field, std::string_view term);
-
 // Returns the `count` terms of the field that are most similar to the given one, best first. The choice of terms is
 // that of Lucene's DirectSpellChecker. `min_doc_freq` replaces that of the options.
 std::vector<SimilarTerm> similar_terms(const QueryContext& context, const FieldDef& field, const std::string& term,

@@ -130,6 +130,15 @@ public final class GeoPoints {
         }
     }
 
+    /** Reads a {@code distance_type}. Fails with ILLEGAL_ARGUMENT unless it is {@code arc} or {@code plane}. */
+    public static boolean isPlane(Json type) {
+        return switch (type.asText().toLowerCase(Locale.ROOT)) {
+            case "plane" -> true;
+            case "arc" -> false;
+            default -> throw type.invalid("No geo distance for [" + type.text() + "]");
+        };
+    }
+
     /** Takes degrees, and does not validate their ranges; see {@link #check}. */
     public static GeoPoint point(double latitude, double longitude) {
         return GeoPoint.newBuilder()

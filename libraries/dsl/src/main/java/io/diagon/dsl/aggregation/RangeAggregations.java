@@ -64,7 +64,10 @@ final class RangeAggregations {
                             "unit",
                             MemberType.choice("unit", GeoPoints::unit, "km"),
                             (ranges, meters) -> ranges.getDistanceBuilder().setUnitMeters(meters))
-                    .withoutEffect("distance_type", MemberType.oneOf("arc", "plane"), "Distances are always arcs.")
+                    .optional(
+                            "distance_type",
+                            MemberType.choice("choice", GeoPoints::isPlane, "arc", "plane"),
+                            (ranges, isPlane) -> ranges.getDistanceBuilder().setPlane(isPlane))
                     .then(RangeAggregations::readRanges)
                     .then((ranges, _, _) -> beginAtZero(ranges)),
             each -> each.getRangeBuilder().setDistance(GeoDistance.newBuilder().setUnitMeters(1)));

@@ -45,7 +45,9 @@ final class GeoQueries {
                     SHARED.deferred("distance", MemberType.json("distance", "'900km'"))
                             .deferred("unit", MemberType.choice("unit", GeoPoints::unit, "ft"))
                             .withoutEffect(
-                                    "distance_type", MemberType.text("choice", "arc", "plane"), "Distances are arcs.")
+                                    "distance_type",
+                                    MemberType.choice("choice", GeoPoints::isPlane, "arc", "plane"),
+                                    "Distances are arcs, as in OpenSearch.")
                             .needs("distance", PARSING, "geo_distance requires 'distance' to be specified")
                             .then(GeoQueries::circle)),
             QueryType.of(

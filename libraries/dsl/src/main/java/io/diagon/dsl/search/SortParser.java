@@ -149,7 +149,8 @@ public final class SortParser {
                 case "order" -> field.setDescending(descending(value.asText()));
                 case "unit" -> distance.setUnitMeters(GeoPoints.unit(value));
                 case "ignore_unmapped" -> field.setIgnoreUnmapped(value.asBoolean());
-                case "distance_type", "validation_method" -> value.asText();
+                case "distance_type" -> distance.setPlane(GeoPoints.isPlane(value));
+                case "validation_method" -> {} // read above, because the points need it
                 case "nested" -> field.setNested(nested(value, context));
                 case "nested_path" -> field.getNestedBuilder().setPath(value.asText());
                 case "nested_filter" -> field.getNestedBuilder().setFilter(QueryParser.parseNested(value, context));
@@ -171,6 +172,14 @@ public final class SortParser {
         });
         if (distance.getOriginsCount() == 0) {
             throw options.invalid("Geo distance sorting needs at least one point.");
+        }
+        // OpenSearch leaves this case to Lucene, which knows only arcs.
+        if (distance.getOriginsCount() == 1
+                && distance.getUnitMeters() == 1
+                && !field.getDescending()
+                && !field.hasNested()
+                && (field.getMode() == SortField.Mode.MIN || field.getMode() == SortField.Mode.MODE_UNSPECIFIED)) {
+            distance.clearPlane();
         }
         return field.build();
     }

@@ -232,6 +232,7 @@ final class RandomAggregations extends RandomParts {
                         "km",
                         "ranges",
                         List.of(Map.of("to", 3000), Map.of("from", 2000, "to", 9000.5), Map.of("from", 9000))),
+                p("distance_type", () -> "plane"),
                 p("keyed", () -> true));
     }
 

@@ -122,6 +122,7 @@ public final class RandomSearches extends RandomParts {
                                                         "last-digits-of-distances",
                                                         List.of("min", "max"),
                                                         List.of("avg"))),
+                                        p("distance_type", () -> "plane"),
                                         p("unit", () -> "km")));
                     case 0 ->
                         Map.of(
