@@ -21,11 +21,14 @@ import io.diagon.protocol.aggregation.ValueSource;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.mapping.FieldType;
+import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.time.temporal.TemporalAdjusters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -211,11 +214,11 @@ final class Aggregations {
                 Instant.ofEpochMilli(millis - spec.getOffsetMillis()).atZone(zone);
         LocalDateTime start;
         if (spec.hasFixedMillis()) {
-            long local = LocalTimes.millis(time.toLocalDateTime(), ZoneOffset.UTC);
-            start = LocalTimes.local(
-                    Math.floorDiv(local, spec.getFixedMillis()) * spec.getFixedMillis(), ZoneOffset.UTC);
+            long local = time.toLocalDateTime().toInstant(ZoneOffset.UTC).toEpochMilli();
+            Instant floor = Instant.ofEpochMilli(local - Math.floorMod(local, spec.getFixedMillis()));
+            start = LocalDateTime.ofInstant(floor, ZoneOffset.UTC);
         } else {
-            start = LocalTimes.floor(time.toLocalDateTime(), spec.getCalendarUnit());
+            start = floor(time.toLocalDateTime(), spec.getCalendarUnit());
         }
         // When clocks are put back an hour comes twice. Each of the two is a bucket.
         boolean withinDay = spec.getCalendarUnitValue() > 0 && spec.getCalendarUnitValue() < CalendarUnit.DAY_VALUE;
@@ -223,6 +226,21 @@ final class Aggregations {
                         .toInstant()
                         .toEpochMilli()
                 + spec.getOffsetMillis();
+    }
+
+    private static LocalDateTime floor(LocalDateTime time, CalendarUnit unit) {
+        LocalDateTime day = time.truncatedTo(ChronoUnit.DAYS);
+        return switch (unit) {
+            case SECOND -> time.truncatedTo(ChronoUnit.SECONDS);
+            case MINUTE -> time.truncatedTo(ChronoUnit.MINUTES);
+            case HOUR -> time.truncatedTo(ChronoUnit.HOURS);
+            case DAY -> day;
+            case WEEK -> day.with(TemporalAdjusters.previousOrSame(DayOfWeek.MONDAY));
+            case MONTH -> day.withDayOfMonth(1);
+            case QUARTER -> day.withDayOfMonth(1).withMonth((day.getMonthValue() - 1) / 3 * 3 + 1);
+            case YEAR -> day.withDayOfYear(1);
+            default -> throw invalid("date_histogram needs an interval");
+        };
     }
 
     private RangePartial range(

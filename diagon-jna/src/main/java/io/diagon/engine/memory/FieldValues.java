@@ -5,16 +5,16 @@ import static io.diagon.error.SearchException.invalid;
 import io.diagon.engine.memory.MemorySchema.Field;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.FieldTypes;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.FieldType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Instant;
 import java.time.ZoneOffset;
-import java.util.Arrays;
 import java.util.function.Predicate;
+import org.apache.lucene.document.InetAddressPoint;
 import org.apache.lucene.util.BytesRef;
 
 /** Converts values of requests and documents to doc values: longs, doubles or {@code BytesRef}s. */
@@ -97,26 +97,16 @@ final class FieldValues {
             throw new SearchException(
                     ErrorCode.MAPPER_PARSING,
                     "Value [" + number + "] is out of range for " + (type == FieldType.INTEGER ? "an " : "a ")
-                            + MemorySchema.name(type));
+                            + FieldTypes.name(type));
         }
         return number.longValue();
     }
 
     /** Returns 16 bytes; IPv4 is mapped into IPv6. */
     static BytesRef ip(String text) {
-        if (!text.matches("[0-9a-fA-F:.]+")) {
-            throw invalid("'" + text + "' is not an IP string literal.");
-        }
         try {
-            byte[] bytes = InetAddress.getByName(text).getAddress();
-            if (bytes.length == 16) {
-                return new BytesRef(bytes);
-            }
-            byte[] mapped = new byte[16];
-            Arrays.fill(mapped, 10, 12, (byte) 0xff);
-            System.arraycopy(bytes, 0, mapped, 12, 4);
-            return new BytesRef(mapped);
-        } catch (UnknownHostException e) {
+            return new BytesRef(InetAddressPoint.encode(InetAddress.ofLiteral(text)));
+        } catch (IllegalArgumentException e) {
             throw invalid("'" + text + "' is not an IP string literal.", e);
         }
     }

@@ -3,6 +3,8 @@ package io.diagon.engine.memory;
 import io.diagon.date.DateFormat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.FieldTypes;
+import io.diagon.index.Wildcards;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.mapping.Dynamic;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -13,11 +15,9 @@ import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.apache.lucene.analysis.Analyzer;
 import org.apache.lucene.analysis.core.KeywordAnalyzer;
 import org.apache.lucene.analysis.core.SimpleAnalyzer;
@@ -56,7 +56,7 @@ final class MemorySchema {
         }
 
         String typeName() {
-            return MemorySchema.name(type());
+            return FieldTypes.name(type());
         }
 
         boolean isText() {
@@ -163,9 +163,8 @@ final class MemorySchema {
 
     /** The fields whose names or aliases match; {@code *} stands for any characters. */
     List<Field> expand(String pattern) {
-        Pattern regex = Pattern.compile(Pattern.quote(pattern).replace("*", "\\E.*\\Q"));
         return fields.keySet().stream()
-                .filter(regex.asMatchPredicate())
+                .filter(name -> Wildcards.matches(pattern, name))
                 .map(this::find)
                 .filter(Objects::nonNull)
                 .distinct()
@@ -217,9 +216,5 @@ final class MemorySchema {
             throw UnsupportedFeatures.failure("analyzer " + name);
         }
         return analyzer;
-    }
-
-    static String name(FieldType type) {
-        return type.name().toLowerCase(Locale.ROOT);
     }
 }

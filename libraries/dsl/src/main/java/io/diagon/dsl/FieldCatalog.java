@@ -12,7 +12,6 @@ import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.mapping.SemanticMapping;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +21,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The fields of the searched indices and their types. Parsers use it to expand field name patterns. */
@@ -41,7 +42,7 @@ public final class FieldCatalog {
     private final Set<String> derivedInRequest = new HashSet<>();
     private @Nullable Map<String, FieldType> types;
 
-    /** @param mappings called once, when a parser first needs a field */
+    /** @param mappings not called until a parser needs a field */
     public FieldCatalog(Supplier<Collection<IndexMapping>> mappings) {
         this.mappings = mappings;
     }
@@ -79,15 +80,10 @@ public final class FieldCatalog {
 
     /** The different definitions that the indices have of a semantic field. Empty if none has such a field. */
     public Set<SemanticMapping> semantic(String name) {
-        Set<SemanticMapping> found = new HashSet<>();
-        for (IndexMapping mapping : mappings.get()) {
-            forEachField(mapping, (path, field) -> {
-                if (field.hasSemantic() && path.equals(name)) {
-                    found.add(field.getSemantic());
-                }
-            });
-        }
-        return found;
+        return definitions(name)
+                .filter(FieldMapping::hasSemantic)
+                .map(FieldMapping::getSemantic)
+                .collect(Collectors.toSet());
     }
 
     /**
@@ -96,21 +92,20 @@ public final class FieldCatalog {
      * @param patterns replace those of the field, unless they are empty
      */
     public DateFormat dateFormat(String name, String patterns) {
-        List<FieldMapping> found = new ArrayList<>();
-        for (IndexMapping mapping : mappings.get()) {
-            forEachField(mapping, (path, field) -> {
-                if (path.equals(name)) {
-                    found.add(field);
-                }
-            });
-            if (!found.isEmpty()) {
-                FieldMapping field = found.getFirst();
-                String locale = field.getOtherParametersOrDefault("locale", ByteString.EMPTY)
-                        .toStringUtf8();
-                return DateFormat.of(patterns.isEmpty() ? field.getFormat() : patterns, locale.replace("\"", ""));
-            }
-        }
-        return DateFormat.of(patterns);
+        FieldMapping field = definitions(name).findFirst().orElse(FieldMapping.getDefaultInstance());
+        String locale =
+                field.getOtherParametersOrDefault("locale", ByteString.EMPTY).toStringUtf8();
+        return DateFormat.of(patterns.isEmpty() ? field.getFormat() : patterns, locale.replace("\"", ""));
+    }
+
+    /** The mappings of a field, in the order of the indices. */
+    private Stream<FieldMapping> definitions(String name) {
+        return mappings.get().stream()
+                .<FieldMapping>mapMulti((mapping, found) -> forEachField(mapping, (path, field) -> {
+                    if (path.equals(name)) {
+                        found.accept(field);
+                    }
+                }));
     }
 
     private Map<String, FieldType> types() {

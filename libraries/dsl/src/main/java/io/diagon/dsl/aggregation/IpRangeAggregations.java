@@ -11,13 +11,13 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.apache.lucene.document.InetAddressPoint;
 import org.jspecify.annotations.Nullable;
 
 /** {@code ip_range}. Addresses are numbers of 128 bits; those of IPv4 are mapped into IPv6. */
 final class IpRangeAggregations {
     private static final int BITS = 128;
     private static final int IPV4_BITS = 32;
-    private static final BigInteger IPV4_PREFIX = BigInteger.valueOf(0xffff).shiftLeft(IPV4_BITS);
     private static final BigInteger LAST = BigInteger.ONE.shiftLeft(BITS).subtract(BigInteger.ONE);
 
     static final AggregationType IP_RANGE = AggregationType.of(
@@ -89,9 +89,7 @@ final class IpRangeAggregations {
 
     private static BigInteger address(String text, Json at) {
         try {
-            byte[] bytes = InetAddress.ofLiteral(text).getAddress();
-            BigInteger number = new BigInteger(1, bytes);
-            return bytes.length == Integer.BYTES ? number.add(IPV4_PREFIX) : number;
+            return new BigInteger(1, InetAddressPoint.encode(InetAddress.ofLiteral(text)));
         } catch (IllegalArgumentException invalid) {
             throw at.invalid("'" + text + "' is not an IP string literal.");
         }

@@ -1,5 +1,6 @@
 package io.diagon.dsl.mapping;
 
+import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
 import io.diagon.date.DateFormat;
 import io.diagon.dsl.GeoPoints;
@@ -294,8 +295,13 @@ final class FieldParser {
                     case KEYWORD -> List.of("docs", "freqs");
                     default -> List.of("positions", "docs", "freqs", "offsets");
                 };
+        return oneOf("index_options", value, accepted);
+    }
+
+    /** Returns the value of a parameter, or fails if it is not accepted. */
+    static String oneOf(String name, String value, List<String> accepted) {
         if (!accepted.contains(value)) {
-            throw failure("Unknown value [" + value + "] for field [index_options] - accepted values are " + accepted);
+            throw failure("Unknown value [" + value + "] for field [" + name + "] - accepted values are " + accepted);
         }
         return value;
     }
@@ -407,14 +413,11 @@ final class FieldParser {
 
         /** Dots at the end of a name have no meaning. */
         private static String withoutTrailingDots(String name) {
-            int end = name.length();
-            while (end > 0 && name.charAt(end - 1) == '.') {
-                end--;
-            }
-            if (end == 0) {
+            String trimmed = CharMatcher.is('.').trimTrailingFrom(name);
+            if (trimmed.isEmpty()) {
                 throw failure("Invalid field name " + name);
             }
-            return name.substring(0, end);
+            return trimmed;
         }
     }
 }

@@ -7,7 +7,6 @@ import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.mapping.DynamicTemplate;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.IndexMapping;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -122,6 +121,9 @@ public final class MappingParser {
      * first of some types that accepts them.
      */
     private static void parseTemplateMapping(DynamicTemplate.Builder template, Json mapping) {
+        if (!mapping.isObject()) {
+            throw FieldParser.failure("the [mapping] of a dynamic template must be an object");
+        }
         Json type = mapping.members().get("type");
         boolean hasOpenType = type == null
                 ? !FieldParser.hasObjectParameter(mapping)
@@ -133,16 +135,9 @@ public final class MappingParser {
         }
         SearchException last = null;
         for (String candidate : List.of("keyword", "text", "double", "date")) {
-            Map<String, Json> members = new LinkedHashMap<>(mapping.members());
-            members.put(
-                    "type",
-                    new Json(Json.Kind.STRING, Map.of(), List.of(), candidate, mapping.line(), mapping.column()));
             try {
-                template.setMapping(
-                        parseUnnamedField(new Json(
-                                        Json.Kind.OBJECT, members, List.of(), "", mapping.line(), mapping.column()))
-                                .toBuilder()
-                                .clearType());
+                Json typed = mapping.with("type", Json.scalar(Json.Kind.STRING, candidate));
+                template.setMapping(parseUnnamedField(typed).toBuilder().clearType());
                 return;
             } catch (SearchException refused) {
                 last = refused;

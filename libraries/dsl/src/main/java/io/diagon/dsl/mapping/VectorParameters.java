@@ -128,13 +128,7 @@ final class VectorParameters {
     }
 
     private static void checkChoice(Json object, String name, String... choices) {
-        object.find(name)
-                .map(Json::asText)
-                .filter(value -> !List.of(choices).contains(value))
-                .ifPresent(value -> {
-                    throw FieldParser.failure("Unknown value [" + value + "] for field [" + name
-                            + "] - accepted values are " + List.of(choices));
-                });
+        object.find(name).ifPresent(value -> FieldParser.oneOf(name, value.asText(), List.of(choices)));
     }
 
     private static SearchException needsTraining(String what) {

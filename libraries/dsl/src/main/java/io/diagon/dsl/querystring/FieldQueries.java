@@ -6,17 +6,11 @@ import io.diagon.index.Wildcards;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.FieldType;
-import io.diagon.protocol.query.EachFieldQuery;
 import io.diagon.protocol.query.ExistsQuery;
-import io.diagon.protocol.query.FieldAndBoost;
-import io.diagon.protocol.query.FieldSelection;
 import io.diagon.protocol.query.Fuzziness;
-import io.diagon.protocol.query.MatchQuery;
-import io.diagon.protocol.query.MultiMatchQuery;
 import io.diagon.protocol.query.PrefixQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.RangeQuery;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,34 +32,12 @@ final class FieldQueries {
     }
 
     Query match(@Nullable String field, String text) {
-        return charged(Query.newBuilder()
-                .setMultiMatch(multiMatch(field, text, options.analyzer()).setType(options.type())));
+        return charged(Query.newBuilder().setMultiMatch(options.newMatch(field, text(text))));
     }
 
     Query phrase(@Nullable String field, String text, int slop) {
-        MultiMatchQuery.Builder phrase = multiMatch(field, text, options.quoteAnalyzer())
-                .setType(MultiMatchQuery.Type.PHRASE)
-                .setSlop(slop);
-        phrase.getSelectionBuilder().setSuffix(options.quoteFieldSuffix());
-        if (options.isSimple()) {
-            phrase.clearTieBreaker(); // a word has the sum of the scores of its fields, a phrase the best one
-        }
-        return charged(Query.newBuilder().setMultiMatch(phrase));
-    }
-
-    private MultiMatchQuery.Builder multiMatch(@Nullable String field, String text, String analyzer) {
-        return MultiMatchQuery.newBuilder()
-                .addAllFields(fields(field))
-                .setSelection(selection(field))
-                .setTieBreaker(options.tieBreaker())
-                .setSlop(options.phraseSlop())
-                .setIgnoresGaps(options.ignoresGaps())
-                .setMatch(MatchQuery.newBuilder()
-                        .setQuery(text(text))
-                        .setOperator(options.operator())
-                        .setAnalyzer(analyzer)
-                        .setSynonymsMatchAllWords(options.synonymsMatchAllWords())
-                        .setLenient(options.lenient()));
+        return charged(Query.newBuilder()
+                .setMultiMatch(options.newPhrase(field, text(text)).setSlop(slop)));
     }
 
     Query fuzzy(@Nullable String field, String text, int edits) {
@@ -109,7 +81,7 @@ final class FieldQueries {
 
     /** The clause {@code *}. */
     Query any(@Nullable String field) {
-        String name = field == null ? options.defaultField() : field;
+        String name = options.fieldOrDefault(field);
         if (name == null) {
             return onEachField(null, exists("").toBuilder());
         }
@@ -145,36 +117,14 @@ final class FieldQueries {
 
     /** Whether a word in this field is a date that the parameter {@code time_zone} applies to. */
     boolean isDateInZone(@Nullable String field) {
-        String name = field == null ? options.defaultField() : field;
+        String name = options.fieldOrDefault(field);
         FieldType type = name == null || options.timeZone().getId().isEmpty() ? null : catalog.type(name);
         return type == FieldType.DATE || type == FieldType.DATE_NANOS;
     }
 
     private Query onEachField(@Nullable String field, Query.Builder leaf) {
-        return charged(Query.newBuilder()
-                .setEachField(EachFieldQuery.newBuilder()
-                        .addAllFields(fields(field))
-                        .setSelection(selection(field))
-                        .setQuery(leaf)
-                        .setTieBreaker(options.tieBreaker())
-                        .setLenient(options.lenient())
-                        .setAnalyzer(options.analyzer())
-                        .setAnalyzesPrefix(options.analyzesWildcards())
-                        .setDefaultOperator(options.operator())
-                        .setIsSimple(options.isSimple())));
-    }
-
-    private List<FieldAndBoost> fields(@Nullable String field) {
-        String name = field == null ? options.defaultField() : field;
-        return name == null
-                ? options.fields()
-                : List.of(FieldAndBoost.newBuilder().setField(name).build());
-    }
-
-    private FieldSelection.Builder selection(@Nullable String field) {
-        return FieldSelection.newBuilder()
-                .setIsInText(field != null || options.defaultField() != null)
-                .setIsLenientWithAllFields(options.isLenientWithAllFields());
+        return charged(
+                Query.newBuilder().setEachField(options.newEachField(field).setQuery(leaf)));
     }
 
     private static Value text(String text) {

@@ -20,9 +20,13 @@ import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.declaration.QueryParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.common.TimeZone;
+import io.diagon.protocol.common.Value;
+import io.diagon.protocol.query.EachFieldQuery;
 import io.diagon.protocol.query.FieldAndBoost;
+import io.diagon.protocol.query.FieldSelection;
 import io.diagon.protocol.query.Fuzziness;
 import io.diagon.protocol.query.FuzzyQuery;
+import io.diagon.protocol.query.MatchQuery;
 import io.diagon.protocol.query.MultiMatchQuery;
 import io.diagon.protocol.query.Operator;
 import io.diagon.protocol.query.RegexpQuery;
@@ -105,25 +109,15 @@ final class QueryStringOptions {
     private boolean synonymsMatchAllWords;
     private String quoteFieldSuffix = "";
     private boolean escapes;
+    /** Whether the text before a final {@code *} is analyzed. Other patterns are only normalized. */
     private boolean analyzesWildcards;
+
     private int phraseSlop;
     private boolean allowLeadingWildcard = true;
 
     /** @param isSimple whether the query is a {@code simple_query_string} */
     QueryStringOptions(boolean isSimple) {
         this.isSimple = isSimple;
-    }
-
-    boolean isSimple() {
-        return isSimple;
-    }
-
-    /**
-     * The parameter {@code fields}. If it is empty and there is no default field, the shards search
-     * {@code index.query.default_field}.
-     */
-    List<FieldAndBoost> fields() {
-        return fields;
     }
 
     boolean hasFieldList() {
@@ -135,27 +129,21 @@ final class QueryStringOptions {
         return defaultField;
     }
 
+    /** The field of a clause: its own, or the default one. Null: it searches {@code fields}. */
+    @Nullable
+    String fieldOrDefault(@Nullable String field) {
+        return field == null ? defaultField : field;
+    }
+
     Operator operator() {
         return operator;
-    }
-
-    MultiMatchQuery.Type type() {
-        return type;
-    }
-
-    String analyzer() {
-        return analyzer;
-    }
-
-    String quoteAnalyzer() {
-        return quoteAnalyzer.isEmpty() ? analyzer : quoteAnalyzer;
     }
 
     /**
      * Defaults to true when all fields are searched, because a text can not be parsed as a value of every numeric
      * field.
      */
-    boolean lenient() {
+    private boolean lenient() {
         return lenient == null
                 ? lenientByDefault
                         || "*".equals(defaultField)
@@ -163,18 +151,9 @@ final class QueryStringOptions {
                 : lenient;
     }
 
-    /** Whether the setting {@code index.query.default_field} decides if the query is lenient. */
-    boolean isLenientWithAllFields() {
-        return lenient == null && defaultField == null && fields.isEmpty();
-    }
-
-    float tieBreaker() {
+    private float tieBreaker() {
         boolean sums = isSimple || type == MultiMatchQuery.Type.MOST_FIELDS || type == MultiMatchQuery.Type.BOOL_PREFIX;
         return tieBreaker != null ? tieBreaker : sums ? 1 : 0;
-    }
-
-    boolean ignoresGaps() {
-        return ignoresGaps;
     }
 
     TimeZone timeZone() {
@@ -183,6 +162,60 @@ final class QueryStringOptions {
 
     Fuzziness fuzziness() {
         return fuzziness;
+    }
+
+    /** Returns the query for words. The field is null if the clause names none, also in the next two methods. */
+    MultiMatchQuery.Builder newMatch(@Nullable String field, Value text) {
+        return MultiMatchQuery.newBuilder()
+                .addAllFields(fields(field))
+                .setSelection(selection(field))
+                .setType(type)
+                .setTieBreaker(tieBreaker())
+                .setSlop(phraseSlop)
+                .setIgnoresGaps(ignoresGaps)
+                .setMatch(MatchQuery.newBuilder()
+                        .setQuery(text)
+                        .setOperator(operator)
+                        .setAnalyzer(analyzer)
+                        .setSynonymsMatchAllWords(synonymsMatchAllWords)
+                        .setLenient(lenient()));
+    }
+
+    MultiMatchQuery.Builder newPhrase(@Nullable String field, Value text) {
+        MultiMatchQuery.Builder phrase = newMatch(field, text).setType(MultiMatchQuery.Type.PHRASE);
+        phrase.getMatchBuilder().setAnalyzer(quoteAnalyzer.isEmpty() ? analyzer : quoteAnalyzer);
+        phrase.getSelectionBuilder().setSuffix(quoteFieldSuffix);
+        if (isSimple) {
+            phrase.clearTieBreaker(); // a word has the sum of the scores of its fields, a phrase the best one
+        }
+        return phrase;
+    }
+
+    EachFieldQuery.Builder newEachField(@Nullable String field) {
+        return EachFieldQuery.newBuilder()
+                .addAllFields(fields(field))
+                .setSelection(selection(field))
+                .setTieBreaker(tieBreaker())
+                .setLenient(lenient())
+                .setAnalyzer(analyzer)
+                .setAnalyzesPrefix(analyzesWildcards)
+                .setDefaultOperator(operator)
+                .setIsSimple(isSimple);
+    }
+
+    /** If the list is empty, the shards search {@code index.query.default_field}. */
+    private List<FieldAndBoost> fields(@Nullable String field) {
+        String name = fieldOrDefault(field);
+        return name == null
+                ? fields
+                : List.of(FieldAndBoost.newBuilder().setField(name).build());
+    }
+
+    /** Without {@code lenient} and fields, {@code index.query.default_field} decides if the query is lenient. */
+    private FieldSelection.Builder selection(@Nullable String field) {
+        return FieldSelection.newBuilder()
+                .setIsInText(fieldOrDefault(field) != null)
+                .setIsLenientWithAllFields(lenient == null && defaultField == null && fields.isEmpty());
     }
 
     /** Returns a new query with the options of fuzzy clauses. The next two methods do the same for their clauses. */
@@ -198,22 +231,9 @@ final class QueryStringOptions {
         return regexp.clone();
     }
 
-    boolean synonymsMatchAllWords() {
-        return synonymsMatchAllWords;
-    }
-
-    String quoteFieldSuffix() {
-        return quoteFieldSuffix;
-    }
-
     /** Whether the operators in the query are plain text. */
     boolean escapes() {
         return escapes;
-    }
-
-    /** Whether the text before a final {@code *} is analyzed. Other patterns are only normalized. */
-    boolean analyzesWildcards() {
-        return analyzesWildcards;
     }
 
     int phraseSlop() {

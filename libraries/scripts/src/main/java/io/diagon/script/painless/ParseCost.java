@@ -1,7 +1,6 @@
 package io.diagon.script.painless;
 
-import com.sun.management.ThreadMXBean;
-import java.lang.management.ManagementFactory;
+import io.diagon.script.sandbox.Sandbox;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -26,21 +25,20 @@ final class ParseCost {
     /** Allocated by one parse, and by all parses until the caches are emptied. The caches keep about a sixth of it. */
     private static final long MAX_BYTES = 128 << 20;
 
-    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final AtomicLong BYTES_IN_CACHES = new AtomicLong();
 
     private ParseCost() {}
 
     /** @throws IllegalArgumentException if the source costs too much. Its syntax errors are left to the compiler. */
     static void check(String source) throws ReflectiveOperationException {
-        long start = THREADS.getCurrentThreadAllocatedBytes();
+        long start = Sandbox.allocatedBytes();
         Lexer lexer = (Lexer) constructor("EnhancedPainlessLexer", CharStream.class, String.class)
                 .newInstance(CharStreams.fromString(source), "script");
         Parser parser =
                 (Parser) constructor("PainlessParser", TokenStream.class).newInstance(new CommonTokenStream(lexer) {
                     @Override
                     public void consume() {
-                        if (THREADS.getCurrentThreadAllocatedBytes() - start > MAX_BYTES) {
+                        if (Sandbox.allocatedBytes() - start > MAX_BYTES) {
                             throw new IllegalStateException("the limit is exceeded");
                         }
                         super.consume();
@@ -54,13 +52,12 @@ final class ParseCost {
         try {
             parse.invoke(parser);
         } catch (InvocationTargetException failed) {
-            if (failed.getCause() instanceof StackOverflowError
-                    || THREADS.getCurrentThreadAllocatedBytes() - start > MAX_BYTES) {
+            if (failed.getCause() instanceof StackOverflowError || Sandbox.allocatedBytes() - start > MAX_BYTES) {
                 throw new IllegalArgumentException(
                         "the script is too complex to parse; nest its expressions less deeply");
             }
         } finally {
-            if (BYTES_IN_CACHES.addAndGet(THREADS.getCurrentThreadAllocatedBytes() - start) > MAX_BYTES) {
+            if (BYTES_IN_CACHES.addAndGet(Sandbox.allocatedBytes() - start) > MAX_BYTES) {
                 emptyCaches(parser);
             }
         }

@@ -111,7 +111,9 @@ public final class JsonMaps {
                         String name = parser.currentName();
                         parser.nextToken();
                         charges.add(VALUE_BYTES, LABEL);
-                        if (map.put(name, value()) != null && isStrict) {
+                        int before = map.size();
+                        map.put(name, value());
+                        if (isStrict && map.size() == before) {
                             throw new SearchException(ErrorCode.PARSE, "Duplicate field '" + name + "'");
                         }
                     }
