@@ -5,6 +5,7 @@ import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.index.IndexResolver.Names;
 import io.diagon.coordinator.core.index.ResolvedIndex;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import java.util.List;
 
@@ -52,6 +53,14 @@ public final class IndexParameters {
         return IndexResolver.resolve(state, request.variable("index", "_all"), read(request, defaults), kinds).stream()
                 .map(ResolvedIndex::index)
                 .toList();
+    }
+
+    /** The first open index of the expression. Fails if it has none. */
+    public static IndexMetadata first(ClusterState state, String expression) {
+        return IndexResolver.resolve(state, expression, OPEN).stream()
+                .findFirst()
+                .orElseThrow(() -> SearchException.noSuchIndex(expression))
+                .index();
     }
 
     /** URL parameters override {@code otherwise}. The options are lenient for a user with restricted access. */

@@ -16,7 +16,6 @@ import java.net.SocketTimeoutException;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +49,6 @@ public final class RestErrors {
             case StatusRuntimeException status -> RestResponse.error(GrpcFailures.fromStatus(status));
             case NotAcceptableException rejected -> plain(406, rejected.getMessage());
             case SocketTimeoutException late -> plain(408, "the request body did not arrive in time");
-            case ZipException malformed -> RestResponse.error(invalid("request body is not gzip", malformed));
             case StackOverflowError deep -> RestResponse.error(invalid("request is nested too deeply", deep));
             default -> {
                 LOG.error("request failed unexpectedly", failure);
@@ -69,7 +67,7 @@ public final class RestErrors {
     }
 
     /** Writes the whole response body: {@code {"error": …, "status": …}}. */
-    public static void writeBody(SearchException exception, JsonGenerator json) {
+    static void writeBody(SearchException exception, JsonGenerator json) {
         json.writeStartObject();
         writeError(exception, json);
         json.writeNumberProperty("status", exception.code().status());

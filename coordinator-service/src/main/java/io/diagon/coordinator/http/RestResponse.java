@@ -89,7 +89,7 @@ public sealed interface RestResponse {
     }
 
     /** An error in OpenSearch's format. */
-    static RestResponse error(SearchException failure) {
+    static JsonResponse error(SearchException failure) {
         return new JsonResponse(failure.code().status(), (ErrorBody) json -> RestErrors.writeBody(failure, json));
     }
 }

@@ -32,25 +32,6 @@ record RestRoute(
     private static final Set<String> GLOBAL =
             GlobalParameters.ALL.parameters().stream().map(Parameter::name).collect(Collectors.toUnmodifiableSet());
 
-    RestRoute(
-            RestMethod method,
-            String path,
-            Action action,
-            RestHandler handler,
-            Map<String, Parameter<?>> parameters,
-            @Nullable String otherContentType,
-            boolean isNonBlocking,
-            RestApi api) {
-        this(method, path, action, handler, parameters, otherContentType, isNonBlocking, api, variables(path));
-    }
-
-    private static List<String> variables(String path) {
-        return RestRoutes.elements(path).stream()
-                .filter(element -> element.startsWith("{"))
-                .map(element -> element.substring(1, element.length() - 1))
-                .toList();
-    }
-
     /** The refusal of an API accepts any parameter, so that its error names the API. */
     boolean accepts(String parameter) {
         return parameters.containsKey(parameter)

@@ -43,7 +43,7 @@ public final class RestRoutes {
      * @param parameters the URL parameters that it accepts
      */
     public void on(RestMethod method, String path, Action action, RestHandler handler, ParameterSet... parameters) {
-        add(new RestRoute(method, path, action, handler, byName(parameters), null, false, RestApi.of(method, path)));
+        add(method, path, action, handler, byName(parameters), null, false);
     }
 
     /** See {@link #on}. */
@@ -75,7 +75,7 @@ public final class RestRoutes {
     /** Registers a handler that never blocks. */
     public void onNonBlocking(
             RestMethod method, String path, Action action, RestHandler handler, ParameterSet... parameters) {
-        add(new RestRoute(method, path, action, handler, byName(parameters), null, true, RestApi.of(method, path)));
+        add(method, path, action, handler, byName(parameters), null, true);
     }
 
     /** Registers a blocking handler that accepts another content type besides JSON. */
@@ -86,15 +86,14 @@ public final class RestRoutes {
             Action action,
             RestHandler handler,
             ParameterSet... parameters) {
-        add(new RestRoute(
-                method, path, action, handler, byName(parameters), contentType, false, RestApi.of(method, path)));
+        add(method, path, action, handler, byName(parameters), contentType, false);
     }
 
     /**
      * Registers the refusal of an API that is not supported. It accepts any URL parameter and newline-delimited JSON.
      */
     public void onUnsupported(RestMethod method, String path, RestHandler handler) {
-        add(new RestRoute(method, path, Action.UNSUPPORTED, handler, Map.of(), null, false, RestApi.OTHER));
+        add(method, path, Action.UNSUPPORTED, handler, Map.of(), null, false);
     }
 
     /** Fails if two declarations have the same name. */
@@ -120,20 +119,32 @@ public final class RestRoutes {
         return Objects.requireNonNull(byName.get(route)).parameters().keySet();
     }
 
-    private void add(RestRoute route) {
-        byName.put(route.method() + " " + route.path(), route);
+    private void add(
+            RestMethod method,
+            String path,
+            Action action,
+            RestHandler handler,
+            Map<String, Parameter<?>> parameters,
+            @Nullable String otherContentType,
+            boolean isNonBlocking) {
         PathNode node = root;
-        for (String element : elements(route.path())) {
+        List<String> variables = new ArrayList<>();
+        for (String element : elements(path)) {
             if (element.equals("**")) {
                 node = node.rest = node.rest == null ? new PathNode() : node.rest;
             } else if (element.startsWith("{")) {
+                variables.add(element.substring(1, element.length() - 1));
                 node = node.variable = node.variable == null ? new PathNode() : node.variable;
             } else {
                 node = node.literals.computeIfAbsent(element, key -> new PathNode());
             }
         }
-        if (node.routes.put(route.method(), route) != null) {
-            throw new IllegalStateException("two handlers for " + route.method() + " " + route.path());
+        RestApi api = action == Action.UNSUPPORTED ? RestApi.OTHER : RestApi.of(method, path);
+        RestRoute route = new RestRoute(
+                method, path, action, handler, parameters, otherContentType, isNonBlocking, api, variables);
+        byName.put(method + " " + path, route);
+        if (node.routes.put(method, route) != null) {
+            throw new IllegalStateException("two handlers for " + method + " " + path);
         }
     }
 

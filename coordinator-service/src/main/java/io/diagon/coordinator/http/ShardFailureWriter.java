@@ -65,12 +65,13 @@ public final class ShardFailureWriter {
     }
 
     /** The response to a search that failed. */
-    public static RestResponse response(SearchPhaseException exception) {
-        return RestResponse.json(exception.status(), (RestResponse.ErrorBody) json -> writeBody(exception, json));
+    public static RestResponse.JsonResponse response(SearchPhaseException exception) {
+        return new RestResponse.JsonResponse(
+                exception.status(), (RestResponse.ErrorBody) json -> writeBody(exception, json));
     }
 
     /** Writes an object with {@code error} and {@code status}. */
-    public static void writeBody(SearchPhaseException exception, JsonGenerator json) {
+    private static void writeBody(SearchPhaseException exception, JsonGenerator json) {
         List<ShardFailure> failures = distinct(exception.failures());
         json.writeStartObject();
         json.writeObjectPropertyStart("error");

@@ -294,6 +294,25 @@ class IndexApisTest extends SharedClusterTest {
     }
 
     @Test
+    void malformedValuesAreRefused() throws Exception {
+        send("PUT", "/addresses", "{\"mappings\": {\"properties\": {\"ip\": {\"type\": \"ip\"}}}}");
+        send("PUT", "/addresses/_doc/1?refresh", "{\"ip\": \"1.2.3.4\"}");
+
+        assertBadRequest(
+                "POST", "/addresses/_search", "{\"query\": {\"term\": {\"ip\": \"1.2.3.4/-5\"}}}", "1.2.3.4/-5");
+        assertBadRequest(
+                "PUT",
+                "/addresses/_mapping",
+                "{\"dynamic_templates\": [{\"t\": {\"mapping\": \"foo\"}}]}",
+                "must be an object");
+        assertBadRequest(
+                "POST", "/addresses/_update/1?retry_on_conflict=4294967297", "{\"doc\": {}}", "retry_on_conflict");
+        assertBadRequest("GET", "/_cluster/health?wait_for_nodes=99999999999", "", "malformed number of nodes");
+        assertThat(rest.send("HEAD", "/_alias/any?expand_wildcards=some", "").status())
+                .isEqualTo(400);
+    }
+
+    @Test
     void newFieldsCanBeLimitedToTemplates() throws Exception {
         send("PUT", "/limited", """
                 {"mappings": {"dynamic": "strict_allow_templates", "dynamic_templates": [

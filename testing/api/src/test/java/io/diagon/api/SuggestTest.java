@@ -209,6 +209,6 @@ class SuggestTest extends SharedClusterTest {
         assertThat(send("GET", "/s/_stats/fielddata,completion?fields=bar*&level=cluster", ""))
                 .containsPattern("\"fielddata\":\\{\"memory_size_in_bytes\":[1-9]\\d*,\"fields\":\\{\"bar\":")
                 .containsPattern("\"completion\":\\{\"size_in_bytes\":[1-9]\\d*,\"fields\":\\{\"bar.completion\":");
-        assertThat(send("GET", "/_cat/fielddata?h=field,size", "")).containsPattern("bar +[1-9]");
+        assertThat(send("GET", "/_cat/fielddata/ba*?h=field,size", "")).containsPattern("bar +[1-9]");
     }
 }

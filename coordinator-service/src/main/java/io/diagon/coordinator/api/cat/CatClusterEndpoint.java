@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.springframework.stereotype.Component;
 
 /** {@code _cat} itself, and the tables that need no data node, such as health, pending tasks and aliases. */
@@ -97,7 +96,7 @@ final class CatClusterEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.get("/_cat", Action.MAIN, request -> RestResponse.text(root()));
+        routes.get("/_cat", Action.MAIN, request -> RestResponse.text(root(routes)));
         routes.get("/_cat/health", Action.HEALTH, this::health, CatResponse.PARAMETERS, TIMESTAMP);
         routes.get("/_cat/master", Action.STATE, this::master, CatResponse.PARAMETERS);
         routes.get("/_cat/cluster_manager", Action.STATE, this::master, CatResponse.PARAMETERS);
@@ -116,42 +115,17 @@ final class CatClusterEndpoint implements RestEndpoint {
         routes.get("/_cat/templates/{name}", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
     }
 
-    private static String root() {
-        String tables = List.of(
-                        "aliases",
-                        "aliases/{alias}",
-                        "allocation",
-                        "allocation/{nodes}",
-                        "cluster_manager",
-                        "count",
-                        "count/{index}",
-                        "fielddata",
-                        "fielddata/{fields}",
-                        "health",
-                        "indices",
-                        "indices/{index}",
-                        "master",
-                        "nodeattrs",
-                        "nodes",
-                        "pending_tasks",
-                        "plugins",
-                        "recovery",
-                        "recovery/{index}",
-                        "repositories",
-                        "segments",
-                        "segments/{index}",
-                        "shards",
-                        "shards/{index}",
-                        "snapshots/{repository}",
-                        "tasks",
-                        "templates",
-                        "templates/{name}",
-                        "thread_pool",
-                        "thread_pool/{thread_pool_patterns}")
-                .stream()
-                .map(table -> "/_cat/" + table + "\n")
-                .collect(Collectors.joining());
-        return "=^.^=\n" + tables;
+    /** Lists the paths of the tables. As in OpenSearch, snapshots appear only with their repository. */
+    private static String root(RestRoutes routes) {
+        StringBuilder text = new StringBuilder("=^.^=\n");
+        routes.actions().forEach((route, action) -> {
+            if (route.startsWith("GET /_cat/")
+                    && action != Action.UNSUPPORTED
+                    && !route.equals("GET /_cat/snapshots")) {
+                text.append(route, "GET ".length(), route.length()).append('\n');
+            }
+        });
+        return text.toString();
     }
 
     private RestResponse health(RestRequest request) {

@@ -176,7 +176,7 @@ final class CatNodesEndpoint implements RestEndpoint {
                     .flatMap(shard -> shard.getEngine().getFielddataList().stream())
                     .forEach(field -> sizes.merge(field.getField(), field.getBytes(), Long::sum));
             sizes.forEach((field, bytes) -> {
-                if (selected.isEmpty() || selected.contains(field)) {
+                if (selected.isEmpty() || Wildcards.matchesAny(selected, field)) {
                     table.add(List.of(
                             Cell.of(node.getId()),
                             Cell.of(node.getHost()),

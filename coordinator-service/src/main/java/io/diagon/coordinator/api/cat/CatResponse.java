@@ -19,7 +19,7 @@ import tools.jackson.core.JsonGenerator;
  * Renders a table as aligned text, or as JSON and its like, by the URL parameters that all {@code _cat} requests have.
  */
 final class CatResponse {
-    private static final Parameter<Boolean> HELP = Parameter.flag("help");
+    static final Parameter<Boolean> HELP = Parameter.flag("help");
     private static final Parameter<Boolean> HEADERS = Parameter.flag("v");
     private static final Parameter<List<String>> COLUMNS = Parameter.list("h");
     private static final Parameter<List<String>> SORT = Parameter.list("s");
@@ -45,13 +45,13 @@ final class CatResponse {
         if (request.get(HELP, false)) {
             return RestResponse.text(help(table));
         }
-        CatTable shown = table.inUnits(request.get(BYTES, ""), request.get(TIME, ""));
-        shown.sort(request.list(SORT));
-        List<SelectedColumn> selected = shown.select(request.list(COLUMNS));
+        table.setUnits(request.get(BYTES, ""), request.get(TIME, ""));
+        table.sort(request.list(SORT));
+        List<SelectedColumn> selected = table.select(request.list(COLUMNS));
         String format = request.get(GlobalParameters.FORMAT, "text").toLowerCase(Locale.ROOT);
         return switch (format) {
-            case "text", "txt" -> RestResponse.text(text(shown, selected, request.get(HEADERS, false)));
-            case "json", "yaml", "cbor", "smile" -> RestResponse.json(json -> json(shown, selected, json));
+            case "text", "txt" -> RestResponse.text(text(table, selected, request.get(HEADERS, false)));
+            case "json", "yaml", "cbor", "smile" -> RestResponse.json(json -> json(table, selected, json));
             default -> throw SearchException.invalid("format is not supported [" + format + "]");
         };
     }

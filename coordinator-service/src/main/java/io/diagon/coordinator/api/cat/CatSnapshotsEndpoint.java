@@ -17,7 +17,6 @@ import org.springframework.stereotype.Component;
 /** {@code _cat/repositories} and {@code _cat/snapshots}. */
 @Component
 final class CatSnapshotsEndpoint implements RestEndpoint {
-    private static final Parameter<Boolean> HELP = Parameter.flag("help");
     private static final Parameter<List<String>> REPOSITORY = Parameter.list("repository");
 
     private static final List<Column> COLUMNS = List.of(
@@ -67,7 +66,7 @@ final class CatSnapshotsEndpoint implements RestEndpoint {
 
     private RestResponse snapshots(RestRequest request) {
         CatTable table = new CatTable(COLUMNS);
-        if (!request.get(HELP, false)) {
+        if (!request.get(CatResponse.HELP, false)) {
             repositories
                     .matching(request.list(REPOSITORY))
                     .forEach(repository ->

@@ -130,11 +130,9 @@ final class CatTable {
     }
 
     /** Writes sizes and durations as whole numbers in these units. An empty unit keeps the most readable one. */
-    CatTable inUnits(String bytes, String time) {
-        CatTable converted = new CatTable(columns, withPrimaries);
-        rows.forEach(row -> converted.add(
-                row.stream().map(cell -> cell.inUnits(bytes, time)).toList()));
-        return converted;
+    void setUnits(String bytes, String time) {
+        rows.replaceAll(
+                row -> row.stream().map(cell -> cell.inUnits(bytes, time)).toList());
     }
 
     /** @param names column names, aliases or patterns; empty for the default columns */

@@ -334,7 +334,8 @@ final class ShardColumns {
                 if (!copy.routing.getPrimary()) {
                     yield Cell.of("PEER");
                 }
-                boolean isNew = ShardCopies.inSyncIds(copy.index, copy.routing.getShard()).isEmpty();
+                boolean isNew = ShardCopies.inSyncIds(copy.index, copy.routing.getShard())
+                        .isEmpty();
                 yield Cell.of(isNew ? "EMPTY_STORE" : "EXISTING_STORE");
             }
             default -> Cell.EMPTY;

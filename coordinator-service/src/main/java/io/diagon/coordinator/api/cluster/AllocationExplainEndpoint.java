@@ -174,7 +174,7 @@ final class AllocationExplainEndpoint implements RestEndpoint {
             json.writeObjectPropertyStart("current_node");
             json.writeStringProperty("id", current.getId());
             json.writeStringProperty("name", current.getName());
-            json.writeStringProperty("transport_address", current.getHost() + ":" + current.getGrpcPort());
+            json.writeStringProperty("transport_address", NodeWriter.transportAddress(current));
             json.writeEndObject();
         }
         writeDecision(answer, json);
@@ -226,7 +226,7 @@ final class AllocationExplainEndpoint implements RestEndpoint {
         json.writeStringProperty("node_id", decision.getNodeId());
         json.writeStringProperty("node_name", node == null ? "" : node.getName());
         if (node != null) {
-            json.writeStringProperty("transport_address", node.getHost() + ":" + node.getGrpcPort());
+            json.writeStringProperty("transport_address", NodeWriter.transportAddress(node));
         }
         json.writeStringProperty("node_decision", decision.getVerdict().name().toLowerCase(Locale.ROOT));
         if (decision.getWeightRanking() > 0) {

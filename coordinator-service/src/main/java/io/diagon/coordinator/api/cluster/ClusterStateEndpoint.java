@@ -246,7 +246,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeObjectPropertyStart(node.getId());
         json.writeStringProperty("name", node.getName());
         json.writeStringProperty("ephemeral_id", node.getEphemeralId());
-        json.writeStringProperty("transport_address", node.getHost() + ":" + node.getGrpcPort());
+        json.writeStringProperty("transport_address", NodeWriter.transportAddress(node));
         writeObject(json, "attributes", () -> node.getAttributesMap().forEach(json::writeStringProperty));
         json.writeEndObject();
     }

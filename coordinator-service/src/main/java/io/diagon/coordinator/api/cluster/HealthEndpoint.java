@@ -261,8 +261,8 @@ final class HealthEndpoint implements RestEndpoint {
 
     /** The condition of {@code wait_for_nodes}, such as {@code 3}, {@code >=3} or {@code ge(3)}. */
     private record NodeCount(String comparison, int count) {
-        private static final Pattern SYNTAX =
-                Pattern.compile("(?:(>=|<=|>|<)?\\s*(\\d+))|(?:(ge|le|gt|lt)\\((\\d+)\\))", Pattern.CASE_INSENSITIVE);
+        private static final Pattern SYNTAX = Pattern.compile(
+                "(?:(>=|<=|>|<)?\\s*(\\d{1,9}))|(?:(ge|le|gt|lt)\\((\\d{1,9})\\))", Pattern.CASE_INSENSITIVE);
 
         static NodeCount parse(String text) {
             Matcher matcher = SYNTAX.matcher(text.trim());

@@ -40,9 +40,8 @@ final class NodeStatsWriter {
             "indexing_pressure",
             "search_backpressure");
 
-    /** @param metrics empty for all */
-    static void write(JvmAndHost host, boolean isData, Set<String> metrics, JsonGenerator json) {
-        Predicate<String> isWanted = metric -> metrics.isEmpty() || metrics.contains(metric);
+    /** @param isWanted tests the name of a metric */
+    static void write(JvmAndHost host, boolean isData, Predicate<String> isWanted, JsonGenerator json) {
         if (isWanted.test("os")) {
             writeMachine(host, json);
         }

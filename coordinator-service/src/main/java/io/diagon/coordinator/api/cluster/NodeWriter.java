@@ -17,7 +17,7 @@ public final class NodeWriter {
     /** Writes into an open object. The coordinator role is not listed in {@code roles}. */
     public static void write(ClusterState state, Node node, JsonGenerator json) {
         json.writeStringProperty("name", node.getName());
-        json.writeStringProperty("transport_address", node.getHost() + ":" + node.getGrpcPort());
+        json.writeStringProperty("transport_address", transportAddress(node));
         json.writeStringProperty("host", node.getHost());
         json.writeStringProperty("ip", node.getHost());
         json.writeStringProperty("version", ClusterSettings.REPORTED_VERSION.in(state.settings()));
@@ -34,6 +34,21 @@ public final class NodeWriter {
         json.writeEndArray();
         JsonMembers.writeObject(
                 json, "attributes", () -> node.getAttributesMap().forEach(json::writeStringProperty));
+    }
+
+    /** Writes the first members of a response for which nodes were asked. */
+    static void writeHeader(ClusterState state, int total, int failed, JsonGenerator json) {
+        json.writeObjectPropertyStart("_nodes");
+        json.writeNumberProperty("total", total);
+        json.writeNumberProperty("successful", total - failed);
+        json.writeNumberProperty("failed", failed);
+        json.writeEndObject();
+        json.writeStringProperty("cluster_name", state.clusterName());
+    }
+
+    /** The host and the port for calls from other nodes. */
+    static String transportAddress(Node node) {
+        return node.getHost() + ":" + node.getGrpcPort();
     }
 
     /** A rounded percentage for the statistics of a node; 0 if the whole is unknown. */

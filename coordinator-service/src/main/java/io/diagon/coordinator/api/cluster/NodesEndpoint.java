@@ -8,7 +8,6 @@ import io.diagon.coordinator.core.admin.NodeSearches;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CoordinatorClient;
-import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.http.ConnectionStats;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
@@ -34,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -57,7 +57,6 @@ final class NodesEndpoint implements RestEndpoint {
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
     private final NodeSearches searches;
-    private final Registration registration;
     private final IngestPipelines pipelines;
     private final CoordinatorClient peers;
     private final ConnectionStats connections;
@@ -66,7 +65,6 @@ final class NodesEndpoint implements RestEndpoint {
             ClusterStateWatcher watcher,
             StatsCollector stats,
             NodeSearches searches,
-            Registration registration,
             IngestPipelines pipelines,
             CoordinatorClient peers,
             ConnectionStats connections) {
@@ -76,7 +74,6 @@ final class NodesEndpoint implements RestEndpoint {
         this.searches = searches;
         this.watcher = watcher;
         this.stats = stats;
-        this.registration = registration;
     }
 
     @Override
@@ -94,32 +91,23 @@ final class NodesEndpoint implements RestEndpoint {
                 Parameter.withoutEffect("flat_settings", "The response has no settings."));
     }
 
-    static void writeHeader(ClusterState state, int total, int failed, JsonGenerator json) {
-        json.writeObjectPropertyStart("_nodes");
-        json.writeNumberProperty("total", total);
-        json.writeNumberProperty("successful", total - failed);
-        json.writeNumberProperty("failed", failed);
-        json.writeEndObject();
-        json.writeStringProperty("cluster_name", state.clusterName());
-    }
-
     private RestResponse nodeStats(RestRequest request) {
         Set<String> metrics = ShardStatsWriter.Selection.metrics(request, "metric", NodeStatsWriter.METRICS);
+        Predicate<String> isWanted = metric -> metrics.isEmpty() || metrics.contains(metric);
         ShardStatsWriter.Selection selection = ShardStatsWriter.Selection.parse(request, "index_metric");
         String level = request.get(LEVEL, "node");
         ClusterState state = watcher.current();
-        List<Node> nodes = NodeWriter.select(state, request.variableList("node"), registration.id());
+        List<Node> nodes = NodeWriter.select(state, request.variableList("node"), stats.ownId());
         StatsCollector.Collected collected = stats.ofNodes(nodes);
-        Map<Node, Optional<Json>> ofPeers = peers.stats(nodes, registration.id(), metrics);
-        Map<Node, SearchStats> searchStats =
-                metrics.isEmpty() || metrics.contains("search_backpressure") ? searches.collect(nodes) : Map.of();
+        Map<Node, Optional<Json>> ofPeers = peers.stats(nodes, stats.ownId(), metrics);
+        Map<Node, SearchStats> searchStats = isWanted.test("search_backpressure") ? searches.collect(nodes) : Map.of();
         String backpressure = BackpressureSettings.MODE.in(state.settings());
         int failed = (int) nodes.stream()
                 .filter(node -> collected.failures().containsKey(node.getName())
                         || Optional.empty().equals(ofPeers.get(node)))
                 .count();
         return RestResponse.object(json -> {
-            writeHeader(state, nodes.size(), failed, json);
+            NodeWriter.writeHeader(state, nodes.size(), failed, json);
             json.writeObjectPropertyStart("nodes");
             for (Node node : nodes) {
                 if (ofPeers.containsKey(node)) {
@@ -130,10 +118,10 @@ final class NodesEndpoint implements RestEndpoint {
                 json.writeNumberProperty("timestamp", System.currentTimeMillis());
                 NodeWriter.write(state, node, json);
                 NodeStats nodeStats = collected.nodes().get(node);
-                if (node.getId().equals(registration.id()) && (metrics.isEmpty() || metrics.contains("ingest"))) {
+                if (node.getId().equals(stats.ownId()) && isWanted.test("ingest")) {
                     IngestStatsWriter.writeStats(pipelines, json);
                 }
-                if (node.getId().equals(registration.id()) && (metrics.isEmpty() || metrics.contains("http"))) {
+                if (node.getId().equals(stats.ownId()) && isWanted.test("http")) {
                     json.writeObjectPropertyStart("http");
                     json.writeNumberProperty("current_open", connections.open());
                     json.writeNumberProperty("total_opened", connections.total());
@@ -141,7 +129,7 @@ final class NodesEndpoint implements RestEndpoint {
                 }
                 if (nodeStats != null) {
                     boolean isData = node.getRolesList().contains(NodeRole.DATA);
-                    if (metrics.isEmpty() || metrics.contains("indices")) {
+                    if (isWanted.test("indices")) {
                         json.writeObjectPropertyStart("indices");
                         ShardStatsWriter.write(nodeStats.getShardsList(), selection, json);
                         if (level.equals("indices")) {
@@ -150,7 +138,7 @@ final class NodesEndpoint implements RestEndpoint {
                         NodeStatsWriter.writeCorruptedCopies(nodeStats, state, json);
                         json.writeEndObject();
                     }
-                    NodeStatsWriter.write(nodeStats.getHost(), isData, metrics, json);
+                    NodeStatsWriter.write(nodeStats.getHost(), isData, isWanted, json);
                     SearchStats search = searchStats.get(node);
                     if (search != null) {
                         SearchStatsWriter.write(search, isData, backpressure, json);
@@ -184,7 +172,8 @@ final class NodesEndpoint implements RestEndpoint {
         int masters = state.nodesWith(NodeRole.MASTER).size();
         int coordinators = state.nodesWith(NodeRole.COORDINATOR).size();
         return RestResponse.object(json -> {
-            writeHeader(state, state.nodes().size(), collected.failures().size(), json);
+            NodeWriter.writeHeader(
+                    state, state.nodes().size(), collected.failures().size(), json);
             json.writeStringProperty("cluster_uuid", state.clusterUuid());
             json.writeNumberProperty("timestamp", System.currentTimeMillis());
             json.writeStringProperty("status", health.status().text());

@@ -5,7 +5,6 @@ import io.diagon.coordinator.api.ingest.IngestStatsWriter;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
-import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.core.index.SettingsWriter;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -67,19 +66,16 @@ final class NodesInfoEndpoint implements RestEndpoint {
 
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
-    private final Registration registration;
     private final IngestPipelines pipelines;
     private final long maxContentBytes;
 
     NodesInfoEndpoint(
             ClusterStateWatcher watcher,
             StatsCollector stats,
-            Registration registration,
             IngestPipelines pipelines,
             @Value("${diagon.http.max-content-length:100MB}") DataSize maxContentLength) {
         this.watcher = watcher;
         this.stats = stats;
-        this.registration = registration;
         this.pipelines = pipelines;
         this.maxContentBytes = maxContentLength.toBytes();
     }
@@ -110,14 +106,14 @@ final class NodesInfoEndpoint implements RestEndpoint {
                 request.variableList("node").stream()
                         .filter(expression -> !INFO_METRICS.contains(expression))
                         .toList(),
-                registration.id());
+                stats.ownId());
         Set<String> sections = infoMetrics(request);
         boolean flat = request.get(FLAT_SETTINGS, false);
         Map<Node, NodeStats> processes = Collections.disjoint(sections, Set.of("os", "process", "jvm"))
                 ? Map.of()
                 : stats.ofProcesses(nodes).nodes();
         return RestResponse.object(json -> {
-            NodesEndpoint.writeHeader(state, nodes.size(), 0, json);
+            NodeWriter.writeHeader(state, nodes.size(), 0, json);
             JsonMembers.writeByKey(json, "nodes", nodes, Node::getId, node -> {
                 NodeWriter.write(state, node, json);
                 if (node.getWriteBufferBytes() > 0 && sections.contains("indices")) {
@@ -179,7 +175,7 @@ final class NodesInfoEndpoint implements RestEndpoint {
     private void writeAddresses(Node node, Set<String> sections, JsonGenerator json) {
         if (sections.contains("transport")) {
             json.writeObjectPropertyStart("transport");
-            writeAddress(node.getHost() + ":" + node.getGrpcPort(), json);
+            writeAddress(NodeWriter.transportAddress(node), json);
             json.writeObjectPropertyStart("profiles").writeEndObject();
             json.writeEndObject();
         }
@@ -246,7 +242,7 @@ final class NodesInfoEndpoint implements RestEndpoint {
                 .setIgnoreIdleThreads(request.get(IGNORE_IDLE_THREADS, true))
                 .build();
         StringBuilder text = new StringBuilder();
-        stats.hotThreads(NodeWriter.select(watcher.current(), request.variableList("node"), registration.id()), asked)
+        stats.hotThreads(NodeWriter.select(watcher.current(), request.variableList("node"), stats.ownId()), asked)
                 .nodes()
                 .forEach((node, answer) -> text.append("::: {" + node.getName() + "}{" + node.getId() + "}{"
                         + node.getHost() + "}\n" + answer.getHotThreads() + "\n"));

@@ -77,8 +77,6 @@ public final class ShardStatsWriter {
             List<String> completionFields,
             boolean withFiles,
             boolean human) {
-        static final Selection ALL = new Selection(Set.of(), List.of(), List.of(), List.of(), false, false);
-
         /** @param variable the path variable with the metrics */
         static Selection parse(RestRequest request, String variable) {
             return new Selection(

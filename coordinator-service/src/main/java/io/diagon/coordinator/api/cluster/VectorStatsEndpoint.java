@@ -79,7 +79,7 @@ final class VectorStatsEndpoint implements RestEndpoint {
                 new LinkedHashMap<>(collector.ofNodes(state.nodes().values()).nodes());
         nodes.keySet().retainAll(selected);
         return RestResponse.object(json -> {
-            NodesEndpoint.writeHeader(state, selected.size(), selected.size() - nodes.size(), json);
+            NodeWriter.writeHeader(state, selected.size(), selected.size() - nodes.size(), json);
             json.writeObjectPropertyStart("nodes");
             nodes.forEach((node, stats) -> {
                 json.writeObjectPropertyStart(node.getId());

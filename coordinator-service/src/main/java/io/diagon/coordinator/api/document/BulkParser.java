@@ -252,7 +252,8 @@ public final class BulkParser {
                     operation.setVersionType(WriteValidation.parseVersionType(text));
                 case "if_seq_no" -> operation.setIfSeqNo(number(name, text));
                 case "if_primary_term" -> operation.setIfPrimaryTerm(number(name, text));
-                case "retry_on_conflict", "_retry_on_conflict" -> retryOnConflict = (int) number(name, text);
+                case "retry_on_conflict", "_retry_on_conflict" ->
+                    retryOnConflict = Math.clamp(number(name, text), Integer.MIN_VALUE, Integer.MAX_VALUE);
                 case "require_alias" -> requireAlias = Boolean.parseBoolean(text);
                 case "pipeline" -> pipeline = text;
                 default ->

@@ -25,7 +25,7 @@ import org.springframework.stereotype.Component;
 @Component
 final class DocumentEndpoint implements RestEndpoint {
     private static final Parameter<String> OP_TYPE = Parameter.text("op_type");
-    private static final Parameter<Long> RETRY_ON_CONFLICT = Parameter.number("retry_on_conflict");
+    private static final Parameter<Integer> RETRY_ON_CONFLICT = Parameter.integer("retry_on_conflict");
     private static final Parameter<Boolean> DOC_AS_UPSERT = Parameter.flag("doc_as_upsert");
 
     private static final ParameterSet UPDATE = ParameterSet.of(
@@ -76,7 +76,7 @@ final class DocumentEndpoint implements RestEndpoint {
     private RestResponse update(RestRequest request) {
         ByteString body = request.requiredBody();
         Update.Builder update = UpdateParser.parse(body, SourceParameters.ofUpdate(request), request.memory())
-                .setRetryOnConflict(request.get(RETRY_ON_CONFLICT, 0L).intValue());
+                .setRetryOnConflict(request.get(RETRY_ON_CONFLICT, 0));
         update.setDocAsUpsert(request.get(DOC_AS_UPSERT, update.getDocAsUpsert()));
         return write(request, operation(request, WriteOperation.Type.UPDATE).setUpdate(update));
     }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.admin.AnalyzeClient;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
-import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestRequest;
@@ -12,7 +11,6 @@ import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.Queries;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
-import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -151,10 +149,7 @@ final class TermVectors {
             RestRequest rest) {
         rest.access().checkExpression(watcher.current(), indexName);
         ClusterState state = rest.view(watcher.current());
-        IndexMetadata index = IndexResolver.resolve(state, indexName, IndexParameters.OPEN).stream()
-                .findFirst()
-                .orElseThrow(() -> SearchException.noSuchIndex(indexName))
-                .index();
+        IndexMetadata index = IndexParameters.first(state, indexName);
         Map<String, String> paths = new TreeMap<>(); // of the values in the document, by field
         FieldCatalog.forEachField(index.getMapping(), (name, field) -> {
             field.getFieldsList().forEach(other -> {

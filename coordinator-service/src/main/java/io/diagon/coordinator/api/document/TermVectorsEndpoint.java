@@ -63,8 +63,7 @@ final class TermVectorsEndpoint implements RestEndpoint {
     private RestResponse one(RestRequest request) {
         TermVectorOptions options = TermVectorOptions.of(request);
         Item item = item(request.optionalJson().members(), request, options);
-        Response response = read(item, request);
-        return RestResponse.object(response::write);
+        return RestResponse.object(read(item, request));
     }
 
     private RestResponse many(RestRequest request) {
@@ -87,12 +86,15 @@ final class TermVectorsEndpoint implements RestEndpoint {
         if (items.isEmpty()) {
             throw SearchException.validation("multi term vectors: no documents requested");
         }
-        List<Response> responses = new ArrayList<>(items.size());
+        List<RestResponse.Body> responses = new ArrayList<>(items.size());
         for (Item item : items) {
             try {
                 responses.add(read(item, request));
             } catch (SearchException failure) {
-                responses.add(new Response(item, item.index, 0, false, 0, Map.of(), failure));
+                responses.add(json -> {
+                    writeName(item.index, item.id, json);
+                    MultiGetEndpoint.writeError(failure, json);
+                });
             }
         }
         return RestResponse.object(json -> JsonMembers.writeObjects(json, "docs", responses, each -> each.write(json)));
@@ -120,64 +122,44 @@ final class TermVectorsEndpoint implements RestEndpoint {
         return new Item(index, id, routing, document, shared.with(options));
     }
 
-    /** @param terms by field */
-    private record Response(
-            Item item,
-            String index,
-            long version,
-            boolean found,
-            long tookMillis,
-            Map<String, TermVectors.FieldTerms> terms,
-            @Nullable SearchException failure) {
+    /** @param json null: the document does not exist */
+    private record Source(
+            String index, long version, @Nullable Json json) {}
 
-        void write(JsonGenerator json) {
-            json.writeStringProperty("_index", index);
-            JsonMembers.writeIfAny(json, "_id", item.id);
-            if (failure != null) {
-                MultiGetEndpoint.writeError(failure, json);
-                return;
-            }
-            json.writeNumberProperty("_version", version);
-            json.writeBooleanProperty("found", found);
-            json.writeNumberProperty("took", tookMillis);
-            if (found) {
+    private Source get(Item item, RestRequest request) {
+        GetItem get = GetItem.of(item.index, item.routing, item.id, true);
+        GetResult result = reader.read(List.of(get), GetEndpoint.options(request), request.memory())
+                .getFirst();
+        GetResponse.Document stored = result.orThrow();
+        Json parsed = stored.getFound() ? Json.parse(stored.getSource(), request.memory()) : null;
+        return new Source(result.index(), stored.getVersion(), parsed);
+    }
+
+    /** The result writes the members of the item's response. */
+    private RestResponse.Body read(Item item, RestRequest request) {
+        long start = System.nanoTime();
+        boolean isGiven = item.document != null;
+        Source document = isGiven ? new Source(item.index, 0, item.document) : get(item, request);
+        String routing = item.routing.isEmpty() ? item.id : item.routing;
+        Map<String, TermVectors.FieldTerms> terms = document.json == null
+                ? Map.of()
+                : vectors.read(document.index, routing, document.json, isGiven, item.options, request);
+        long took = Duration.ofNanos(System.nanoTime() - start).toMillis();
+        return json -> {
+            writeName(document.index, item.id, json);
+            json.writeNumberProperty("_version", document.version);
+            json.writeBooleanProperty("found", document.json != null);
+            json.writeNumberProperty("took", took);
+            if (document.json != null) {
                 json.writeObjectPropertyStart("term_vectors");
                 terms.forEach((field, own) -> own.write(field, item.options, json));
                 json.writeEndObject();
             }
-        }
+        };
     }
 
-    private Response read(Item item, RestRequest request) {
-        long start = System.nanoTime();
-        String index = item.index;
-        Json document = item.document;
-        long version = 0;
-        if (document == null) {
-            GetItem get = GetItem.of(item.index, item.routing, item.id, true);
-            GetResult result = reader.read(List.of(get), GetEndpoint.options(request), request.memory())
-                    .getFirst();
-            GetResponse.Document stored = result.orThrow();
-            index = result.index();
-            version = stored.getVersion();
-            document = stored.getFound() ? Json.parse(stored.getSource(), request.memory()) : null;
-        }
-        Map<String, TermVectors.FieldTerms> terms = document == null
-                ? Map.of()
-                : vectors.read(
-                        index,
-                        item.routing.isEmpty() ? item.id : item.routing,
-                        document,
-                        item.document != null,
-                        item.options,
-                        request);
-        return new Response(
-                item,
-                index,
-                version,
-                document != null,
-                Duration.ofNanos(System.nanoTime() - start).toMillis(),
-                terms,
-                null);
+    private static void writeName(String index, String id, JsonGenerator json) {
+        json.writeStringProperty("_index", index);
+        JsonMembers.writeIfAny(json, "_id", id);
     }
 }

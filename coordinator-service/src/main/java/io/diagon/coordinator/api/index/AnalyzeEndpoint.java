@@ -5,7 +5,6 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.AnalyzeClient;
 import io.diagon.coordinator.core.index.AnalysisParser;
 import io.diagon.coordinator.core.index.IndexCommands;
-import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
@@ -16,6 +15,7 @@ import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.mapping.AnalysisComponent;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
@@ -23,6 +23,7 @@ import io.diagon.settings.IndexSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -47,7 +48,8 @@ final class AnalyzeEndpoint implements RestEndpoint {
         AnalyzeRequest.Builder analyze = parse(request.json());
         validate(analyze, request.hasVariable("index"));
         ClusterState state = request.view(commands.state());
-        IndexMetadata index = request.hasVariable("index") ? index(state, request.variable("index")) : null;
+        IndexMetadata index =
+                request.hasVariable("index") ? IndexParameters.first(state, request.variable("index")) : null;
         setLimits(analyze, index == null ? Map.of() : index.getSettingsMap());
         AnalyzeResponse response = client.analyze(state, index, analyze.build(), request.memory());
         return !response.getJson().isEmpty()
@@ -103,13 +105,6 @@ final class AnalyzeEndpoint implements RestEndpoint {
                 .setMaxShingleDiff(IndexSettings.MAX_SHINGLE_DIFF.in(settings));
     }
 
-    private static IndexMetadata index(ClusterState state, String expression) {
-        return IndexResolver.resolve(state, expression, IndexParameters.OPEN).stream()
-                .findFirst()
-                .orElseThrow(() -> SearchException.noSuchIndex(expression))
-                .index();
-    }
-
     private static AnalyzeRequest.Builder parse(Json body) {
         AnalyzeRequest.Builder request = AnalyzeRequest.newBuilder();
         AnalysisSettings.Builder definitions = AnalysisSettings.newBuilder();
@@ -122,35 +117,32 @@ final class AnalyzeEndpoint implements RestEndpoint {
                 case "attributes" -> request.addAllAttributes(value.asTexts());
                 case "field" -> request.setField(value.asText());
                 case "normalizer" -> request.setNormalizer(value.asText());
-                case "tokenizer" -> {
-                    if (value.isObject()) {
-                        definitions.addTokenizers(AnalysisParser.parseInline("__anonymous__tokenizer", value));
-                        request.setTokenizer("__anonymous__tokenizer");
-                    } else {
-                        request.setTokenizer(value.asText());
-                    }
-                }
+                case "tokenizer" ->
+                    request.setTokenizer(componentName(value, "__anonymous__tokenizer", definitions::addTokenizers));
                 case "filter" -> {
                     for (Json filter : value.asList()) {
                         String name = "__anonymous__filter_" + request.getFiltersCount();
-                        if (filter.isObject()) {
-                            definitions.addTokenFilters(AnalysisParser.parseInline(name, filter));
-                        }
-                        request.addFilters(filter.isObject() ? name : filter.asText());
+                        request.addFilters(componentName(filter, name, definitions::addTokenFilters));
                     }
                 }
                 case "char_filter" -> {
                     for (Json filter : value.asList()) {
                         String name = "__anonymous__char_filter_" + request.getCharFiltersCount();
-                        if (filter.isObject()) {
-                            definitions.addCharFilters(AnalysisParser.parseInline(name, filter));
-                        }
-                        request.addCharFilters(filter.isObject() ? name : filter.asText());
+                        request.addCharFilters(componentName(filter, name, definitions::addCharFilters));
                     }
                 }
                 default -> throw value.invalid("[analyze] unknown or unsupported field [" + member.getKey() + "]");
             }
         }
         return request.setDefinitions(definitions);
+    }
+
+    /** A request names a component, or defines it. A definition gets the anonymous name. */
+    private static String componentName(Json value, String anonymous, Consumer<AnalysisComponent> define) {
+        if (!value.isObject()) {
+            return value.asText();
+        }
+        define.accept(AnalysisParser.parseInline(anonymous, value));
+        return anonymous;
     }
 }

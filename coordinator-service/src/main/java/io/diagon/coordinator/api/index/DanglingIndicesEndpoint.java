@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.index;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.common.collect.Maps;
 import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.Snapshots;
 import io.diagon.coordinator.core.access.Action;
@@ -190,8 +191,8 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
     }
 
     private Listing askNodes(Duration timeout) {
-        Map<Node, ListDanglingRequest> requests = commands.state().nodesWith(NodeRole.DATA).stream()
-                .collect(Collectors.toMap(node -> node, _ -> ListDanglingRequest.getDefaultInstance()));
+        Map<Node, ListDanglingRequest> requests =
+                Maps.toMap(commands.state().nodesWith(NodeRole.DATA), _ -> ListDanglingRequest.getDefaultInstance());
         List<String> failures = new ArrayList<>();
         List<Copy> copies = new ArrayList<>();
         client.callAll(requests, DanglingIndicesServiceGrpc.getListMethod(), timeout)

@@ -19,6 +19,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.FieldCatalog;
+import io.diagon.dsl.json.Json;
 import io.diagon.dsl.mapping.DerivedFieldJson;
 import io.diagon.dsl.mapping.MappingParser;
 import io.diagon.dsl.mapping.MappingWriter;
@@ -92,10 +93,11 @@ final class MappingEndpoint implements RestEndpoint {
         if (indices.isEmpty()) {
             throw SearchException.noSuchIndex(request.variable("index"));
         }
-        if (request.json().members().keySet().equals(Set.of("_doc"))) {
+        Json body = request.json();
+        if (body.members().keySet().equals(Set.of("_doc"))) {
             throw invalid("Types cannot be provided in put mapping requests");
         }
-        commands.putMapping(indices, MappingParser.parse(request.json()), TimeoutParameters.master(request));
+        commands.putMapping(indices, MappingParser.parse(body), TimeoutParameters.master(request));
         return RestResponse.acknowledged(broadcast.awaitMappings(commands.state(), indices));
     }
 

@@ -8,16 +8,15 @@ import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.SearchRequest;
-import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestResponse.JsonResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.ShardFailureWriter;
 import io.diagon.dsl.json.Json;
@@ -35,7 +34,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import org.springframework.stereotype.Component;
-import tools.jackson.core.JsonGenerator;
 
 /** {@code _msearch} and {@code _msearch/template}: several searches in one request. */
 @Component
@@ -54,15 +52,6 @@ class MultiSearchEndpoint implements RestEndpoint {
         this.templates = templates;
         this.tasks = tasks;
         this.searches = searches;
-    }
-
-    /** The result of one search. */
-    private sealed interface Item {
-        record Success(SearchResponse response, SearchResponseWriter.Style style) implements Item {}
-
-        record ShardsFailed(SearchPhaseException failure) implements Item {}
-
-        record Rejected(SearchException failure) implements Item {}
     }
 
     @Override
@@ -96,24 +85,24 @@ class MultiSearchEndpoint implements RestEndpoint {
         }
         Task task = tasks.register(
                 "indices:data/read/msearch", () -> "requests[" + lines.size() + "]", request.memory(), null);
-        List<Item> items = run(lines, (int) concurrent, request.access(), task, request.memory());
+        List<JsonResponse> items = run(lines, (int) concurrent, request.access(), task, request.memory());
         return RestResponse.object(json -> {
             json.writeNumberProperty("took", (System.nanoTime() - start) / 1_000_000);
-            JsonMembers.writeArray(json, "responses", items, item -> write(item, json));
+            JsonMembers.writeArray(json, "responses", items, item -> item.body().write(json));
         });
     }
 
-    private List<Item> run(
+    private List<JsonResponse> run(
             List<MultiSearchParser.Search> lines, int concurrent, Access access, Task task, RequestMemory memory) {
         Semaphore slots = new Semaphore(concurrent);
-        List<Future<Item>> running = new ArrayList<>(lines.size());
+        List<Future<JsonResponse>> running = new ArrayList<>(lines.size());
         for (MultiSearchParser.Search line : lines) {
             slots.acquireUninterruptibly();
             running.add(executor.submit(Trace.current().bound(() -> {
                 RequestMemory part = memory.part();
                 try {
-                    Item item = search(line, access, task, part);
-                    if (!(item instanceof Item.Success)) {
+                    JsonResponse item = search(line, access, task, part);
+                    if (item.status() != 200) {
                         part.close(); // frees its memory for the other searches
                     }
                     return item;
@@ -122,9 +111,9 @@ class MultiSearchEndpoint implements RestEndpoint {
                 }
             })));
         }
-        List<Item> items = new ArrayList<>(lines.size());
+        List<JsonResponse> items = new ArrayList<>(lines.size());
         SearchException invalid = null;
-        for (Future<Item> each : running) {
+        for (Future<JsonResponse> each : running) {
             try {
                 items.add(each.get());
             } catch (InterruptedException interrupted) {
@@ -134,7 +123,7 @@ class MultiSearchEndpoint implements RestEndpoint {
                 if (failure.getCause() instanceof SearchException known) {
                     invalid = known;
                 } else {
-                    items.add(new Item.Rejected(new SearchException(
+                    items.add(RestResponse.error(new SearchException(
                             ErrorCode.INTERNAL, "unexpected failure [" + failure.getCause() + "]", failure)));
                 }
             }
@@ -145,23 +134,23 @@ class MultiSearchEndpoint implements RestEndpoint {
         return items;
     }
 
-    private Item search(MultiSearchParser.Search line, Access access, Task task, RequestMemory memory) {
+    private JsonResponse search(MultiSearchParser.Search line, Access access, Task task, RequestMemory memory) {
         SearchRequest search;
         try {
             search = build(line, access, task, memory);
         } catch (SearchException failure) {
             return ShardFailureWriter.ofAllShards(failure)
-                    .<Item>map(Item.ShardsFailed::new)
-                    .orElse(new Item.Rejected(failure));
+                    .map(ShardFailureWriter::response)
+                    .orElseGet(() -> RestResponse.error(failure));
         }
         line.parameters().requireExactTotal(search.body());
         try {
             SearchResponseWriter.Style style = line.parameters().style("");
-            return new Item.Success(searches.start(search).finish(), style);
+            return SearchResponseWriter.render(searches.start(search).finish(), style, true);
         } catch (SearchPhaseException failure) {
-            return new Item.ShardsFailed(failure);
+            return ShardFailureWriter.response(failure);
         } catch (SearchException failure) {
-            return new Item.Rejected(failure);
+            return RestResponse.error(failure);
         }
     }
 
@@ -176,19 +165,6 @@ class MultiSearchEndpoint implements RestEndpoint {
                     parameters.indices(),
                     new JsonSearch(rendered, parameters),
                     parameters.options(rendered));
-        }
-    }
-
-    private static void write(Item item, JsonGenerator json) {
-        switch (item) {
-            case Item.Success success -> {
-                json.writeStartObject();
-                SearchResponseWriter.writeMembers(success.response(), success.style(), json);
-                json.writeNumberProperty("status", 200);
-                json.writeEndObject();
-            }
-            case Item.ShardsFailed failed -> ShardFailureWriter.writeBody(failed.failure(), json);
-            case Item.Rejected rejected -> RestErrors.writeBody(rejected.failure(), json);
         }
     }
 }

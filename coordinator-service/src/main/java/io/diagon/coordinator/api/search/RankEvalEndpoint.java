@@ -8,7 +8,6 @@ import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestEndpoint;
-import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -24,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -67,7 +65,7 @@ final class RankEvalEndpoint implements RestEndpoint {
         RankMetric metric = RankMetric.parse(body.required("metric"));
         SearchParameters parameters = SearchParameters.of(request);
         Map<String, Evaluation> evaluations = new LinkedHashMap<>();
-        Map<String, Consumer<JsonGenerator>> failures = new LinkedHashMap<>();
+        Map<String, RestResponse.JsonResponse> failures = new LinkedHashMap<>();
         for (Json rated : body.required("requests").asList()) {
             rated.allowOnly("request", "id", "request", "ratings", "template_id", "params", "summary_fields");
             String id = rated.required("id").asText();
@@ -87,9 +85,9 @@ final class RankEvalEndpoint implements RestEndpoint {
                         .toList();
                 evaluations.put(id, new Evaluation(response, found, metric.score(found, ratings.values())));
             } catch (SearchPhaseException failure) {
-                failures.put(id, json -> ShardFailureWriter.writeBody(failure, json));
+                failures.put(id, ShardFailureWriter.response(failure));
             } catch (SearchException failure) {
-                failures.put(id, json -> RestErrors.writeBody(failure, json));
+                failures.put(id, RestResponse.error(failure));
             }
         }
         return RestResponse.object(json -> {
@@ -101,7 +99,7 @@ final class RankEvalEndpoint implements RestEndpoint {
                             .orElse(Double.NaN));
             JsonMembers.writeByKey(json, "details", evaluations, evaluation -> write(evaluation, metric, json));
             json.writeObjectPropertyStart("failures");
-            failures.forEach((id, failure) -> failure.accept(json.writeName(id)));
+            failures.forEach((id, failure) -> failure.body().write(json.writeName(id)));
             json.writeEndObject();
         });
     }

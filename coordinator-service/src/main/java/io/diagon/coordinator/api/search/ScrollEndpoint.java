@@ -66,8 +66,7 @@ class ScrollEndpoint implements RestEndpoint {
         boolean totalAsInteger = request.get(SearchParameters.TOTAL_AS_INTEGER, false);
         boolean typedKeys = request.get(SearchParameters.TYPED_KEYS, false);
         SearchResponse page = searches.nextPage(caller, id, millis, SearchOptions.DEFAULT);
-        SearchResponseWriter.Style style = new SearchResponseWriter.Style(totalAsInteger, typedKeys, id);
-        return RestResponse.object(json -> SearchResponseWriter.writeMembers(page, style, json));
+        return SearchResponseWriter.render(page, new SearchResponseWriter.Style(totalAsInteger, typedKeys, id), false);
     }
 
     private static SearchException unknownMember(String name, Json value) {

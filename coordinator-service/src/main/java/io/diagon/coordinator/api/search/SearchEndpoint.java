@@ -7,7 +7,6 @@ import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
 import io.diagon.coordinator.core.search.model.SearchLimits;
 import io.diagon.coordinator.core.search.model.SearchRequest;
-import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.QueryStringParameters;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -72,24 +71,14 @@ class SearchEndpoint implements RestEndpoint {
         parameters.requireExactTotal(search.body());
         String scroll = parameters.scroll();
         if (scroll == null) {
-            return new RestResponse.PendingResponse(
-                    searches.start(search).then(response -> render(response, parameters, "", isTemplate)));
+            return new RestResponse.PendingResponse(searches.start(search)
+                    .then(response -> SearchResponseWriter.render(response, parameters.style(""), isTemplate)));
         }
         long keepAlive = TimeValues.millis(scroll, "scroll");
         requireScrollable(search);
         return new RestResponse.PendingResponse(PendingResult.blocking(() -> searches.scroll(search, keepAlive))
-                .then(page -> render(page.response(), parameters, page.scrollId(), isTemplate)));
-    }
-
-    private static RestResponse render(
-            SearchResponse response, SearchParameters parameters, String scrollId, boolean withStatus) {
-        SearchResponseWriter.Style style = parameters.style(scrollId);
-        return RestResponse.object(json -> {
-            SearchResponseWriter.writeMembers(response, style, json);
-            if (withStatus) {
-                json.writeNumberProperty("status", 200);
-            }
-        });
+                .then(page ->
+                        SearchResponseWriter.render(page.response(), parameters.style(page.scrollId()), isTemplate)));
     }
 
     private static void requireScrollable(SearchRequest search) {

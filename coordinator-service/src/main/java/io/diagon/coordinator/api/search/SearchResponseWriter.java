@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.search;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.SearchResponse;
+import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.ShardFailureWriter;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.reduce.AggregationWriter;
@@ -25,8 +26,17 @@ final class SearchResponseWriter {
 
     private SearchResponseWriter() {}
 
-    /** Writes the members of the response object. */
-    static void writeMembers(SearchResponse response, Style style, JsonGenerator json) {
+    /** @param withStatus whether the body has its status, as that of a template or of a search in {@code _msearch} */
+    static RestResponse.JsonResponse render(SearchResponse response, Style style, boolean withStatus) {
+        return RestResponse.object(json -> {
+            writeMembers(response, style, json);
+            if (withStatus) {
+                json.writeNumberProperty("status", 200);
+            }
+        });
+    }
+
+    private static void writeMembers(SearchResponse response, Style style, JsonGenerator json) {
         SearchBody body = response.plan().body();
         JsonMembers.writeIfAny(json, "_scroll_id", style.scrollId());
         JsonMembers.writeIfAny(json, "pit_id", body.getPitId());

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.snapshot;
 
+import com.google.common.collect.Maps;
 import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.Snapshots;
 import io.diagon.coordinator.core.cluster.NodeClient;
@@ -30,7 +31,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Registers repositories, and reads them through data nodes. Thread-safe. */
 public final class RepositoryClient {
@@ -83,7 +83,7 @@ public final class RepositoryClient {
             request.setToken(call(RepositoryServiceGrpc.getVerifyMethod(), request.build(), VERIFY_TIMEOUT)
                     .getToken());
             client.callAll(
-                            nodes.stream().collect(Collectors.toMap(node -> node, _ -> request.build())),
+                            Maps.toMap(nodes, _ -> request.build()),
                             RepositoryServiceGrpc.getVerifyMethod(),
                             VERIFY_TIMEOUT)
                     .forEach((node, outcome) -> {

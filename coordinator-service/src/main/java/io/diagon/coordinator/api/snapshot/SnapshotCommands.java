@@ -3,7 +3,6 @@ package io.diagon.coordinator.api.snapshot;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.Snapshots;
-import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.IndexResolver;

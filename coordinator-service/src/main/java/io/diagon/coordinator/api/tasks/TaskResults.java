@@ -17,7 +17,6 @@ import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.mapping.Dynamic;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.node.RefreshPolicy;
-import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteOperation;
 import java.time.Duration;
@@ -77,10 +76,8 @@ public final class TaskResults {
         if (!watcher.current().indices().containsKey(INDEX)) {
             return null;
         }
-        GetRequest.Document document =
-                GetRequest.Document.newBuilder().setId(taskId).setSource(true).build();
         GetResponse.Document found = reader.read(
-                        List.of(new DocumentReader.GetItem(INDEX, "", document)),
+                        List.of(DocumentReader.GetItem.of(INDEX, "", taskId, true)),
                         DocumentReader.ReadOptions.of(Access.UNRESTRICTED, true, false, ""),
                         memory)
                 .getFirst()

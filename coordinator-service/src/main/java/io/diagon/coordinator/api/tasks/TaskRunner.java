@@ -8,6 +8,7 @@ import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.GrpcFailures;
 import java.time.Duration;
@@ -57,29 +58,25 @@ public final class TaskRunner {
 
     /** What {@code _tasks} shows of a task that has ended. */
     private static ByteString result(Task task, Supplier<RestResponse.JsonResponse> work) {
-        RestResponse.Body response;
-        String name;
-        try {
-            response = work.get().body();
-            name = "response";
-        } catch (RuntimeException failure) {
-            response = json -> {
-                json.writeStartObject();
-                RestErrors.writeFailure(GrpcFailures.toFailure(failure), json);
-                json.writeEndObject();
-            };
-            name = "error";
-        }
-        RestResponse.Body body = response;
-        String member = name;
+        RestResponse.Body outcome = outcome(work);
         return ByteString.copyFrom(RawJson.bytes(json -> {
             json.writeStartObject();
             json.writeBooleanProperty("completed", true);
             json.writeName("task");
             task.write(true, json);
-            json.writeName(member);
-            body.write(json);
+            outcome.write(json);
             json.writeEndObject();
         }));
+    }
+
+    /** Does the work. The result writes the member {@code response} or {@code error}. */
+    private static RestResponse.Body outcome(Supplier<RestResponse.JsonResponse> work) {
+        try {
+            RestResponse.Body response = work.get().body();
+            return json -> response.write(json.writeName("response"));
+        } catch (RuntimeException failure) {
+            return json -> JsonMembers.writeObject(
+                    json, "error", () -> RestErrors.writeFailure(GrpcFailures.toFailure(failure), json));
+        }
     }
 }
