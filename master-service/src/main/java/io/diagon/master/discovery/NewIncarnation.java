@@ -39,6 +39,8 @@ import tools.jackson.databind.json.JsonMapper;
 final class NewIncarnation {
     private static final Logger LOG = LoggerFactory.getLogger(NewIncarnation.class);
     private static final int COMMAND_BYTES = 1 << 20;
+    /** Leaves room in a Raft entry of 32 MB. */
+    private static final int MAX_ATOMIC_BYTES = 24 << 20;
 
     private final ClusterState earlier;
     private final long earlierVersion;
@@ -92,8 +94,19 @@ final class NewIncarnation {
         return node.getRolesList().contains(NodeRole.DATA) && !node.getSearchOnly();
     }
 
-    /** For rebuilt masters. Each step can be repeated. The last step admits the nodes of the earlier cluster. */
+    /**
+     * For rebuilt masters. It is one step if a Raft entry holds it: a second attempt may hear of a newer state, and
+     * would keep the older indices of the first.
+     */
     List<Decider> steps() {
+        List<Decider> parts = parts();
+        return earlier.toMessage().getSerializedSize() > MAX_ATOMIC_BYTES
+                ? parts
+                : List.of(state -> Decision.inSequence(state, parts));
+    }
+
+    /** Each part can be repeated. The last one admits the nodes of the earlier cluster. */
+    private List<Decider> parts() {
         List<Decider> steps = new ArrayList<>();
         steps.add(this::global);
         List<IndexMetadata> indices = earlier.allIndices();

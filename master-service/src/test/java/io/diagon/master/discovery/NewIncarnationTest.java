@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.master.state.Decision;
+import io.diagon.master.state.Decision.Decider;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.InSyncCopies;
@@ -62,6 +63,19 @@ class NewIncarnationTest {
         assertThat(state.allIndices())
                 .extracting(IndexMetadata::getUuid)
                 .containsExactlyInAnyOrder("old-logs", "old-books", "new-films", "new-other");
+    }
+
+    @Test
+    void anInterruptedAdoptionLeavesNoIndexOfItsState() {
+        ClusterState state = ClusterState.of(
+                ClusterStateMessage.newBuilder().setClusterUuid("new").build());
+        var older =
+                ClusterStateMessage.newBuilder().setClusterUuid("old").addIndices(index("books", "b", "a", "stale"));
+        List<Decider> steps = new NewIncarnation(ClusterState.of(older.build()), Map.of(), 1).steps();
+
+        state = Decision.inSequence(state, steps.subList(0, steps.size() - 1)).applyTo(state);
+
+        assertThat(state.allIndices()).isEmpty();
     }
 
     @Test
