@@ -132,6 +132,11 @@ final class SnapshotJobs {
         List<Snapshot> expired = parsed.retention().expired(own, cluster.clock().millis()).stream()
                 .filter(snapshot -> !searched.contains(snapshot.getUuid()))
                 .toList();
+        // A user may have stopped or changed the policy while the job waited for the repository.
+        Policy newest = cluster.commands().state().policy(Policy.Kind.SNAPSHOT, policy.getName());
+        if (!parsed.isEnabled() || newest == null || !newest.getDefinition().equals(policy.getDefinition())) {
+            return "The policy was stopped or changed, so no more snapshots were deleted.";
+        }
         if (!expired.isEmpty()) {
             awaitEnd(
                     cluster.snapshots().delete(parsed.repository(), expired, IndexActions.TIMEOUT),
