@@ -99,10 +99,15 @@ final class NewIncarnation {
      * would keep the older indices of the first.
      */
     List<Decider> steps() {
-        List<Decider> parts = parts();
+        List<Decider> parts = parts().stream().map(this::unlessAdopted).toList();
         return earlier.toMessage().getSerializedSize() > MAX_ATOMIC_BYTES
                 ? parts
                 : List.of(state -> Decision.inSequence(state, parts));
+    }
+
+    /** An attempt that has timed out may commit later. The next one must not raise the version that it has recorded. */
+    private Decider unlessAdopted(Decider part) {
+        return state -> state.admits(earlier.clusterUuid()) ? Decision.NOTHING : part.decide(state);
     }
 
     /** Each part can be repeated. The last one admits the nodes of the earlier cluster. */

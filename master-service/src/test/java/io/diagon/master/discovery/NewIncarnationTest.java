@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
+import io.diagon.cluster.Incarnations;
 import io.diagon.master.state.Decision;
 import io.diagon.master.state.Decision.Decider;
 import io.diagon.protocol.cluster.AliasMetadata;
@@ -76,6 +78,22 @@ class NewIncarnationTest {
         state = Decision.inSequence(state, steps.subList(0, steps.size() - 1)).applyTo(state);
 
         assertThat(state.allIndices()).isEmpty();
+    }
+
+    @Test
+    void aSecondAttemptWithANewerStateAdmitsNoMoreNodes() {
+        ClusterState state = adopt(
+                ClusterStateMessage.newBuilder().setVersion(10),
+                ClusterStateMessage.newBuilder().setFeatureLevel(FeatureLevels.NEWEST));
+        ClusterState newer = ClusterState.of(ClusterStateMessage.newBuilder()
+                .setClusterUuid("old")
+                .setVersion(11)
+                .build());
+
+        state = Decision.inSequence(state, new NewIncarnation(newer, Map.of(), 1).steps())
+                .applyTo(state);
+
+        assertThat(Incarnations.hasLost(state, Incarnations.position(newer))).isTrue();
     }
 
     @Test
