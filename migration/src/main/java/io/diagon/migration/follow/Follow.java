@@ -235,8 +235,9 @@ public final class Follow {
     }
 
     private void prepareWrites(TargetIndex copy) {
-        if (writable.add(copy.name())) {
+        if (!writable.contains(copy.name())) {
             copy.suspend(TargetIndex.FOR_WRITES);
+            writable.add(copy.name());
         }
         if (copy.get(COUNTED).asBoolean(false)) {
             copy.put(COUNTED, false);

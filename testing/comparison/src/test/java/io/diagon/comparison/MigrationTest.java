@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -104,6 +105,32 @@ class MigrationTest extends MigrationCases {
                 .isOne();
         assertThat(diagon.post("/logs/_rollover", "").path("new_index").asString())
                 .isEqualTo(".ds-logs-000005");
+    }
+
+    @Tag("full")
+    @Test
+    void followRunsNoPipelineAfterAFailedChangeOfTheSettings() throws Exception {
+        old.put("/_ingest/pipeline/twice", "{\"processors\": [{\"append\": {\"field\": \"runs\", \"value\": 1}}]}");
+        old.put("/piped", "{\"settings\": {\"final_pipeline\": \"twice\"}}");
+        old.put("/piped/_doc/1", "{}");
+        MigrateProcess.run(0, home, "copy", "--from", old.base(), "--to", diagon.base(), "--index", "piped");
+        old.put("/piped/_doc/2", "{}");
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        try (Relay relay = new Relay(
+                        diagon,
+                        call -> call.method().equals("PUT")
+                                        && call.path().contains("/piped/_settings")
+                                        && !hasFailed.getAndSet(true)
+                                ? diagon.send("GET", "/piped/_doc/missing", "")
+                                : call.forward());
+                var _ = MigrateProcess.start(home, "follow", "--from", old.base(), "--to", relay.url())) {
+            Poll.until(
+                    "the write has arrived",
+                    () -> diagon.send("GET", "/piped/_doc/2", "").status() == 200);
+        }
+        assertThat(hasFailed).isTrue();
+        assertThat(diagon.get("/piped/_source/2")).isEqualTo(old.get("/piped/_source/2"));
+        old.ok("DELETE", "/piped", "");
     }
 
     @Tag("full")
