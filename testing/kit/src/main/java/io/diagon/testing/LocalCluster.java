@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -266,15 +265,15 @@ public final class LocalCluster implements AutoCloseable {
 
     /** The node of one primary of the index, once no shard moves. A move of another index may cause the next one. */
     public String nodeOfPrimary(String index) {
-        AtomicReference<String> node = new AtomicReference<>();
+        String[] node = {""};
         Poll.until("no shard moves", () -> {
             client.get("/_cluster/health?wait_for_no_relocating_shards=true&timeout=120s");
-            node.set(client.get("/_cat/shards/" + index + "?format=json&s=prirep")
+            node[0] = client.get("/_cat/shards/" + index + "?format=json&s=prirep")
                     .at("/0/node")
-                    .asString());
-            return !node.get().contains(" -> ");
+                    .asString();
+            return !node[0].contains(" -> ");
         });
-        return node.get();
+        return node[0];
     }
 
     /** The sorted names of all nodes, also of the stopped ones. */

@@ -129,7 +129,7 @@ final class QueryStringOptions {
         return defaultField;
     }
 
-    /** The field of a clause: its own, or the default one. Null: it searches {@code fields}. */
+    /** The field of a clause: its own, or the default one. Null: it searches the list of fields. */
     @Nullable
     String fieldOrDefault(@Nullable String field) {
         return field == null ? defaultField : field;
