@@ -169,7 +169,8 @@ class AccidentsTest {
         Thread.ofPlatform().start(() -> cluster.startNodes(OTHER));
         Poll.until("the stale node runs", () -> cluster.log(OTHER).indexOf("data node started", logged) >= 0);
         cluster.startNodes(NODE, "coordinator-0");
-        rest.get("/_cluster/health/books?wait_for_status=green");
+        // The replica waits a minute for the node that has left.
+        rest.get("/_cluster/health/books?wait_for_status=green&timeout=120s");
         assertThat(count("books")).isEqualTo(100);
     }
 

@@ -225,9 +225,10 @@ class BackupTest {
 
             // The same volume is now older than the incarnation of the data node.
             String later = rest.get("/").get("cluster_uuid").asString();
-            List.of(MASTER, COORDINATOR).forEach(cluster::killNode);
+            List.of(MASTER, COORDINATOR, NODE).forEach(cluster::killNode);
             cluster.runDrill("rm -r data/master-0 && mv volume-snapshot data/master-0");
             startAdopting(cluster, later);
+            Thread.ofPlatform().start(() -> cluster.startNodes(NODE)); // it is not ready before it joins
             Poll.until("the uuid is refused", () -> cluster.log(MASTER).contains("older than the last restore"));
             List.of(MASTER, COORDINATOR).forEach(cluster::killNode);
             startAdopting(cluster, uuid);
