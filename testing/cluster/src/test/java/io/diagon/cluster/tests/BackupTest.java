@@ -218,8 +218,8 @@ class BackupTest {
             IntStream.range(0, 30).forEach(n -> rest.put("/_ingest/pipeline/" + n, "{\"processors\": []}"));
             Poll.until("the data node is refused", () -> cluster.log(MASTER).contains("diagon.cluster.adopt=" + uuid));
 
-            List.of(MASTER, COORDINATOR).forEach(cluster::killNode);
-            startAdopting(cluster, uuid);
+            List.of(MASTER, COORDINATOR, NODE).forEach(cluster::killNode);
+            startAdopting(cluster, uuid, MASTER, COORDINATOR, NODE);
             young.expect(30);
             young.write(30, 40).expect(40);
 
@@ -227,19 +227,19 @@ class BackupTest {
             String later = rest.get("/").get("cluster_uuid").asString();
             List.of(MASTER, COORDINATOR, NODE).forEach(cluster::killNode);
             cluster.runDrill("rm -r data/master-0 && mv volume-snapshot data/master-0");
-            startAdopting(cluster, later);
+            startAdopting(cluster, later, MASTER, COORDINATOR);
             Thread.ofPlatform().start(() -> cluster.startNodes(NODE)); // it is not ready before it joins
             Poll.until("the uuid is refused", () -> cluster.log(MASTER).contains("older than the last restore"));
             List.of(MASTER, COORDINATOR).forEach(cluster::killNode);
-            startAdopting(cluster, uuid);
+            startAdopting(cluster, uuid, MASTER, COORDINATOR);
             young.expect(40);
         }
     }
 
-    private static void startAdopting(LocalCluster cluster, String uuid) {
+    private static void startAdopting(LocalCluster cluster, String uuid, String... nodes) {
         String setting = new Drill("backup.md", "Restore snapshots of volumes")
                 .with("UUID", uuid)
                 .next();
-        cluster.startNodes(Map.of("DIAGON_NODE_ARGS", setting), MASTER, COORDINATOR);
+        cluster.startNodes(Map.of("DIAGON_NODE_ARGS", setting), nodes);
     }
 }
