@@ -2,8 +2,10 @@ package io.diagon.coordinator.http;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.cluster.PendingResult;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import tools.jackson.core.JsonGenerator;
 
 /** The response of an endpoint. */
@@ -82,6 +84,18 @@ public sealed interface RestResponse {
     /** The response to HEAD. */
     static RestResponse exists(boolean exists) {
         return new EmptyResponse(exists ? 200 : 404);
+    }
+
+    /** The response to HEAD for something of an index. A missing index is a 404 without a body too. */
+    static RestResponse existsInIndex(BooleanSupplier exists) {
+        try {
+            return exists(exists.getAsBoolean());
+        } catch (SearchException failure) {
+            if (failure.code() != ErrorCode.INDEX_NOT_FOUND) {
+                throw failure;
+            }
+            return exists(false);
+        }
     }
 
     static RestResponse acknowledged(boolean acknowledged) {

@@ -18,7 +18,6 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.AliasMetadata;
@@ -147,14 +146,7 @@ final class AliasEndpoint implements RestEndpoint {
     }
 
     private RestResponse exists(RestRequest request) {
-        try {
-            return RestResponse.exists(!select(request).isEmpty());
-        } catch (SearchException failure) {
-            if (failure.code() != ErrorCode.INDEX_NOT_FOUND) {
-                throw failure;
-            }
-            return RestResponse.exists(false);
-        }
+        return RestResponse.existsInIndex(() -> !select(request).isEmpty());
     }
 
     private RestResponse get(RestRequest request) {

@@ -27,8 +27,6 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.mapping.MappingWriter;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.index.IndexNames;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -158,15 +156,10 @@ final class IndexEndpoint implements RestEndpoint {
     }
 
     private RestResponse exists(RestRequest request) {
-        try {
+        return RestResponse.existsInIndex(() -> {
             var _ = resolve(request);
-            return RestResponse.exists(true);
-        } catch (SearchException failure) {
-            if (failure.code() != ErrorCode.INDEX_NOT_FOUND) {
-                throw failure;
-            }
-            return RestResponse.exists(false);
-        }
+            return true;
+        });
     }
 
     private List<ResolvedIndex> resolve(RestRequest request) {
