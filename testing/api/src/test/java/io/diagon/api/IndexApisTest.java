@@ -307,6 +307,11 @@ class IndexApisTest extends SharedClusterTest {
                 "must be an object");
         assertBadRequest(
                 "POST", "/addresses/_update/1?retry_on_conflict=4294967297", "{\"doc\": {}}", "retry_on_conflict");
+        assertBadRequest(
+                "POST",
+                "/addresses/_bulk",
+                "{\"update\": {\"_id\": \"1\", \"retry_on_conflict\": 4294967297}}\n{\"doc\": {}}\n",
+                "retry_on_conflict");
         assertBadRequest("GET", "/_cluster/health?wait_for_nodes=99999999999", "", "malformed number of nodes");
         assertThat(rest.send("HEAD", "/_alias/any?expand_wildcards=some", "").status())
                 .isEqualTo(400);

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -247,13 +248,13 @@ public final class BulkParser {
                 }
                 case "op_type" -> readOpType(text);
                 case "routing", "_routing" -> operation.setRouting(text);
-                case "version", "_version" -> operation.setVersion(number(name, text));
+                case "version", "_version" -> operation.setVersion(number(name, text, Long::valueOf));
                 case "version_type", "_version_type" ->
                     operation.setVersionType(WriteValidation.parseVersionType(text));
-                case "if_seq_no" -> operation.setIfSeqNo(number(name, text));
-                case "if_primary_term" -> operation.setIfPrimaryTerm(number(name, text));
+                case "if_seq_no" -> operation.setIfSeqNo(number(name, text, Long::valueOf));
+                case "if_primary_term" -> operation.setIfPrimaryTerm(number(name, text, Long::valueOf));
                 case "retry_on_conflict", "_retry_on_conflict" ->
-                    retryOnConflict = Math.clamp(number(name, text), Integer.MIN_VALUE, Integer.MAX_VALUE);
+                    retryOnConflict = number(name, text, Integer::valueOf);
                 case "require_alias" -> requireAlias = Boolean.parseBoolean(text);
                 case "pipeline" -> pipeline = text;
                 default ->
@@ -269,9 +270,9 @@ public final class BulkParser {
             }
         }
 
-        private static long number(String name, String text) {
+        private static <T> T number(String name, String text, Function<String, T> parser) {
             try {
-                return Long.parseLong(text);
+                return parser.apply(text);
             } catch (NumberFormatException malformed) {
                 throw invalid("failed to parse [" + name + "] with value [" + text + "]", malformed);
             }
