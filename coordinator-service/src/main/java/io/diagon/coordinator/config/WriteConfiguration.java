@@ -55,8 +55,8 @@ class WriteConfiguration {
     }
 
     @Bean(initMethod = "start")
-    SearchTasks searchTasks(TaskRegistry tasks, ClusterStateWatcher watcher, SearchProperties properties) {
-        return new SearchTasks(tasks, watcher::current, properties.node().concurrentCalls());
+    SearchTasks searchTasks(TaskRegistry tasks, ClusterStateWatcher watcher, NodeClient client) {
+        return new SearchTasks(tasks, watcher::current, client::concurrentCalls);
     }
 
     @Bean

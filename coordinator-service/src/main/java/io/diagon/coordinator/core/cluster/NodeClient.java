@@ -93,6 +93,11 @@ public final class NodeClient {
         limits = next;
     }
 
+    /** The current limit of the searches in flight to one node. */
+    public int concurrentCalls() {
+        return limits.concurrentCalls();
+    }
+
     /**
      * How long the scripts of a call may take. They have to fail before the call does, or slow scripts would open the
      * circuit breaker for all requests.

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,14 +24,14 @@ public final class SearchTasks implements AutoCloseable {
     private static final String ACTION = "indices:data/read/search";
 
     private final TaskRegistry tasks;
-    private final int callsPerNode;
+    private final IntSupplier callsPerNode;
     private final FairShare running = new FairShare();
     private final SearchBackpressure backpressure;
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().name("diagon-backpressure").daemon().factory());
 
     /** @param callsPerNode the searches that may call one data node at a time. Users share them. */
-    public SearchTasks(TaskRegistry tasks, Supplier<ClusterState> state, int callsPerNode) {
+    public SearchTasks(TaskRegistry tasks, Supplier<ClusterState> state, IntSupplier callsPerNode) {
         this.callsPerNode = callsPerNode;
         this.tasks = tasks;
         timer.setRemoveOnCancelPolicy(true);
@@ -63,7 +64,7 @@ public final class SearchTasks implements AutoCloseable {
     public Task register(Supplier<String> description, RequestMemory memory, @Nullable Task parent) {
         String user = memory.user();
         if (!user.isEmpty() && parent == null) {
-            if (!running.tryAcquire(user, 1, callsPerNode)) {
+            if (!running.tryAcquire(user, 1, callsPerNode.getAsInt())) {
                 throw new SearchException(
                         ErrorCode.REJECTED_EXECUTION, "too many searches of the user are running [" + user + "]");
             }

@@ -290,7 +290,7 @@ class QueryPhaseTest {
     @Test
     void aSearchIsCancelledAfterItsTimeInterval() {
         node("a").behaviour = Behaviour.HANG;
-        try (SearchTasks tasks = new SearchTasks(new TaskRegistry("own"), () -> current, 1)) {
+        try (SearchTasks tasks = new SearchTasks(new TaskRegistry("own"), () -> current, () -> 1)) {
             Searches searches = new Searches(
                     () -> current, null, null, null, service(() -> current), null, null, tasks, (_, _) -> {});
 
