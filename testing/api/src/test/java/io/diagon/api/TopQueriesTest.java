@@ -28,13 +28,14 @@ class TopQueriesTest extends SharedClusterTest {
         String large = "{\"aggs\": {\"all\": {\"terms\": {\"field\": \"text.keyword\", \"size\": 3000}}}}";
         rest.send("POST", "/ranked/_msearch", "{}\n" + large + "\n", "X-Opaque-Id", "report");
         rest.send("POST", "/ranked/_search", "{\"sort\": \"unmapped\"}");
+        rest.send("POST", "/ranked/_search?scroll=1m", "{\"sort\": \"unmapped\"}");
         rest.search("quiet", "{}");
 
         JsonNode top = rest.get(PATH + "?type=memory").path("top_queries");
         assertThat(top.valueStream()
                         .mapToInt(query -> query.at("/measurements/cpu/count").asInt())
                         .sum())
-                .isEqualTo(4);
+                .isEqualTo(5);
         assertThat(top.findValuesAsString("query_group_hashcode").stream().distinct())
                 .hasSize(3);
         assertThat(top.findValuesAsString("failed")).containsOnlyOnce("true");

@@ -117,7 +117,13 @@ public final class Searches {
     /** Opens a scroll and returns its first page. */
     public ScrollPage scroll(SearchRequest search, long keepAliveMillis) {
         SearchRequest task = asTask(search);
-        ScrollPage first = scrolls.start(task, keepAliveMillis);
+        ScrollPage first;
+        try {
+            first = scrolls.start(task, keepAliveMillis);
+        } catch (RuntimeException failure) {
+            listener.onEnd(task, null);
+            throw failure;
+        }
         listener.onEnd(task, first.response());
         if (search.caller().isTask()) {
             // The id contains the query and can be too long. An operation has to learn that before it writes.
