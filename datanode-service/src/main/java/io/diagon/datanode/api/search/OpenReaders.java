@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -26,6 +27,9 @@ public final class OpenReaders {
     private final ReaderLeases leases;
     private final Predicate<String> indexExists;
     private final int limit;
+    /** One permit for each reader that may still open. */
+    private final Semaphore room;
+
     private final LongSupplier nanoTime;
     private final Map<String, OpenReader> readers = new ConcurrentHashMap<>();
 
@@ -34,6 +38,7 @@ public final class OpenReaders {
         this.indexExists = indexExists;
         this.leases = leases;
         this.limit = limit;
+        this.room = new Semaphore(limit);
         this.nanoTime = nanoTime;
     }
 
@@ -91,7 +96,9 @@ public final class OpenReaders {
      * @param ordinal of the shard in the request
      */
     public String open(IndexShard shard, int ordinal, OpenReadersRequest request) {
-        if (readers.size() >= limit) {
+        ReaderLeases.Lease lease = leases.current(shard);
+        if (!room.tryAcquire()) {
+            lease.close();
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION,
                     "trying to create too many open readers (scrolls and points in time), "
@@ -102,7 +109,7 @@ public final class OpenReaders {
                 id,
                 new OpenReader(
                         shard,
-                        leases.current(shard),
+                        lease,
                         ordinal,
                         request.getPointInTime(),
                         Math.max(1, request.getKeepAliveMillis()) * 1_000_000L,
@@ -171,6 +178,7 @@ public final class OpenReaders {
         for (String id : ids) {
             OpenReader reader = readers.remove(id);
             if (reader != null) {
+                room.release();
                 reader.lease.close();
                 ShardCounters.Operation counter = counter(reader.shard, reader.pointInTime);
                 counter.end(1);
