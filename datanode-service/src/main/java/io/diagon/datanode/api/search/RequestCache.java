@@ -34,10 +34,13 @@ public final class RequestCache {
     public RequestCache(long maxBytes) {
         this.entries = Caffeine.newBuilder()
                 .maximumWeight(maxBytes)
-                .weigher((Entry entry, ByteString response) ->
-                        entry.request().size() + response.size() + ENTRY_OVERHEAD_BYTES)
+                .weigher(RequestCache::weight)
                 .recordStats()
                 .build();
+    }
+
+    private static int weight(Entry entry, ByteString response) {
+        return entry.request().size() + response.size() + ENTRY_OVERHEAD_BYTES;
     }
 
     /** Entries beyond the new limit are evicted gradually. */
@@ -90,7 +93,7 @@ public final class RequestCache {
         return shard.state() == ShardState.CLOSED || shard.state() == ShardState.FAILED;
     }
 
-    /** Bytes of all responses. */
+    /** Bytes of all entries. */
     public long bytes() {
         return entries.policy()
                 .eviction()
@@ -98,12 +101,10 @@ public final class RequestCache {
                 .orElse(0L);
     }
 
-    /** Bytes of the responses by shard, without shards that have none. */
+    /** Bytes of the entries by shard, without shards that have none. */
     public Map<IndexShard, Long> bytesByShard() {
         Map<IndexShard, Long> bytes = new HashMap<>();
-        entries.asMap()
-                .forEach((entry, answer) ->
-                        bytes.merge(entry.shard(), (long) answer.size() + ENTRY_OVERHEAD_BYTES, Long::sum));
+        entries.asMap().forEach((entry, answer) -> bytes.merge(entry.shard(), (long) weight(entry, answer), Long::sum));
         return bytes;
     }
 
