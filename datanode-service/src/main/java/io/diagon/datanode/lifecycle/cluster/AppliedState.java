@@ -11,7 +11,7 @@ public final class AppliedState {
     private static final Duration VERSION_WAIT = Duration.ofSeconds(5);
 
     private ClusterState current = ClusterState.UNKNOWN;
-    private boolean isStored = true;
+    private volatile boolean isStored = true;
 
     /** {@link ClusterState#UNKNOWN} until the first state is applied. */
     public synchronized ClusterState current() {
@@ -26,7 +26,7 @@ public final class AppliedState {
     }
 
     /** False from a failed write of the {@link StateFile} to the next successful one. */
-    public synchronized boolean isStored() {
+    public boolean isStored() {
         return isStored;
     }
 

@@ -103,6 +103,7 @@ public final class ClusterStateWatcher implements AutoCloseable {
             });
             ClusterState newest = known.updated(response).orElse(null);
             if (newest == null) {
+                // Only now is the state from the disk known to be the newest. So it may replace a damaged file.
                 store.accept(known);
                 return Duration.ZERO;
             }
