@@ -155,13 +155,16 @@ public final class TextLibrary {
             }
         }
         IndexAnalysis analysis = build(definition.getSettings());
+        Shared shared;
         synchronized (byDefinition) {
-            Shared shared =
-                    byDefinition.computeIfAbsent(definition, _ -> new Shared(++lastHandle, definition, analysis));
+            shared = byDefinition.computeIfAbsent(definition, _ -> new Shared(++lastHandle, definition, analysis));
             shared.users++;
             byHandle.put(shared.handle, shared);
-            return shared;
         }
+        if (!shared.analysis.equals(analysis)) {
+            close(analysis);
+        }
+        return shared;
     }
 
     private void close(Shared shared) {
@@ -172,8 +175,12 @@ public final class TextLibrary {
             byDefinition.remove(shared.definition);
             byHandle.remove(shared.handle);
         }
+        close(shared.analysis);
+    }
+
+    private static void close(IndexAnalysis analysis) {
         Meter.forBuild(() -> {
-            shared.analysis.close();
+            analysis.close();
             return true;
         });
     }
