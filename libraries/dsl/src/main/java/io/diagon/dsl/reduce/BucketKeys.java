@@ -12,6 +12,7 @@ import io.diagon.protocol.aggregation.TermsPartial;
 import io.diagon.protocol.aggregation.ValueSource;
 import io.diagon.protocol.common.ValueFormat;
 import java.time.ZoneOffset;
+import java.util.function.DoubleUnaryOperator;
 import org.opensearch.geometry.utils.Geohash;
 
 /** Formats the keys of the buckets of one aggregation. Not thread-safe. */
@@ -101,12 +102,13 @@ public final class BucketKeys {
         return areDates(aggregation) ? formatter.text((long) key) : formatter.text(key);
     }
 
-    /** Returns the key of the next bucket. As in OpenSearch, an {@code auto_date_histogram} adds only one unit. */
-    public double next(double key) {
-        return aggregation.hasAutoHistogram()
-                ? AutoDateHistogramMerger.rounding(aggregation.getAutoHistogram(), unit)
-                        .next((long) key)
-                : HistogramMerger.next(aggregation).applyAsDouble(key);
+    /** Maps a key to that of the next bucket. As in OpenSearch, an {@code auto_date_histogram} adds only one unit. */
+    public DoubleUnaryOperator next() {
+        if (!aggregation.hasAutoHistogram()) {
+            return HistogramMerger.next(aggregation);
+        }
+        DateRounding rounding = AutoDateHistogramMerger.rounding(aggregation.getAutoHistogram(), unit);
+        return key -> rounding.next((long) key);
     }
 
     /** @param i the position of the bucket in the result */

@@ -8,6 +8,7 @@ import io.diagon.protocol.aggregation.PipelineResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.DoubleUnaryOperator;
 
 /**
  * Computes the parent pipeline aggregations, such as {@code derivative}: each bucket gets a result that depends on
@@ -120,8 +121,9 @@ final class BucketSequence {
     private void predict(int lastWithValue, double[] predictions) {
         int results = buckets.all.getFirst().results().size();
         Double key = (Double) buckets.all.get(lastWithValue).key();
+        DoubleUnaryOperator next = buckets.nextKey();
         for (int i = 0; i < predictions.length; i++) {
-            key = buckets.nextKey(key);
+            key = next.applyAsDouble(key);
             int at = lastWithValue + 1 + i;
             if (at == buckets.all.size()) {
                 buckets.all.add(new Bucket(-1, key, 0, new ArrayList<>(Collections.nCopies(results, NO_RESULT))));

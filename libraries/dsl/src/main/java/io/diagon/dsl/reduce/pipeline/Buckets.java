@@ -11,6 +11,7 @@ import io.diagon.protocol.aggregation.TermsPartial;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.DoubleUnaryOperator;
 
 /** The buckets of a reduced aggregation, which pipeline aggregations read and change. */
 public final class Buckets {
@@ -107,9 +108,9 @@ public final class Buckets {
         return aggregation;
     }
 
-    /** Returns the key that follows the key of a histogram's bucket. */
-    double nextKey(double key) {
-        return keys.next(key);
+    /** Maps the key of a histogram's bucket to the next key. */
+    DoubleUnaryOperator nextKey() {
+        return keys.next();
     }
 
     String keyAsText(Bucket bucket) {
