@@ -39,7 +39,8 @@ public final class Adoption {
     private final Duration wait;
     private final Commands commands;
     private final LongSupplier clock;
-    private final Set<String> refused = new HashSet<>();
+    /** Nodes repeat their requests, so each refusal is logged once. */
+    private final Set<String> refusedNodes = new HashSet<>();
     /** The nodes that know the earlier cluster, by id. */
     private final Map<String, Node> heard = new HashMap<>();
 
@@ -101,7 +102,7 @@ public final class Adoption {
                 if (!request.hasState()) {
                     return false;
                 }
-                offer(state, isBackup, ClusterState.of(request.getState()));
+                offer(state, isBackup, request);
             }
             ClusterState earlier = newest.known() ? newest : state;
             awaitDataNodes(earlier, request);
@@ -115,11 +116,15 @@ public final class Adoption {
             requireMember(state, request.getClusterUuid());
             requireHistory(state, request.getPosition());
         } catch (SearchException refusal) {
-            if (state.known() && refused.add(request.getNode().getName())) {
-                LOG.error("node is refused [{}]: {}", request.getNode().getName(), refusal.getMessage());
-            }
-            throw refusal;
+            throw state.known() ? logOnce(request, refusal) : refusal;
         }
+    }
+
+    private SearchException logOnce(RegisterRequest request, SearchException refusal) {
+        if (refusedNodes.add(request.getNode().getName())) {
+            LOG.error("node is refused [{}]: {}", request.getNode().getName(), refusal.getMessage());
+        }
+        return refusal;
     }
 
     /** Whether the node may know more than the masters and the nodes before it. */
@@ -135,7 +140,8 @@ public final class Adoption {
     }
 
     /** A backup may be older than the last restore, so the nodes may belong to a later incarnation. */
-    private void offer(ClusterState state, boolean isBackup, ClusterState offered) {
+    private void offer(ClusterState state, boolean isBackup, RegisterRequest request) {
+        ClusterState offered = ClusterState.of(request.getState());
         if ((isBackup && !offered.admits(state.clusterUuid())) || !offered.replaces(newest)) {
             throw new SearchException(
                     ErrorCode.MASTER_NOT_DISCOVERED, ClusterState.refusal(offered.clusterUuid(), state.clusterUuid()));
@@ -144,10 +150,7 @@ public final class Adoption {
         if (!isBackup && isAncestor(state, offered)) {
             String reason = "the volumes of the masters are older than the last restore; " + adoptAdvice(state)
                     + ", or with empty volumes";
-            if (refused.add(state.clusterUuid())) {
-                LOG.error("nodes are refused: {}", reason);
-            }
-            throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, reason);
+            throw logOnce(request, new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, reason));
         }
         newest = offered;
     }
