@@ -51,7 +51,7 @@ set(proto_root ${CMAKE_CURRENT_SOURCE_DIR}/../../../../libraries/protocol/src/ma
 set(proto_out ${CMAKE_CURRENT_BINARY_DIR}/proto)
 set(proto_sources)
 file(MAKE_DIRECTORY ${proto_out})
-# The engine does not need the messages between masters and coordinators.
+# The engine needs only these files. Each message costs compile time, so one that only Java uses belongs in another file.
 file(GLOB protos CONFIGURE_DEPENDS ${proto_root}/diagon/v1/*.proto)
 list(FILTER protos INCLUDE REGEX "/(aggregation|cache|common|mapping|partial_aggregation|profile|query|restriction|script|search|shard|spelling|table|text|view|write)\\.proto$")
 foreach(source ${protos})
@@ -90,7 +90,8 @@ function(add_batch list name)
 endfunction()
 
 # Highway includes these files once for each instruction set, so they compile alone. The ABI uses whole namespaces, and operator new must not be inlined.
-file(GLOB sources columns/code_kernels.cpp postings/kernels.cpp abi/diagon.cpp base/allocation_guard.cpp)
+set(kernels columns/code_kernels.cpp postings/kernels.cpp)
+file(GLOB sources ${kernels} abi/diagon.cpp base/allocation_guard.cpp)
 # The long batches come first, so that no core waits for the last one.
 add_batch(sources tables query/computed/*.cpp aggregate/table/*.cpp search/computed_*.cpp)
 add_batch(sources query query/*.cpp)
@@ -116,6 +117,13 @@ target_compile_options(diagon_objects PRIVATE -ffp-contract=off -Wall -Wextra -W
 target_compile_definitions(diagon_objects PUBLIC XXH_INLINE_ALL $<$<CONFIG:Asan,Tsan,Fuzz>:DIAGON_SANITIZED>)
 target_compile_definitions(diagon_objects PUBLIC $<$<NOT:$<CONFIG:Release>>:DIAGON_ASSERTIONS _GLIBCXX_ASSERTIONS>)
 target_link_libraries(diagon_objects PUBLIC diagon_proto simdjson::simdjson ICU::uc ${ZSTD_LIBRARY} ${SODIUM_LIBRARY} ${HWY_LIBRARY} Threads::Threads)
+if(DIAGON_UNITY AND NOT CCACHE)
+  # Each batch would parse these headers for 8 s. A precompiled header costs 20 s and 260 MB once. It also hides missing includes, and ccache
+  # would miss with it.
+  target_precompile_headers(diagon_objects PRIVATE <algorithm> <chrono> <functional> <map> <mutex> <set> <simdjson.h> <diagon/v1/search.pb.h>
+                            <diagon/v1/shard.pb.h> <diagon/v1/text.pb.h> <diagon/v1/write.pb.h>)
+  set_source_files_properties(${kernels} base/allocation_guard.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+endif()
 
 add_library(diagon SHARED $<TARGET_OBJECTS:diagon_objects> $<TARGET_OBJECTS:diagon_proto>)
 # -Bsymbolic-functions: the library calls its own operator new, also in a JVM that has loaded libstdc++ before.
