@@ -2,6 +2,7 @@
 
 #include "fuzz.h"
 #include "section_mutator.h"
+#include "shard/commits.h"
 
 namespace {
 
@@ -22,9 +23,9 @@ struct Committed {
       batch.add_operations()->set_type(v1::WriteOperation::DELETE);
       batch.mutable_operations(i)->set_id(std::to_string(3 * i));
     }
-    shard.shard().flush();
+    flush(shard.shard());
     shard.shard().write(batch);
-    shard.shard().flush();
+    flush(shard.shard());
     shard.shard().close();
     for (const auto& entry : std::filesystem::directory_iterator(shard.path())) {
       files.emplace_back(entry.path(), contents(entry.path()));
@@ -74,7 +75,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     }
     shard.get(request);
     shard.force_merge(1, false);
-    shard.flush();
+    flush(shard);
   });
   return 0;
 }

@@ -7,6 +7,7 @@
 #include "diagon/v1/search.pb.h"
 #include "fuzz.h"
 #include "search/search.h"
+#include "shard/commits.h"
 #include "shard/growing_mapping.h"
 #include "wire_mutator.h"
 
@@ -96,9 +97,9 @@ void search_every_field() {
 }
 
 void open_anew() {
-  shard->shard().flush();
+  flush(shard->shard());
   shard->reopen(shard_config);
-  shard->shard().verify();
+  verify(shard->shard().snapshot()->segments());
   for (const auto& [id, source] : sources) {
     v1::GetRequest request;
     auto* document = request.add_documents();

@@ -6,6 +6,7 @@
 #include "search/search.h"
 #include "section_mutator.h"
 #include "segment/merger.h"
+#include "shard/commits.h"
 
 namespace {
 
@@ -16,7 +17,7 @@ std::vector<std::string> seeds() {
   for (int documents : {1, 40, 500, 2100}) {  // the last segment has a graph
     fuzz::FuzzShard made;
     made.fill(documents);
-    made.shard().flush();
+    flush(made.shard());
     for (const auto& entry : std::filesystem::directory_iterator(made.path())) {
       if (entry.path().extension() != ".seg") continue;
       std::ifstream file(entry.path(), std::ios::binary);

@@ -70,7 +70,8 @@ class RecentOrdinals {
 };
 
 // The global ordinals of one snapshot, by field. They are built on first use, and kept as long as the snapshot. They
-// need 4 bytes per term and segment, and a copy of the terms. Thread-safe.
+// need 4 bytes per term and segment, and a copy of the terms. A build has no deadline, so the first search may exceed
+// its timeout. With one, searches with a short timeout would begin the build again and again. Thread-safe.
 class GlobalOrdinalsCache {
  public:
   explicit GlobalOrdinalsCache(std::shared_ptr<RecentOrdinals> recent = nullptr) : recent_(std::move(recent)) {}

@@ -71,15 +71,12 @@ std::span<const int64_t> head_of(const SectionFile& commit, const std::string& p
   return head;
 }
 
-enum class Reading { kLazy, kVerify };
-
 Segment read_segment(const std::string& directory, const v1::ViewFile& stored, uint64_t live_generation,
-                     Reading reading, const std::shared_ptr<PageCache>& cache) {
+                     const std::shared_ptr<PageCache>& cache) {
   const std::string name = segment_name_of(stored.name());
   auto core = stored.has_location()
                   ? open_remote(cache, stored)
                   : std::make_shared<const SegmentCore>(name, SectionFile::map(segment_path(directory, name)));
-  if (reading == Reading::kVerify && !stored.has_location()) core->verify();
   std::shared_ptr<const BitSet> live;
   if (live_generation != 0) {
     auto file = SectionFile::map(directory + "/" + live_file(name, live_generation));
@@ -90,7 +87,7 @@ Segment read_segment(const std::string& directory, const v1::ViewFile& stored, u
   return segment;
 }
 
-Commit read(const std::string& directory, bool required, Reading reading, const std::shared_ptr<PageCache>& cache,
+Commit read(const std::string& directory, bool required, const std::shared_ptr<PageCache>& cache,
             std::vector<std::string>* dropped, const std::set<std::string>& lost) {
   Commit commit;
   std::string path = directory + "/" + kCommitFile;
@@ -110,7 +107,9 @@ Commit read(const std::string& directory, bool required, Reading reading, const 
   for (const auto& [name, entry] : segment_entries(*file)) {
     try {
       if (lost.contains(segment_file(name))) throw Error(ErrorCode::kCorruptIndex, "it is beyond repair");
-      commit.segments.push_back(read_segment(directory, file_of(*file, name), entry.live_generation, reading, cache));
+      Segment segment = read_segment(directory, file_of(*file, name), entry.live_generation, cache);
+      if (dropped != nullptr && !segment.is_remote()) segment.core()->verify();
+      commit.segments.push_back(std::move(segment));
     } catch (const Error& error) {
       if (dropped == nullptr || error.code() != ErrorCode::kCorruptIndex) throw;
       dropped->push_back("[" + std::to_string(entry.live_docs) + "] documents of segment [" + name +
@@ -176,8 +175,7 @@ std::string unfinished_path(const std::string& directory, const std::string& nam
 
 Commit read_commit(const std::string& directory, bool required, const std::shared_ptr<PageCache>& cache,
                    std::vector<std::string>* dropped, const std::set<std::string>& lost) {
-  Commit commit =
-      read(directory, required, dropped != nullptr ? Reading::kVerify : Reading::kLazy, cache, dropped, lost);
+  Commit commit = read(directory, required, cache, dropped, lost);
   if (dropped == nullptr || dropped->empty())
     remove_others(directory, list_directory(directory), files_of(commit), {".seg", ".live", ".tmp"});
   return commit;
@@ -250,10 +248,6 @@ void write_commit(const std::string& directory, const Commit& commit) {
   sync_directory(directory);  // makes the names of the new files durable
   replace_file(directory, kCommitFile, out.finish());
   for (size_t i = 0; i < deletions.size(); ++i) commit.segments[i].core()->mark_committed(deletions[i]);
-}
-
-void verify_commit(const std::string& directory, bool required) {
-  read(directory, required, Reading::kVerify, nullptr, nullptr, {});
 }
 
 }  // namespace diagon

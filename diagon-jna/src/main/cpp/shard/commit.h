@@ -93,7 +93,4 @@ void write_commit(const std::string& directory, const Commit& commit);
 void remove_unused(const std::string& directory, const std::vector<std::string>& listed, const Commit& commit,
                    const std::vector<Segment>& segments);
 
-// Reads every file of the last commit and verifies its checksum and its content.
-void verify_commit(const std::string& directory, bool required);
-
 }  // namespace diagon

@@ -237,11 +237,6 @@ void Shard::next_view_locked(int64_t checkpoint) {
   view_ = std::make_shared<const View>(View{view_->generation + 1, checkpoint, snapshot_->segments()});
 }
 
-void Shard::verify() const {
-  std::lock_guard one(commit_mutex_);
-  verify_commit(directory_, commit_generation_ > 0);
-}
-
 static uint64_t live_nested_docs(const Segment& segment) {
   const std::vector<NestedDocuments>& all = segment.core()->nested();
   uint64_t count = 0;

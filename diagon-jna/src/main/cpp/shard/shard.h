@@ -58,8 +58,6 @@ class Shard {
   // Makes a view of this shard durable, and returns the checkpoint of the commit. A commit deletes the files of earlier
   // views, so no other one may run between view() and this call.
   int64_t commit(const View& view);
-  // Refreshes and commits.
-  int64_t flush();
   std::shared_ptr<const ViewTransfer> transfer(std::shared_ptr<const View> view, const View& base) const;
   // Replaces the view by one of the primary, whose base is the current view or none. The directory `incoming` has the
   // files that the current view lacks, unless they have a location. After a failure the view is unchanged.
@@ -78,7 +76,6 @@ class Shard {
   std::shared_ptr<const ShardSnapshot> snapshot() const;
   std::shared_ptr<const Schema> schema() const;
   v1::EngineStats stats() const;
-  void verify() const;
   // Waits for a running merge and commit. Later calls fail, and nothing changes the files any more.
   void close();
 

@@ -43,11 +43,6 @@ std::shared_ptr<const View> Shard::view() const {
   return view_;
 }
 
-int64_t Shard::flush() {
-  refresh();
-  return commit(*view());
-}
-
 int64_t Shard::commit(const View& view) {
   const std::lock_guard committing(commit_mutex_);
   const bool is_intact = has_intact_commit(directory_, view.segments);

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "request_generator.h"
 #include "search/search.h"
+#include "shard/commits.h"
 #include "shards.h"
 #include "store/temporary_directory.h"
 
@@ -34,7 +35,7 @@ void record_searches(const std::filesystem::path& directory) {
   shard.add(0, 3000, fuzz::any_document);
   shard.add(3000, 3200, fuzz::any_document);
   shard.remove(100, 150);
-  shard->flush();
+  flush(*shard);
   std::filesystem::copy(shard.path(), directory / "shard");
   for (unsigned seed = 0, number = 0; number < kPortableSearches; ++seed) {
     v1::ShardSearchRequest request = fuzz::RequestGenerator(seed).search();

@@ -3,6 +3,7 @@
 #include <map>
 #include <random>
 
+#include "shard/commits.h"
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
 #include "suite.h"
@@ -131,7 +132,7 @@ TEST_F(SourceTest, EverySourceComesBackByteForByte) {
   ASSERT_GT(sources_.size(), 10'000u);
   expect_all_sources();
   shard_->force_merge(1, false);
-  shard_->flush();
+  flush(*shard_);
   shard_.reset();
   shard_ = std::make_unique<Shard>(directory_.path(), config_);
   expect_all_sources();

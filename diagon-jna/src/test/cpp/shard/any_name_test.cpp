@@ -5,6 +5,7 @@
 
 #include "diagon/v1/search.pb.h"
 #include "search/search.h"
+#include "shard/commits.h"
 #include "shard/growing_mapping.h"
 #include "store/temporary_directory.h"
 
@@ -111,7 +112,7 @@ class AnyNameTest : public ::testing::Test {
     EXPECT_EQ(response.aggregations(0).terms().buckets(0).string_key(), name);
   }
   void expect_all_found() {
-    shard_->verify();
+    verify(shard_->snapshot()->segments());
     for (const std::string& name : names()) expect_found(name);
   }
 
@@ -127,12 +128,12 @@ TEST_F(AnyNameTest, FieldsIdsRoutingsAndTermsWithAnyNameSurviveRefreshFlushReope
   }
   shard_->refresh();
   expect_all_found();
-  shard_->flush();
+  flush(*shard_);
   reopen();
   expect_all_found();
   shard_->force_merge(1, false);
   expect_all_found();
-  shard_->flush();
+  flush(*shard_);
   reopen();
   expect_all_found();
 }

@@ -10,6 +10,7 @@
 #include "search/search.h"
 #include "segment/merger.h"
 #include "shard/commit.h"
+#include "shard/commits.h"
 #include "shard/shard.h"
 #include "store/forged_file.h"
 #include "store/temporary_directory.h"
@@ -81,7 +82,7 @@ void replace(const std::filesystem::path& path, std::string_view bytes) {
 ErrorCode refusal(const std::string& directory) {
   ErrorCode opening{}, verifying{};
   try {
-    verify_commit(directory, true);
+    verify(read_commit(directory, true).segments);
   } catch (const Error& error) {
     verifying = error.code();
   }
@@ -101,7 +102,7 @@ TEST(DamagedFilesTest, AnyFlippedByteAndAnyTruncationIsRefused) {
     write(shard, 0, 3, source);
     write(shard, 3, 2, source);
     write(shard, 1, 1, source, true);
-    shard.flush();
+    flush(shard);
   }
   ASSERT_EQ(refusal(directory.path()), ErrorCode{});
   std::vector<std::filesystem::path> files;
@@ -141,7 +142,7 @@ TEST(DamagedFilesTest, AFileOfAnUnknownFormatIsNeitherDroppedNorChanged) {
     Shard shard(directory.path(), config);
     write(shard, 0, 3, source);
     write(shard, 1, 1, source, true);
-    shard.flush();
+    flush(shard);
   }
   config.set_drop_damaged_segments(true);
   for (const auto& entry : std::filesystem::directory_iterator(directory.path())) {

@@ -2,6 +2,7 @@
 
 #include <thread>
 
+#include "shard/commits.h"
 #include "shard/random_writes.h"
 #include "shard/shard.h"
 #include "store/format_limits.h"
@@ -88,7 +89,7 @@ TEST_F(LargeMergesTest, WorkBeyondALimitOfTheFormatFailsAndLosesNothing) {
     SCOPED_TRACE(limit->what);
     add_segments(2, 300);
     if (limit == &buffered_tokens) write(300);
-    for (const Segment& segment : shard_.snapshot()->segments()) segment.core()->verify();  // readers check limits too
+    verify(shard_.snapshot()->segments());  // readers check limits too
     const uint64_t max = std::exchange(limit->max, 1);
     try {
       shard_.force_merge(1, false);
@@ -108,7 +109,7 @@ TEST_F(LargeMergesTest, AFlushWithoutWritesDropsExpiredTombstones) {
   Commit commit{.generation = 1, .checkpoint = 1, .segments = {}, .tombstones = {}};
   commit.tombstones = {{"old", {0, 1, 1}, 1000}, {"new", {1, 1, 1}, INT64_MAX}};
   write_commit(directory.path(), commit);
-  Shard(directory.path(), config()).flush();
+  flush(*std::make_unique<Shard>(directory.path(), config()));
   const Commit flushed = read_commit(directory.path(), true);
   ASSERT_EQ(flushed.tombstones.size(), 1u);
   EXPECT_EQ(flushed.tombstones[0].id, "new");

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "diagon/v1/search.pb.h"
 #include "search/search.h"
+#include "shard/commits.h"
 #include "shard/random_writes.h"
 #include "shard/shard.h"
 #include "store/cached_file.h"
@@ -84,13 +85,13 @@ TEST_F(RemoteSegmentTest, DocumentsSurviveReleasesDownloadsMergesAndRestarts) {
     if (random() % 12 == 0) shard->force_merge(2, false);
     shard->refresh();
     if (random() % 8 == 0) {
-      shard->flush();
+      flush(*shard);
       shard = std::make_unique<Shard>(directory.path(), random_writes_config(), cache);
     }
     ASSERT_EQ(live_documents(*shard->snapshot()), model);
   }
   upload_and_release();
-  shard->flush();
+  flush(*shard);
   for (const auto& file : std::filesystem::directory_iterator(directory.path()))
     EXPECT_NE(file.path().extension(), ".seg");
 }
@@ -141,7 +142,7 @@ TEST_F(RemoteSegmentTest, PagesThatTheDiskDoesNotTakeStayInMemory) {
 }
 
 TEST_F(RemoteSegmentTest, AFailedMappingIsNoCorruption) {
-  shard->flush();
+  flush(*shard);
   try {
     SectionFile::map(directory.path());  // a directory opens, and has a size
     FAIL();

@@ -6,6 +6,7 @@
 #include <random>
 
 #include "base/error.h"
+#include "shard/commits.h"
 #include "shard/random_writes.h"
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
@@ -33,7 +34,7 @@ TEST(ShardCrashTest, APowerFailureAtAnyPointOfACommitLeavesTheLastOne) {
         write_randomly(shard, model, random, 10);
         shard.refresh();
       }
-      shard.flush();
+      flush(shard);
       committed = model;
       fs::copy(directory.path(), before.path(), fs::copy_options::recursive);
       for (int i = 0; i < 3; ++i) {
@@ -41,7 +42,7 @@ TEST(ShardCrashTest, APowerFailureAtAnyPointOfACommitLeavesTheLastOne) {
         shard.refresh();
       }
       shard.merge();
-      shard.flush();
+      flush(shard);
     }
     fs::copy(before.path(), crashed.path(), fs::copy_options::recursive);
     for (const auto& entry : fs::directory_iterator(directory.path())) {
@@ -67,7 +68,7 @@ TEST(ShardCrashTest, UncommittedDocumentsAndTheirFilesAreRemoved) {
   {
     Shard shard(directory.path(), random_writes_config());
     write_randomly(shard, model, random, 30);
-    shard.flush();
+    flush(shard);
     committed = model;
     write_randomly(shard, model, random, 30);
     shard.refresh();
@@ -87,7 +88,7 @@ TEST(ShardCrashTest, AMissingOrTruncatedSegmentIsCorrupt) {
   {
     Shard shard(directory.path(), random_writes_config());
     write_randomly(shard, model, random, 30);
-    shard.flush();
+    flush(shard);
   }
   for (const auto& entry : fs::directory_iterator(directory.path())) {
     if (entry.path().extension() != ".seg") continue;
@@ -120,9 +121,8 @@ TEST(ShardCrashTest, AMissingCommitIsCorruptIfThereWasOne) {
   EXPECT_THROW(Shard(directory.path(), committed), Error);
   {
     Shard shard(directory.path(), random_writes_config());
-    shard.verify();
     write_randomly(shard, model, random, 30);
-    shard.flush();
+    flush(shard);
   }
   EXPECT_EQ(Shard(directory.path(), committed).stats().docs(), model.size());
   size_t files = std::distance(fs::directory_iterator(directory.path()), {});
@@ -143,9 +143,9 @@ TEST(ShardCrashTest, ASegmentThatIsDamagedWhileOpenIsNotMerged) {
   Shard shard(directory.path(), random_writes_config());
   for (int i = 0; i < 2; ++i) {
     write_randomly(shard, model, random, 30);
-    shard.flush();
+    flush(shard);
   }
-  shard.verify();
+  verify(read_commit(directory.path(), true).segments);
   std::string damaged;
   for (const auto& entry : fs::directory_iterator(directory.path())) {
     if (entry.path().extension() == ".seg") damaged = entry.path();
@@ -157,7 +157,8 @@ TEST(ShardCrashTest, ASegmentThatIsDamagedWhileOpenIsNotMerged) {
     file.seekp(100);
     file.put(byte);
   }
-  for (auto attempt : {+[](Shard& opened) { opened.force_merge(1, false); }, +[](Shard& opened) { opened.verify(); }}) {
+  for (auto attempt : {+[](Shard& opened) { opened.force_merge(1, false); },
+                       +[](Shard& opened) { verify(opened.snapshot()->segments()); }}) {
     try {
       attempt(shard);
       ADD_FAILURE() << "damage was not seen";
@@ -191,13 +192,13 @@ TEST(ShardCrashTest, ReplayedOperationsAreAppliedOnce) {
   {
     Shard shard(directory.path(), random_writes_config());
     replay(shard, {0, 1, 2, 1, 0, 3, 4, 5});
-    EXPECT_EQ(shard.flush(), 5);
+    EXPECT_EQ(flush(shard), 5);
   }
   EXPECT_EQ(documents_in(directory.path()), (Documents{{"a", "{\"n\":4}"}}));
   Shard shard(directory.path(), random_writes_config());
   auto results = replay(shard, {0, 1, 2, 3, 4, 5});
   for (const auto& result : results.results()) EXPECT_EQ(result.outcome(), v1::WriteResult::NOOP);
-  EXPECT_EQ(shard.flush(), 5);
+  EXPECT_EQ(flush(shard), 5);
   EXPECT_EQ(documents_in(directory.path()), (Documents{{"a", "{\"n\":4}"}}));
 }
 

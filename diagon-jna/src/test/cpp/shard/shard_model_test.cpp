@@ -5,6 +5,7 @@
 #include <random>
 
 #include "base/error.h"
+#include "shard/commits.h"
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
 #include "suite.h"
@@ -113,9 +114,9 @@ TEST_P(ShardLayoutTest, RandomWritesRefreshesCommitsMergesAndReopensMatchTheMode
       case 3: shard->merge(); break;
       case 4: shard->force_merge(1 + random() % 3, random() % 2 == 0); break;
       case 5:
-        EXPECT_EQ(shard->flush(), shard->stats().max_seq_no());
+        EXPECT_EQ(flush(*shard), shard->stats().max_seq_no());
         committed = model;
-        shard->verify();
+        verify(read_commit(directory.path(), true).segments);
         break;
       case 6:  // a reopened shard has exactly the documents of the last commit
         shard.reset();
@@ -194,7 +195,7 @@ TEST(ShardModelTest, DamagedFilesAreReportedAsCorrupt) {
     int next = 0;
     for (int i = 0; i < 20; ++i) *batch.add_operations() = random_operation(random, next);
     shard.write(batch);
-    shard.flush();
+    flush(shard);
   }
   for (const auto& entry : std::filesystem::directory_iterator(directory.path())) {
     auto size = std::filesystem::file_size(entry);

@@ -4,6 +4,7 @@
 #include <random>
 
 #include "base/error.h"
+#include "shard/commits.h"
 #include "shard/random_writes.h"
 #include "shard/shard.h"
 #include "store/recorded_disk.h"
@@ -42,10 +43,10 @@ void expect_committed(const RecordedDisk& disk, const std::vector<Committed>& co
     found = refreshed_documents(shard);
     EXPECT_TRUE(found == last->documents || (under_way != nullptr && found == under_way->documents))
         << "cut at call " << cut << ": " << found.size() << " documents instead of " << last->documents.size();
-    shard.verify();
+    verify(shard.snapshot()->segments());
     // Later writes are as safe as on a disk without a failure.
     write_randomly(shard, found, random, 20);
-    shard.flush();
+    flush(shard);
   } catch (const Error& error) {
     ADD_FAILURE() << "cut at call " << cut << ": " << error.what();
     return;
@@ -63,7 +64,7 @@ class ShardPowerLossTest : public ::testing::Test {
 
   void commit(Shard& shard, const RecordedDisk& disk) {
     size_t begin = disk.calls();
-    shard.flush();
+    flush(shard);
     commits_.push_back({begin, disk.calls(), model_});
   }
 
@@ -110,13 +111,13 @@ TEST_F(ShardPowerLossTest, AFullDiskFailsWritesAndLosesNothing) {
     {
       Shard shard(directory.path(), random_writes_config());
       write_randomly(shard, model, random_, 30);
-      shard.flush();
+      flush(shard);
       committed = model;
       write_randomly(shard, model, random_, 30);
       disk.fill_after(random_() % 4000);
       bool flushed = true;
       try {
-        shard.flush();
+        flush(shard);
         if (round % 2 == 0) shard.force_merge(1, false);
       } catch (const Error& error) {
         flushed = false;
@@ -132,7 +133,7 @@ TEST_F(ShardPowerLossTest, AFullDiskFailsWritesAndLosesNothing) {
       }
       EXPECT_EQ(refreshed_documents(shard), model) << "round " << round;
       write_randomly(shard, model, random_, 10);
-      shard.flush();
+      flush(shard);
     }
     Shard shard(directory.path(), random_writes_config());
     EXPECT_EQ(refreshed_documents(shard), model);

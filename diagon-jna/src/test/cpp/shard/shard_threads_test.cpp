@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "base/error.h"
+#include "shard/commits.h"
 #include "shard/random_writes.h"
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
@@ -51,7 +52,7 @@ TEST(ShardThreadsTest, SearchersSeeEachDocumentOnceDuringUpdatesCommitsAndMerges
     }
   });
   threads.emplace_back([&] {
-    while (!done) shard->flush();
+    while (!done) flush(*shard);
   });
   threads.emplace_back([&] {
     while (!done) {
@@ -69,7 +70,7 @@ TEST(ShardThreadsTest, SearchersSeeEachDocumentOnceDuringUpdatesCommitsAndMerges
   for (auto& thread : threads) thread.join();
   shard->refresh();
   EXPECT_EQ(live_documents(*shard->snapshot()), model);
-  shard->flush();
+  flush(*shard);
   shard->close();
   EXPECT_THROW(shard->refresh(), Error);
   shard = std::make_unique<Shard>(directory.path(), tag_config());

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "base/error.h"
+#include "shard/commits.h"
 #include "shard/random_writes.h"
 #include "shard/shard.h"
 #include "store/directory.h"
@@ -61,7 +62,7 @@ TEST(ViewTest, CopiesStayEqualThroughMergesRestartsAndPromotions) {
     write_randomly(*primary->shard, model, random, 10);
     if (random() % 8 == 0) primary->shard->force_merge(2, false);
     primary->shard->refresh();
-    if (random() % 8 == 0) (random() % 2 == 0 ? primary : replica)->shard->flush();
+    if (random() % 8 == 0) flush(*(random() % 2 == 0 ? primary : replica)->shard);
     if (random() % 10 == 0) replica->reopen();
     if (random() % 3 == 0) continue;
     replica->follow(*primary->shard);
@@ -108,7 +109,7 @@ TEST(ViewTest, APromotedCopyKnowsTheTombstonesOfItsViewOnly) {
     replica.follow(*primary.shard);
     write_one(*primary.shard, id, "");
   }
-  replica.shard->flush();
+  flush(*replica.shard);
   replica.reopen();
   EXPECT_EQ(write_one(*replica.shard, "first", "{}").version(), 4);
   EXPECT_EQ(write_one(*replica.shard, "second", "{}").version(), 2);

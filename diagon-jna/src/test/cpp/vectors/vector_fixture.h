@@ -9,6 +9,7 @@
 
 #include "diagon/v1/search.pb.h"
 #include "search/search.h"
+#include "shard/commits.h"
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
 #include "suite.h"
@@ -90,7 +91,7 @@ class VectorShard {
     refresh();
   }
   void reopen() {
-    shard_->flush();
+    flush(*shard_);
     shard_.reset();
     shard_ = std::make_unique<Shard>(directory_.path(), config_);
   }
