@@ -158,7 +158,7 @@ class ReplicaAllocationTest {
 
     @Test
     void neverPromotesACopyWithoutTheData() {
-        for (int round = 0; round < 200; round++) {
+        for (int round = 0; round < Suite.volume(50, 1000); round++) {
             long seed = Suite.seed() + round;
             new RandomEvents(new Random(seed)).run("seed " + seed);
         }

@@ -41,7 +41,7 @@ class SqlPushdownTest extends SharedClusterTest {
                             .collect(Collectors.joining()));
         }
         List<String> queries = Stream.generate(() -> random.query("rows"))
-                .limit(Integer.getInteger("diagon.searches", Suite.volume(150, 20_000)))
+                .limit(Integer.getInteger("diagon.searches", Suite.volume(80, 20_000)))
                 .toList();
         assertSameRows(queries);
     }

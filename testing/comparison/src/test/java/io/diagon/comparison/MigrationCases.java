@@ -7,7 +7,6 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.Relay;
 import io.diagon.testing.RestClient;
-import io.diagon.testing.Suite;
 import io.diagon.testing.UsesCluster;
 import java.nio.file.Path;
 import java.util.List;
@@ -105,6 +104,7 @@ abstract class MigrationCases {
     }
 
     @Test
+    @Tag("full")
     void followRepeatsWritesUpdatesDeletesAndNewIndices() throws Exception {
         old.put("/odd-short-lived/_doc/1", "{}");
         old.put("/odd-replaced/_doc/1", "{}");
@@ -120,13 +120,13 @@ abstract class MigrationCases {
                 "odd*");
         documents.write("odd", 500);
         old.ok("DELETE", "/odd-short-lived", "");
-        for (int run = 0; run < Suite.volume(1, 2); run++) {
+        for (int run = 0; run < 2; run++) {
             try (MigrateProcess follow =
                     MigrateProcess.start(home, "follow", "--from", old.base(), "--to", diagon.base())) {
                 Poll.until("follow has made some rounds", () -> {
                     Stream.of("odd", "odd-sorted", "odd-new").forEach(index -> documents.write(index, 20));
                     assertThat(follow.process().isAlive()).as(follow::output).isTrue();
-                    return follow.output().split(" lag ", -1).length > Suite.volume(2, 20);
+                    return follow.output().split(" lag ", -1).length > 20;
                 });
                 assertThat(follow.output()).doesNotContain("failed");
             }

@@ -28,6 +28,7 @@ class EqualAnswersTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void everySearchClassHasEqualResults(Variant variant, @TempDir Path directory) throws IOException {
         EngineOptions options = EngineOptions.parse(new String[] {"docs=3000", "seed=" + SEED, "queries=10"});
         assertThat(found(options, variant, directory)).isGreaterThan(150);

@@ -7,13 +7,13 @@ import io.diagon.testing.Directories;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
-import io.diagon.testing.Suite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster whose data are in a bucket loses its nodes and their disks. */
@@ -22,6 +22,7 @@ class BucketTest {
     private static final String SEARCH = "data-node-1";
 
     @Test
+    @Tag("full")
     void idleIndicesOutliveAllDisks() throws IOException {
         try (LocalCluster cluster = LocalCluster.start(
                 1, 1, "--diagon.remote-store.type=fs", "--diagon.remote-store.settings.location=bucket")) {
@@ -57,10 +58,8 @@ class BucketTest {
             List<Path> blobs = blobs(cluster);
             rest.put("/logs/_mapping", "{\"properties\": {\"while_idle\": {\"type\": \"ip\"}}}");
             Poll.until("the new definition is uploaded", () -> !blobs.containsAll(blobs(cluster)));
-            if (Suite.isFull()) {
-                cluster.nodes().forEach(cluster::killNode);
-                anotherClusterImports(cluster.repositories());
-            }
+            cluster.nodes().forEach(cluster::killNode);
+            anotherClusterImports(cluster.repositories());
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Damages files on the disk of a data node while it is down. */
@@ -32,6 +33,7 @@ class CorruptionTest {
     }
 
     @Test
+    @Tag("full")
     void corruptedCopiesAreReplacedAndNoAcknowledgedWriteIsLost() throws Exception {
         long seed = Suite.seed();
         Random random = new Random(seed);
@@ -39,7 +41,7 @@ class CorruptionTest {
                 {"settings": {"number_of_shards": 3, "number_of_replicas": 1, "refresh_interval": "-1", "max_result_window": 200000,
                   "unassigned.node_left.delayed_timeout": "2m"}}""");
         green("copies");
-        for (boolean primaries : Suite.isFull() ? List.of(false, true) : List.of(true)) {
+        for (boolean primaries : List.of(false, true)) {
             String victim = nodeWith(primaries ? "p" : "r");
             AcknowledgedWrites writes = new AcknowledgedWrites(rest, "copies", primaries + "w", random.nextLong());
             try (writes) {

@@ -70,6 +70,7 @@ class NodeShutdownTest {
     }
 
     @Test
+    @Tag("full")
     void noRequestFailsWhileANodeLeavesInItsPreStopHookAndReturns() {
         create("hook", 2, 1);
         RestClient node = cluster.http("data-node-1");

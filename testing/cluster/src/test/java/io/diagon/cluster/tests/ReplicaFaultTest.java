@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kills data nodes while clients write to an index with replicas. */
@@ -59,6 +60,7 @@ class ReplicaFaultTest {
     }
 
     @Test
+    @Tag("full")
     void aGetFromAReplicaFindsAnUnrefreshedWriteAlsoDuringAFailover() {
         rest.put("/fresh", """
                 {"settings": {"number_of_shards": 1, "number_of_replicas": 1, "refresh_interval": "-1"}}""");
