@@ -53,6 +53,14 @@ class ValueProcessorsTest {
         assertThat(runner.run(processors, source)).isEqualTo(expected);
     }
 
+    @Test
+    void aQuadraticExpressionReadsALongLine() {
+        assertThat(runner.run(
+                        "{'gsub': {'field': 'a', 'pattern': '.*ERROR', 'replacement': ''}}",
+                        "{'a': '" + "a".repeat(8000) + "'}"))
+                .contains("a".repeat(8000));
+    }
+
     /** Without a limit, this expression takes years. */
     @Test
     void slowExpressionsAreStopped() {

@@ -10,8 +10,12 @@ import java.util.function.LongConsumer;
  */
 public final class LimitedText implements CharSequence {
     public static final int READS_PER_CHECK = 256;
-    /** Under a second. A limit of time would also end a harmless match during a pause of the process. */
-    private static final long MAX_READS = 50_000_000;
+    /** About a second. A limit of time would also end a harmless match during a pause of the process. */
+    private static final long MAX_READS = 250_000_000;
+    /** The limit for a short text. Only a pattern with exponential time reaches it. */
+    private static final long MIN_READS = 50_000_000;
+    /** A harmless pattern such as {@code .*x} reads a text about once for each of its characters. */
+    private static final double READS_PER_SQUARE = 4;
     /** A long text may be read this often besides. */
     private static final long MAX_PASSES = 10;
 
@@ -27,7 +31,8 @@ public final class LimitedText implements CharSequence {
 
     /** Its matches fail with ILLEGAL_ARGUMENT above the usual limit. */
     public static LimitedText of(String text) {
-        long limit = MAX_READS + MAX_PASSES * text.length();
+        long quadratic = (long) (READS_PER_SQUARE * text.length() * text.length());
+        long limit = Math.clamp(quadratic, MIN_READS, MAX_READS) + MAX_PASSES * text.length();
         return new LimitedText(text, reads -> {
             if (reads > limit) {
                 throw SearchException.invalid("a pattern needs more than [" + limit + "] steps for one value");
