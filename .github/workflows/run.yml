@@ -11,9 +11,10 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: debian:bookworm
-      options: --init --privileged # the tests of faults mount small disks and create network namespaces
+      # The tests of faults mount small disks and create network namespaces. The full suite builds and runs the images.
+      options: --init --privileged --volume /var/lib/docker
     steps:
-      - run: apt-get update && apt-get install -y bzip2 ca-certificates ccache curl git iproute2 iptables make patch
+      - run: apt-get update && apt-get install -y bzip2 ca-certificates ccache curl docker.io git iproute2 iptables make patch
       - uses: actions/checkout@v4
         with: {fetch-depth: 0, persist-credentials: false}
       - run: git config --global --add safe.directory "$PWD"
@@ -28,6 +29,8 @@ jobs:
           key: ccache-${{ inputs.command }}-${{ github.sha }}
           restore-keys: ccache-${{ inputs.command }}-
       - run: scripts/prerequisites chromium chromium-driver
+      - if: contains(inputs.command, 'PART=cluster')
+        run: setsid dockerd >/tmp/dockerd.log 2>&1 &
       - run: ${{ inputs.command }}
       - uses: actions/upload-artifact@v4
         if: failure()
