@@ -10,10 +10,15 @@ import io.diagon.comparison.generators.RandomSource;
 import io.diagon.comparison.generators.RandomTypedQueries;
 import io.diagon.comparison.generators.RandomValues;
 import io.diagon.migration.compare.AnswerComparison;
+import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.IndexSettings;
+import io.diagon.settings.Setting;
+import io.diagon.settings.SettingCatalogue;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Suite;
 import io.diagon.testing.UsesCluster;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -23,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -242,6 +248,31 @@ class InputComparisonTest {
                         .send("PUT", "/original", definition.toString())
                         .text())
                 .contains("\"acknowledged\":true");
+    }
+
+    /** Only Diagon has the settings that OpenSearch does not return. */
+    @Test
+    void bothAcceptTheDeclaredDefaultOfEverySetting() {
+        String defaults = "?include_defaults=true&flat_settings=true";
+        servers.ok("PUT", "/plain", "");
+        JsonNode ofIndex = servers.openSearch().get("/plain/_settings" + defaults);
+        servers.ok("PUT", "/declared", declaredDefaults(IndexSettings.catalogue(), ofIndex, _ -> true));
+
+        JsonNode ofCluster = servers.openSearch().get("/_cluster/settings" + defaults);
+        String changes = declaredDefaults(ClusterSettings.catalogue(), ofCluster, Setting::dynamic);
+        servers.ok("PUT", "/_cluster/settings", "{\"transient\": " + changes + "}");
+        servers.ok("PUT", "/_cluster/settings", "{\"transient\": {\"*\": null}}");
+    }
+
+    private static String declaredDefaults(SettingCatalogue declared, JsonNode returned, Predicate<Setting<?>> filter) {
+        ObjectNode settings = JsonMapper.shared().createObjectNode();
+        declared.descriptions().keySet().stream()
+                .map(name -> declared.find(name).orElseThrow())
+                .filter(setting -> !setting.defaultText().isEmpty() && filter.test(setting))
+                .filter(setting -> returned.findValue("defaults").has(setting.name()))
+                .forEach(setting -> settings.put(setting.name(), setting.defaultText()));
+        assertThat(settings).hasSizeGreaterThan(10);
+        return settings.toString();
     }
 
     /** The requests of OpenSearch Dashboards: the migration of its index, an index pattern, Discover and a chart. */
