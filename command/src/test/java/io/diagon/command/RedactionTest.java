@@ -22,7 +22,8 @@ class RedactionTest {
                                 "second line of a hidden value",
                                 "\tat io.diagon.A.b(A.java:1) ~[a.jar:1]",
                                 "{\"audit_request_effective_user\": \"hidden\"}",
-                                "{\"ecs\": {}, \"@timestamp\": \"t\", \"log\": {\"level\": \"WARN\", \"logger\": \"l\"}, \"message\": \"lost [hidden]\"}")
+                                "{\"ecs\": {}, \"@timestamp\": \"t\", \"log\": {\"level\": \"WARN\", "
+                                        + "\"logger\": \"l\"}, \"message\": \"lost [hidden]\"}")
                         .flatMap(redaction::logLine))
                 .containsExactly(
                         HEAD + "shard failed [books][3]",
@@ -36,7 +37,8 @@ class RedactionTest {
     @Test
     void responsesLoseSecretsButNotTheFieldsWithSuchNames() {
         assertThat(redaction.json(JsonMapper.shared().readTree("""
-    {"a.api_key": "hidden", "url": "https://me:hidden@host/", "_meta": {"a": "hidden"}, "lost": ["the document [hidden]"],
+    {"a.api_key": "hidden", "url": "https://me:hidden@host/", "_meta": {"a": "hidden"}, \
+    "lost": ["the document [hidden]"],
      "properties": {"password": {"type": "keyword"}}}""")).toString())
                 .doesNotContain("hidden")
                 .contains("https://host/", "keyword");

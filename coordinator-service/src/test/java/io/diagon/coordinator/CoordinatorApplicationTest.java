@@ -169,16 +169,26 @@ class CoordinatorApplicationTest {
                 "GET|/books/_search|{\"query\":|400|json_parse_exception",
                 "GET|/books/_search|{\"size\":1,\"size\":2}|400|Duplicate",
                 "GET|/books/_search|{\"query\":{\"nonsense\":{}}}|400|unknown query [nonsense]",
-                "GET|/books/_search|{\"aggs\":{\"d\":{\"date_histogram\":{\"field\":\"published\",\"fixed_interval\":\"1d\",\"format\":\"yyyy-bb\"}}}}|400|Invalid format: [yyyy-bb]",
-                "GET|/books/_search|{\"aggs\":{\"a\":{\"avg\":{\"field\":\"pages\",\"format\":\"0.0.0\"}}}}|400|Multiple decimal separators in pattern",
-                "GET|/books/_search|{\"aggs\":{\"a\":{\"avg\":{\"field\":\"none\",\"format\":\"0.0.0\"}}}}|400|Multiple decimal separators in pattern",
-                "GET|/books/_search|{\"aggs\":{\"a\":{\"date_range\":{\"field\":\"none\",\"format\":\"bb\",\"ranges\":[{\"from\":\"now\"}]}}}}|400|Invalid format: [bb]",
-                "GET|/books/_search|{\"aggs\":{\"a\":{\"terms\":{\"field\":\"title\",\"format\":\"0\"}}}}|400|Field [title] of type [keyword] does not support custom formats",
-                "GET|/books/_search|{\"docvalue_fields\":[{\"field\":\"pages\",\"format\":\"0.0.0\"}]}|400|Multiple decimal separators in pattern",
-                "GET|/books/_search|{\"docvalue_fields\":[{\"format\":\"bb\",\"field\":\"publ*\"}]}|400|Invalid format: [bb]",
-                "GET|/books/_search|{\"docvalue_fields\":[{\"field\":\"title\",\"format\":\"0\"}]}|400|Field [title] of type [keyword] does not support custom formats",
-                "GET|/books/_search|{\"sort\":[{\"published\":{\"format\":\"yyyy-bb\"}}]}|400|Invalid format: [yyyy-bb]",
-                "GET|/books/_search|{\"sort\":[{\"pages\":{\"format\":\"0.0.0\"}}]}|400|Multiple decimal separators in pattern",
+                "GET|/books/_search|{\"aggs\":{\"d\":{\"date_histogram\":{\"field\":\"published\","
+                        + "\"fixed_interval\":\"1d\",\"format\":\"yyyy-bb\"}}}}|400|Invalid format: [yyyy-bb]",
+                "GET|/books/_search|{\"aggs\":{\"a\":{\"avg\":{\"field\":\"pages\","
+                        + "\"format\":\"0.0.0\"}}}}|400|Multiple decimal separators in pattern",
+                "GET|/books/_search|{\"aggs\":{\"a\":{\"avg\":{\"field\":\"none\","
+                        + "\"format\":\"0.0.0\"}}}}|400|Multiple decimal separators in pattern",
+                "GET|/books/_search|{\"aggs\":{\"a\":{\"date_range\":{\"field\":\"none\","
+                        + "\"format\":\"bb\",\"ranges\":[{\"from\":\"now\"}]}}}}|400|Invalid format: [bb]",
+                "GET|/books/_search|{\"aggs\":{\"a\":{\"terms\":{\"field\":\"title\","
+                        + "\"format\":\"0\"}}}}|400|Field [title] of type [keyword] does not support custom formats",
+                "GET|/books/_search|{\"docvalue_fields\":[{\"field\":\"pages\","
+                        + "\"format\":\"0.0.0\"}]}|400|Multiple decimal separators in pattern",
+                "GET|/books/_search|{\"docvalue_fields\":[{\"format\":\"bb\","
+                        + "\"field\":\"publ*\"}]}|400|Invalid format: [bb]",
+                "GET|/books/_search|{\"docvalue_fields\":[{\"field\":\"title\","
+                        + "\"format\":\"0\"}]}|400|Field [title] of type [keyword] does not support custom formats",
+                "GET|/books/_search|{\"sort\":[{\"published\":{\"format\":\"yyyy-bb\"}}]}|400|Invalid "
+                        + "format: [yyyy-bb]",
+                "GET|/books/_search|{\"sort\":[{\"pages\":{\"format\":\"0.0.0\"}}]}|400|Multiple decimal "
+                        + "separators in pattern",
                 "GET|/_search|{\"pit\":{\"id\":\"nonsense\"}}|400|invalid id: [nonsense]",
                 "POST|/_search/scroll|{\"scroll_id\":\"nonsense\"}|400|Cannot parse scroll id",
                 "GET|/missing/_search||404|index_not_found_exception",

@@ -15,8 +15,10 @@ final class EndpointsPage {
 
     %s
 
-    These are all routes of the REST API, by the permission that they need. OpenSearch's documentation describes their bodies. A path that begins with
-    `[/{index}]` stands for both forms. The routes of `_plugins/_security` exist only with [security](../guides/security.md).
+    These are all routes of the REST API, by the permission that they need. OpenSearch's documentation describes their \
+    bodies. A path that begins with
+    `[/{index}]` stands for both forms. The routes of `_plugins/_security` exist only with \
+    [security](../guides/security.md).
 
     Every route takes %s, and some take [parameters without effect](parameters.md).
     """.formatted(GeneratedFile.NOTICE, names(GlobalParameters.ALL.parameters()));

@@ -335,8 +335,8 @@ class HttpConnectionTest {
 
     @Test
     void answersExpect100Continue() throws IOException, InterruptedException {
-        send(
-                "POST /echo HTTP/1.1\r\ncontent-type: application/json\r\ncontent-length: 2\r\nexpect: 100-continue\r\n\r\n");
+        send("POST /echo HTTP/1.1\r\ncontent-type: application/json\r\ncontent-length: 2\r\n"
+                + "expect: 100-continue\r\n\r\n");
         received(text -> text.startsWith("HTTP/1.1 100 Continue"));
         send("ok");
         received(text -> text.endsWith("ok"));

@@ -18,8 +18,10 @@ final class ParametersPage {
 
             %s
 
-            A route reads a URL parameter, or rejects it with status 400. The parameters on this page are the exceptions: clients of OpenSearch send them,
-            so Diagon Search accepts them with any value, and they change nothing. A path that begins with `[/{index}]` stands for both forms.
+            A route reads a URL parameter, or rejects it with status 400. The parameters on this page are the \
+            exceptions: clients of OpenSearch send them,
+            so Diagon Search accepts them with any value, \
+            and they change nothing. A path that begins with `[/{index}]` stands for both forms.
 
             | Parameter | Why it has no effect | Routes |
             |---|---|---|

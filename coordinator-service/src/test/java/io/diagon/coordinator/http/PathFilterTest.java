@@ -17,7 +17,8 @@ import tools.jackson.core.json.JsonFactory;
 class PathFilterTest {
     private static final JsonFactory FACTORY = new JsonFactory();
     private static final String HITS =
-            "{'took':1,'hits':{'total':2,'hits':[{'_id':'a','_source':{'x':{'y':1},'z':2}},{'_id':'b','_source':{'z':3}}]}}";
+            "{'took':1,'hits':{'total':2,'hits':[{'_id':'a','_source':{'x':{'y':1},'z':2}},{'_id':'b',"
+                    + "'_source':{'z':3}}]}}";
 
     private static String filtered(String json, String paths) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -46,7 +47,8 @@ class PathFilterTest {
                 "hits.nothing|{}",
                 "-**|{}",
                 "-**._source,-took|{'hits':{'total':2,'hits':[{'_id':'a'},{'_id':'b'}]}}",
-                "**|{'took':1,'hits':{'total':2,'hits':[{'_id':'a','_source':{'x':{'y':1},'z':2}},{'_id':'b','_source':{'z':3}}]}}",
+                "**|{'took':1,'hits':{'total':2,'hits':[{'_id':'a','_source':{'x':{'y':1},'z':2}},"
+                        + "{'_id':'b','_source':{'z':3}}]}}",
             })
     void keepsMatchingPaths(String paths, String expected) {
         assertThat(filtered(HITS, paths)).isEqualTo(expected);

@@ -93,8 +93,8 @@ class GeoIpTest {
         assertThat(runner.run(geoip, "{'ip': '1.2.3.4'}")).contains("[diagon.ingest.geoip-directory]");
         writeDatabase();
         assertThat(runner.run(geoip, "{'ip': '1.2.3.4'}"))
-                .contains(
-                        "'geoip':{'country_iso_code':'NO','region_iso_code':'NO-46','city_name':'Bergen','location':{'lat':60.4,'lon':5.3}}");
+                .contains("'geoip':{'country_iso_code':'NO','region_iso_code':'NO-46','city_name':'Bergen',"
+                        + "'location':{'lat':60.4,'lon':5.3}}");
         assertThat(runner.run(geoip, "{'ip': '200.2.3.4'}")).doesNotContain("geoip");
         assertThat(runner.run(
                         "{'geoip': {'field': 'ip', 'first_only': false, 'properties': ['city_name']}}",

@@ -44,21 +44,29 @@ class PipelineTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         {}                                                              | [processors] required property is missing
-        {'processors': [], 'x': 1}                                      | pipeline [p] doesn't support one or more provided configuration parameters [x]
-        {'processors': [], 'on_failure': []}                            | pipeline [p] cannot have an empty on_failure option defined
+        {'processors': [], 'x': 1}                                      \
+        | pipeline [p] doesn't support one or more provided configuration parameters [x]
+        {'processors': [], 'on_failure': []}                            \
+        | pipeline [p] cannot have an empty on_failure option defined
         {'processors': [{'x': {}}]}                                     | No processor type exists with name [x]
         {'processors': [{'set': null}]}                                 | the config of processor [set] cannot be null
-        {'processors': [{'set': []}]}                                   | property isn't a map, but of type [java.util.ArrayList]
+        {'processors': [{'set': []}]}                                   \
+        | property isn't a map, but of type [java.util.ArrayList]
         {'processors': [{'set': {'value': 1}}]}                         | [field] required property is missing
-        {'processors': [{'set': {'field': 1, 'value': 1}}]}             | [field] property isn't a string, but of type [java.lang.Integer]
-        {'processors': [{'set': {'field': 'a', 'value': 1, 'x': 1}}]}   | processor [set] doesn't support one or more provided configuration parameters [x]
-        {'processors': [{'set': {'field': 'a', 'value': 1, 'on_failure': []}}]} | [on_failure] processors list cannot be empty
+        {'processors': [{'set': {'field': 1, 'value': 1}}]}             \
+        | [field] property isn't a string, but of type [java.lang.Integer]
+        {'processors': [{'set': {'field': 'a', 'value': 1, 'x': 1}}]}   \
+        | processor [set] doesn't support one or more provided configuration parameters [x]
+        {'processors': [{'set': {'field': 'a', 'value': 1, 'on_failure': []}}]} \
+        | [on_failure] processors list cannot be empty
         {'processors': [{'set': {'field': '{{a', 'value': 1}}]}         | Improperly closed variable @[query-template:1]
         {'processors': [{'set': {'field': 'a', 'value': 1, 'if': 'x'}}]} | compile error
         {'processors': [{'script': {'source': 'x'}}]}                   | compile error
         {'processors': [{'script': 'x'}]}                               | compile error
-        {'processors': [{'grok': {'field': 'a', 'patterns': ['%{X}']}}]} | [patterns] Invalid regex pattern found in: [%{X}]. Unable to find pattern [X] in Grok's pattern dictionary
-        {'processors': [{'convert': {'field': 'a', 'type': 'x'}}]}      | [type] type [x] not supported, cannot convert field.
+        {'processors': [{'grok': {'field': 'a', 'patterns': ['%{X}']}}]} \
+        | [patterns] Invalid regex pattern found in: [%{X}]. Unable to find pattern [X] in Grok's pattern dictionary
+        {'processors': [{'convert': {'field': 'a', 'type': 'x'}}]}      \
+        | [type] type [x] not supported, cannot convert field.
         """)
     void invalidDefinitionsAreRejected(String definition, String message) {
         assertThatThrownBy(() ->

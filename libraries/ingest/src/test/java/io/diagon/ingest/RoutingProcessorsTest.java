@@ -11,14 +11,22 @@ class RoutingProcessorsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        {'acl_routing': {'acl_field': 'a'}}                              | {'a':'x/y/z'}                                 | K1OpFkP8w9vtBmp3yl4V4A
-        {'acl_routing': {'acl_field': 'a'}}                              | {'a':'/aaaaaaaaaaaaaaaaaaaa//bbbbbbbbbbbbb/'} | PyuTW9Yd9kQAS35hOTbzOg
-        {'acl_routing': {'acl_field': 'a', 'override_existing': false}}  | {'a':'x','_routing':'r'}                      | r
-        {'hierarchical_routing': {'path_field': 'a'}}                    | {'a':'x/y/z'}                                 | 1989051099516416620
-        {'hierarchical_routing': {'path_field': 'a'}}                    | {'a':'/aaaaaaaaaaaaaaaaaaaa//bbbbbbbbbbbbb/'} | 8930482280595013305
-        {'temporal_routing': {'timestamp_field': 'a', 'granularity': 'week'}} | {'a':'2026-01-01T00:30:00+02:00'}        | 2026-W01
-        {'temporal_routing': {'timestamp_field': 'a', 'granularity': 'hour'}} | {'a':'2026-01-01T00:30:00+02:00'}        | 2026-01-01T00
-        {'temporal_routing': {'timestamp_field': 'a', 'granularity': 'hour', 'hash_bucket': true}} | {'a':'2026-05-01'}  | 197377485263772896
+        {'acl_routing': {'acl_field': 'a'}}                              \
+        | {'a':'x/y/z'}                                 | K1OpFkP8w9vtBmp3yl4V4A
+        {'acl_routing': {'acl_field': 'a'}}                              \
+        | {'a':'/aaaaaaaaaaaaaaaaaaaa//bbbbbbbbbbbbb/'} | PyuTW9Yd9kQAS35hOTbzOg
+        {'acl_routing': {'acl_field': 'a', 'override_existing': false}}  \
+        | {'a':'x','_routing':'r'}                      | r
+        {'hierarchical_routing': {'path_field': 'a'}}                    \
+        | {'a':'x/y/z'}                                 | 1989051099516416620
+        {'hierarchical_routing': {'path_field': 'a'}}                    \
+        | {'a':'/aaaaaaaaaaaaaaaaaaaa//bbbbbbbbbbbbb/'} | 8930482280595013305
+        {'temporal_routing': {'timestamp_field': 'a', 'granularity': 'week'}} \
+        | {'a':'2026-01-01T00:30:00+02:00'}        | 2026-W01
+        {'temporal_routing': {'timestamp_field': 'a', 'granularity': 'hour'}} \
+        | {'a':'2026-01-01T00:30:00+02:00'}        | 2026-01-01T00
+        {'temporal_routing': {'timestamp_field': 'a', 'granularity': 'hour', 'hash_bucket': true}} \
+        | {'a':'2026-05-01'}  | 197377485263772896
         """)
     void documentsWithACommonPropertyHaveTheSameRouting(String processor, String source, String routing) {
         assertThat(runner.run(processor, source)).endsWith("'_routing':'" + routing + "'}");

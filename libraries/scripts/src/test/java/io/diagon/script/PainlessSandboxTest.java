@@ -33,9 +33,11 @@ class PainlessSandboxTest {
         def l = []; for (int i = 0; i < 100000; i++) { l.add(i) } l.size() => 100000
         def m = [:]; for (int i = 0; i < 50000; i++) { m['k' + i % 1000] = [i] } m.size() => 1000
         def b = new StringBuilder(); for (int i = 0; i < 100000; i++) { b.append('xy') } b.length() => 200000
-        void f() { throw new Exception() } int n = 0; for (int i = 0; i < 600; i++) { try { f() } catch (Exception e) { n++ } } n => 600
+        void f() { throw new Exception() } int n = 0; for (int i = 0; i < 600; i++) { try { f() } catch (Exception e) \
+        { n++ } } n => 600
         [3, 1, 2].stream().sorted().map(String::valueOf).collect(Collectors.joining('-')) => 1-2-3
-        def l = ['b', 'aa', 'a']; l.sort(Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder())); l => [a, b, aa]
+        def l = ['b', 'aa', 'a']; l.sort(Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder()))\
+        ; l => [a, b, aa]
         /(a|b)*c?(?=x)/.matcher('abx').replaceFirst('_') => _x
         BigInteger.TEN.pow(30).add(BigInteger.ONE).and(BigInteger.ONE) => 1
         def l = []; ['1', '2'].stream().map(Integer::parseInt).forEach(l::add); l => [1, 2]
@@ -77,10 +79,12 @@ class PainlessSandboxTest {
     @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
         int i = 0; while (i >= 0) { i = 1 } i => maximum number of statements
         int f(int n) { n == 0 ? 1 : f(n - 1) + f(n - 1) } f(100) => instructions
-        int f(int n) { try { return n == 0 ? 1 : f(n - 1) + f(n - 1) } catch (Exception e) { return 0 } } f(100) => instructions
+        int f(int n) { try { return n == 0 ? 1 : f(n - 1) + f(n - 1) } catch (Exception e) { return 0 } } f(100) \
+        => instructions
         int f(int n) { f(n + 1) } f(0) => levels deep
         LongStream.range(0, Long.MAX_VALUE).sum() => instructions
-        def f = Function.identity(); for (int i = 0; i < 60; i++) { f = f.andThen(f) } f.apply(1) => runtime error: the script
+        def f = Function.identity(); for (int i = 0; i < 60; i++) { f = f.andThen(f) } f.apply(1) \
+        => runtime error: the script
         BigInteger.TEN.pow(100000000) => too many digits
         new BigDecimal('1e999999999').toPlainString() => too many digits
         'aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!' ==~ /(a+)+(a+)+b/ => too many characters

@@ -115,15 +115,15 @@ class IndexDecidersTest {
                 .setAnalyzer("english")
                 .build();
         assertThatThrownBy(() -> IndexChanges.putMapping(mapped, mapping(false, english)))
-                .hasMessage(
-                        "Mapper for [title] conflicts with existing mapper:\n\tCannot update parameter [analyzer] from [default] to [english]");
+                .hasMessage("Mapper for [title] conflicts with existing mapper:\n"
+                        + "\tCannot update parameter [analyzer] from [default] to [english]");
     }
 
     @Test
     void rejectsStaticAndUnknownSettings() {
         assertThatThrownBy(() -> settings("index.number_of_shards", "3"))
-                .hasMessage(
-                        "Can't update non dynamic settings [[index.number_of_shards]] for open indices [[films/uuid-films]]");
+                .hasMessage("Can't update non dynamic settings [[index.number_of_shards]] for open indices "
+                        + "[[films/uuid-films]]");
         assertThatThrownBy(() -> settings("index.foo", "3")).hasMessageStartingWith("unknown setting [index.foo]");
         assertThat(settings("index.refresh_interval", "5s")
                         .indexByUuid("uuid-films")
@@ -165,8 +165,10 @@ class IndexDecidersTest {
     @ParameterizedTest
     @CsvSource({
         "index.reorder,true,yes,Failed to parse value [yes] as only [true] or [false] are allowed.",
-        "index.merge.scheduler.auto_throttle,false,often,Failed to parse value [often] as only [true] or [false] are allowed.",
-        "index.codec,best_compression,best,'unknown value for [index.codec] must be one of [default, lz4, best_compression, zlib, zstd, zstd_no_dict] but was: best'",
+        "index.merge.scheduler.auto_throttle,false,often,Failed to parse value [often] as only [true] or "
+                + "[false] are allowed.",
+        "index.codec,best_compression,best,'unknown value for [index.codec] must be one of [default, "
+                + "lz4, best_compression, zlib, zstd, zstd_no_dict] but was: best'",
     })
     void validatesStaticIndexSettings(String name, String good, String bad, String why) {
         CreateIndexCommand command = CreateIndexCommand.newBuilder()

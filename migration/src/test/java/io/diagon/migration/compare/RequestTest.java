@@ -33,7 +33,8 @@ class RequestTest {
     void aShapeHasFieldsAndNoValues() {
         assertThat(search(
                                 "/logs-2026.01.02/_search?size=5&scroll=1m",
-                                "{\"query\": {\"terms\": {\"a\": [1, 2]}}, \"aggs\": {\"x\": {\"max\": {\"field\": \"n\"}}}}")
+                                "{\"query\": {\"terms\": {\"a\": [1, 2]}}, "
+                                        + "\"aggs\": {\"x\": {\"max\": {\"field\": \"n\"}}}}")
                         .shape())
                 .isEqualTo("POST /logs-#/_search?size {aggs: {x: {max: {field: n}}}, query: {terms: {a: [?]}}}");
         assertThat(search("/_search", "{\"query\": {\"term\": {\"path\": \"/chair\"}}}")

@@ -17,7 +17,8 @@ class AnalysisTest extends SharedClusterTest {
         {"settings": {"number_of_replicas": 0, "analysis": {
            "filter": {"synonyms": {"type": "synonym_graph", "synonyms_path": "%s", "updateable": true}},
            "analyzer": {"with_synonyms": {"tokenizer": "standard", "filter": ["lowercase", "synonyms"]}}}},
-         "mappings": {"properties": {"name": {"type": "text", "analyzer": "%s", "search_analyzer": "with_synonyms"}}}}""";
+         "mappings": {"properties": {"name": {"type": "text", "analyzer": "%s", \
+        "search_analyzer": "with_synonyms"}}}}""";
 
     private static void write(String name, String text) throws IOException {
         Path dictionaries = SharedCluster.directory().resolve("dictionaries");
@@ -67,7 +68,8 @@ class AnalysisTest extends SharedClusterTest {
     void openingAnIndexReadsItsFilesAgain() throws Exception {
         write("changing.txt", "foo");
         send("PUT", "/reopened", """
-            {"settings": {"number_of_replicas": 0, "analysis": {"analyzer": {"default": {"type": "stop", "stopwords_path": "changing.txt"}}}}}""");
+            {"settings": {"number_of_replicas": 0, "analysis": {"analyzer": {"default": {"type": "stop", \
+            "stopwords_path": "changing.txt"}}}}}""");
         write("changing.txt", "bar");
         send("POST", "/reopened/_close", "");
         send("POST", "/reopened/_open", "");
@@ -79,9 +81,11 @@ class AnalysisTest extends SharedClusterTest {
     @Test
     void aCompletionFindsEachSynonymOfItsPrefix() throws Exception {
         send("PUT", "/cities", """
-            {"settings": {"number_of_replicas": 0, "analysis": {"filter": {"names": {"type": "synonym", "synonyms": ["köln, cologne"]}},
+            {"settings": {"number_of_replicas": 0, "analysis": {"filter": {"names": {"type": "synonym", \
+            "synonyms": ["köln, cologne"]}},
                "analyzer": {"names": {"tokenizer": "standard", "filter": ["lowercase", "names"]}}}},
-             "mappings": {"properties": {"city": {"type": "completion", "analyzer": "simple", "search_analyzer": "names"}}}}""");
+             "mappings": {"properties": {"city": {"type": "completion", "analyzer": "simple", \
+            "search_analyzer": "names"}}}}""");
         index("cities", List.of("{\"city\": \"Köln\"}", "{\"city\": \"Cologne\"}", "{\"city\": \"Essen\"}"));
 
         JsonNode found = json("POST", "/cities/_search", """
@@ -99,7 +103,8 @@ class AnalysisTest extends SharedClusterTest {
 
         assertThat(json("POST", "/_analyze", """
             {"tokenizer": {"type": "kuromoji_tokenizer", "user_dictionary": "user.csv"}, "text": "frauen und 東京スカイツリー",
-             "filter": [{"type": "stop", "stopwords_path": "stop.txt"}, {"type": "hunspell", "locale": "xx"}]}""").findValuesAsString("token")).containsExactly("frau", "東京", "スカイツリー");
+             "filter": [{"type": "stop", "stopwords_path": "stop.txt"}, {"type": "hunspell", "locale": "xx"}]}\
+            """).findValuesAsString("token")).containsExactly("frau", "東京", "スカイツリー");
     }
 
     @Test
@@ -125,7 +130,8 @@ class AnalysisTest extends SharedClusterTest {
         assertBadRequest("PUT", "/names/_mapping", """
             {"properties": {"other": {"type": "icu_collation_keyword", "strength": "strong"}}}""", "[strong]");
         assertThat(json("POST", "/_analyze", """
-            {"tokenizer": "whitespace", "filter": [{"type": "icu_collation", "rules": "&z < a"}], "text": "b z a"}""").findValuesAsString("token")).isSorted();
+            {"tokenizer": "whitespace", "filter": [{"type": "icu_collation", "rules": "&z < a"}], \
+            "text": "b z a"}""").findValuesAsString("token")).isSorted();
     }
 
     @Test
@@ -136,7 +142,8 @@ class AnalysisTest extends SharedClusterTest {
                "filter": {"names": {"type": "synonym", "synonyms": ["köln, cologne"]}},
                "analyzer": {"names": {"tokenizer": "standard", "filter": ["lowercase", "names"]},
                             "counted": {"tokenizer": "whitespace", "filter": "delimited_term_freq"}}}},
-             "mappings": {"properties": {"text": {"type": "text", "analyzer": "german", "term_vector": "yes"}, "query": {"type": "percolator"},
+             "mappings": {"properties": {"text": {"type": "text", "analyzer": "german", "term_vector": "yes"}, \
+            "query": {"type": "percolator"},
                "tag": {"type": "keyword", "normalizer": "folded"}, "city": {"type": "completion", "analyzer": "names"},
                "counts": {"type": "text", "analyzer": "counted", "index_options": "freqs"}}}}""");
         index("german", List.of("""
@@ -156,7 +163,8 @@ class AnalysisTest extends SharedClusterTest {
                         .propertyNames())
                 .contains("haus", "stadt");
         JsonNode suggested = json("POST", "/german/_search", """
-            {"suggest": {"c": {"prefix": "col", "completion": {"field": "city"}}, "t": {"text": "Stadde", "term": {"field": "text"}}}}""");
+            {"suggest": {"c": {"prefix": "col", "completion": {"field": "city"}}, \
+            "t": {"text": "Stadde", "term": {"field": "text"}}}}""");
         assertThat(suggested.at("/suggest/c/0/options/0/text").asString()).isEqualTo("Köln");
         assertThat(suggested.at("/suggest/t/0/options/0/text").asString()).isEqualTo("stadt");
         assertThat(scoredHits("/german/_search", "{\"query\": {\"match\": {\"counts\": \"b\"}}}"))
@@ -172,7 +180,8 @@ class AnalysisTest extends SharedClusterTest {
     @Test
     void patternsOfDatesAndTemplatesAreThoseOfJava() throws Exception {
         send("PUT", "/dates", """
-            {"mappings": {"dynamic_templates": [{"t": {"match_pattern": "regex", "match": "\\\\w+_id", "mapping": {"type": "keyword"}}}],
+            {"mappings": {"dynamic_templates": [{"t": {"match_pattern": "regex", "match": "\\\\w+_id", \
+            "mapping": {"type": "keyword"}}}],
              "properties": {"at": {"type": "date", "format": "d. MMMM yyyy", "locale": "de"}}}}""");
         index(
                 "dates",

@@ -16,12 +16,16 @@ class BucketAggregationTest extends SharedClusterTest {
     static void index() throws Exception {
         send("PUT", "/b", """
                 {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, "mappings": {"properties": {
-                  "tag": {"type": "keyword"}, "n": {"type": "long"}, "price": {"type": "double"}, "flag": {"type": "boolean"},
-                  "at": {"type": "date"}, "ip": {"type": "ip"}, "place": {"type": "geo_point"}, "text": {"type": "text"},
+                  "tag": {"type": "keyword"}, "n": {"type": "long"}, "price": {"type": "double"}, \
+                "flag": {"type": "boolean"},
+                  "at": {"type": "date"}, "ip": {"type": "ip"}, "place": {"type": "geo_point"}, \
+                "text": {"type": "text"},
                   "item": {"type": "nested", "properties": {"size": {"type": "long"}}}}}}""");
         List<String> documents = List.of(
-                "{\"tag\": [\"a\", \"b\"], \"n\": 1, \"price\": 1.5, \"flag\": true, \"at\": \"2024-01-31T23:30:00Z\", \"ip\": \"10.0.0.1\", \"place\": \"1,2\"}",
-                "{\"tag\": \"b\", \"n\": 2, \"price\": 2.5, \"flag\": false, \"at\": \"2024-02-01\", \"ip\": \"::1\", \"place\": \"50,2\", \"item\": [{\"size\": 1}, {\"size\": 2}]}",
+                "{\"tag\": [\"a\", \"b\"], \"n\": 1, \"price\": 1.5, \"flag\": true, "
+                        + "\"at\": \"2024-01-31T23:30:00Z\", \"ip\": \"10.0.0.1\", \"place\": \"1,2\"}",
+                "{\"tag\": \"b\", \"n\": 2, \"price\": 2.5, \"flag\": false, \"at\": \"2024-02-01\", "
+                        + "\"ip\": \"::1\", \"place\": \"50,2\", \"item\": [{\"size\": 1}, {\"size\": 2}]}",
                 "{\"tag\": \"c\", \"n\": 2, \"price\": 8, \"at\": \"2024-07-04\", \"text\": \"red fox\"}",
                 "{\"tag\": \"b\", \"n\": 18, \"flag\": true, \"ip\": \"10.0.1.7\", \"item\": {\"size\": 2}}",
                 "{\"price\": -4}");
@@ -49,7 +53,8 @@ class BucketAggregationTest extends SharedClusterTest {
                         "{\"n\": 1, \"r\": {\"gte\": 25, \"lte\": 26}}",
                         "{\"n\": 29, \"r\": {\"gte\": 41, \"lte\": 42}}"));
         String search = """
-                {"size": 0, "aggs": {"a": {"histogram": {"field": "%s", "interval": 10, "hard_bounds": {"min": 0, "max": 20}}}}}""";
+                {"size": 0, "aggs": {"a": {"histogram": {"field": "%s", "interval": 10, "hard_bounds": {"min": 0, \
+                "max": 20}}}}}""";
         assertThat(send("POST", "/bounded/_search", search.formatted("n")))
                 .contains("{\"key\":0.0,\"doc_count\":1}", "{\"key\":20.0,\"doc_count\":1}");
         assertThat(send("POST", "/bounded/_search", search.formatted("r")))
@@ -59,14 +64,16 @@ class BucketAggregationTest extends SharedClusterTest {
     @Test
     void compositePagesThroughTheCombinationsOfItsSources() throws Exception {
         assertAnswer("""
-                {"composite": {"size": 3, "sources": [{"t": {"terms": {"field": "tag"}}}, {"n": {"terms": {"field": "n", \
+                {"composite": {"size": 3, "sources": [{"t": {"terms": {"field": "tag"}}}, \
+                {"n": {"terms": {"field": "n", \
                 "order": "desc"}}}]}}""", """
                 {"after_key":{"t":"b","n":2},"buckets":[{"key":{"t":"a","n":1},"doc_count":1},{"key":{"t":"b","n":18},\
                 "doc_count":1},{"key":{"t":"b","n":2},"doc_count":1}]}""");
         assertAnswer("""
                 {"composite": {"size": 3, "after": {"t": "b", "n": 2}, "sources": [{"t": {"terms": {"field": "tag"}}}, \
                 {"n": {"terms": {"field": "n", "order": "desc"}}}]}, "aggs": {"m": {"max": {"field": "price"}}}}""", """
-                {"after_key":{"t":"c","n":2},"buckets":[{"key":{"t":"b","n":1},"doc_count":1,"m":{"value":1.5}},{"key":{"t":"c",\
+                {"after_key":{"t":"c","n":2},"buckets":[{"key":{"t":"b","n":1},"doc_count":1,"m":{"value":1.5}},\
+                {"key":{"t":"c",\
                 "n":2},"doc_count":1,"m":{"value":8.0}}]}""");
         assertAnswer("""
                 {"composite": {"after": {"t": "bb"}, "sources": [{"t": {"terms": {"field": "tag"}}}]}}""", """
@@ -88,7 +95,8 @@ class BucketAggregationTest extends SharedClusterTest {
                 "\"missing_bucket\": true",
                 "\"missing_bucket\": true, \"missing_order\": \"last\"")) {
             String search = """
-                {"aggs": {"c": {"composite": {"size": %d, "sources": [{"a": {"terms": {"field": "a", %s}}}, {"b": {"terms": {"field": "b"}}}]}}}}""";
+                {"aggs": {"c": {"composite": {"size": %d, "sources": [{"a": {"terms": {"field": "a", %s}}}, \
+                {"b": {"terms": {"field": "b"}}}]}}}}""";
             String path = "/keys/_search?filter_path=aggregations.c.buckets";
             String page = send("POST", path, search.formatted(30, options));
             assertThat(send("POST", path, search.formatted(10_000, options)))
@@ -101,21 +109,25 @@ class BucketAggregationTest extends SharedClusterTest {
         assertAnswer("""
                 {"composite": {"sources": [{"p": {"histogram": {"field": "price", "interval": 5}}}, \
                 {"f": {"terms": {"field": "flag", "missing_bucket": true, "missing_order": "last"}}}]}}""", """
-                {"after_key":{"p":5.0,"f":null},"buckets":[{"key":{"p":-5.0,"f":null},"doc_count":1},{"key":{"p":0.0,"f":false},\
+                {"after_key":{"p":5.0,"f":null},"buckets":[{"key":{"p":-5.0,"f":null},"doc_count":1},{"key":{"p":0.0,\
+                "f":false},\
                 "doc_count":1},{"key":{"p":0.0,"f":true},"doc_count":1},{"key":{"p":5.0,"f":null},"doc_count":1}]}""");
         assertAnswer("""
                 {"composite": {"sources": [{"d": {"date_histogram": {"field": "at", "calendar_interval": "month", \
                 "time_zone": "Europe/Berlin", "format": "yyyy-MM-dd"}}}]}}""", """
-                {"after_key":{"d":"2024-07-01"},"buckets":[{"key":{"d":"2024-02-01"},"doc_count":2},{"key":{"d":"2024-07-01"},\
+                {"after_key":{"d":"2024-07-01"},"buckets":[{"key":{"d":"2024-02-01"},"doc_count":2},\
+                {"key":{"d":"2024-07-01"},\
                 "doc_count":1}]}""");
         assertAnswer("""
                 {"composite": {"after": {"d": "2024-02-01"}, "sources": [{"d": {"date_histogram": {"field": "at", \
                 "calendar_interval": "month", "time_zone": "Europe/Berlin", "format": "yyyy-MM-dd"}}}]}}""", """
                 {"after_key":{"d":"2024-07-01"},"buckets":[{"key":{"d":"2024-07-01"},"doc_count":1}]}""");
         assertAnswer("""
-                {"composite": {"sources": [{"d": {"date_histogram": {"field": "at", "fixed_interval": "10d", "offset": "+6h", \
+                {"composite": {"sources": [{"d": {"date_histogram": {"field": "at", "fixed_interval": "10d", \
+                "offset": "+6h", \
                 "missing_bucket": true}}}]}}""", """
-                {"after_key":{"d":1719381600000},"buckets":[{"key":{"d":null},"doc_count":2},{"key":{"d":1706421600000},\
+                {"after_key":{"d":1719381600000},"buckets":[{"key":{"d":null},"doc_count":2},\
+                {"key":{"d":1706421600000},\
                 "doc_count":2},{"key":{"d":1719381600000},"doc_count":1}]}""");
         assertAnswer("""
                 {"composite": {"after": {"g": "3/4/2"}, "sources": [{"g": {"geotile_grid": {"field": "place", \
@@ -127,12 +139,15 @@ class BucketAggregationTest extends SharedClusterTest {
     void multiTermsCountsCombinationsOfValues() throws Exception {
         assertAnswer("""
                 {"multi_terms": {"terms": [{"field": "tag"}, {"field": "n"}], "size": 2}}""", """
-                {"doc_count_error_upper_bound":0,"sum_other_doc_count":3,"buckets":[{"key":["a",1],"key_as_string":"a|1",\
+                {"doc_count_error_upper_bound":0,"sum_other_doc_count":3,"buckets":[{"key":["a",1],\
+                "key_as_string":"a|1",\
                 "doc_count":1},{"key":["b",1],"key_as_string":"b|1","doc_count":1}]}""");
         assertAnswer("""
-                {"multi_terms": {"terms": [{"field": "flag"}, {"field": "at", "missing": "2020-01-01"}, {"field": "ip"}], \
+                {"multi_terms": {"terms": [{"field": "flag"}, {"field": "at", "missing": "2020-01-01"}, \
+                {"field": "ip"}], \
                 "order": {"m": "desc"}}, "aggs": {"m": {"sum": {"field": "n"}}}}""", """
-                {"doc_count_error_upper_bound":0,"sum_other_doc_count":0,"buckets":[{"key":[true,"2020-01-01T00:00:00.000Z",\
+                {"doc_count_error_upper_bound":0,"sum_other_doc_count":0,"buckets":[{"key":[true,\
+                "2020-01-01T00:00:00.000Z",\
                 "10.0.1.7"],"key_as_string":"true|2020-01-01T00:00:00.000Z|10.0.1.7","doc_count":1,"m":{"value":18.0}},\
                 {"key":[false,"2024-02-01T00:00:00.000Z","::1"],"key_as_string":"false|2024-02-01T00:00:00.000Z|::1",\
                 "doc_count":1,"m":{"value":2.0}},{"key":[true,"2024-01-31T23:30:00.000Z","10.0.0.1"],\
@@ -154,14 +169,16 @@ class BucketAggregationTest extends SharedClusterTest {
         assertAnswer("""
                 {"adjacency_matrix": {"filters": {"b": {"term": {"tag": "b"}}, "a": {"term": {"tag": "a"}}, \
                 "c": {"term": {"n": 2}}}}}""", """
-                {"buckets":[{"key":"a","doc_count":1},{"key":"a&b","doc_count":1},{"key":"b","doc_count":3},{"key":"b&c",\
+                {"buckets":[{"key":"a","doc_count":1},{"key":"a&b","doc_count":1},{"key":"b","doc_count":3},\
+                {"key":"b&c",\
                 "doc_count":1},{"key":"c","doc_count":2}]}""");
     }
 
     @Test
     void ipRangesTakeAddressesAndNetworks() throws Exception {
         assertAnswer("""
-                {"ip_range": {"field": "ip", "ranges": [{"mask": "10.0.0.0/24"}, {"to": "10.0.1.0"}, {"from": "10.0.1.0", \
+                {"ip_range": {"field": "ip", "ranges": [{"mask": "10.0.0.0/24"}, {"to": "10.0.1.0"}, \
+                {"from": "10.0.1.0", \
                 "to": "10.0.2.0", "key": "x"}]}}""", """
                 {"buckets":[{"key":"*-10.0.1.0","to":"10.0.1.0","doc_count":2},{"key":"10.0.0.0/24","from":"10.0.0.0",\
                 "to":"10.0.1.0","doc_count":1},{"key":"x","from":"10.0.1.0","to":"10.0.2.0","doc_count":1}]}""");
@@ -171,22 +188,27 @@ class BucketAggregationTest extends SharedClusterTest {
     void automaticHistogramsChooseTheirIntervals() throws Exception {
         assertAnswer("""
                 {"auto_date_histogram": {"field": "at", "buckets": 3}, "aggs": {"m": {"max": {"field": "n"}}}}""", """
-                {"buckets":[{"key_as_string":"2024-01-01T00:00:00.000Z","key":1704067200000,"doc_count":2,"m":{"value":2.0}},\
+                {"buckets":[{"key_as_string":"2024-01-01T00:00:00.000Z","key":1704067200000,"doc_count":2,\
+                "m":{"value":2.0}},\
                 {"key_as_string":"2024-04-01T00:00:00.000Z","key":1711929600000,"doc_count":0,"m":{"value":null}},\
                 {"key_as_string":"2024-07-01T00:00:00.000Z","key":1719792000000,"doc_count":1,"m":{"value":2.0}}],\
                 "interval":"3M"}""");
         assertAnswer("""
                 {"variable_width_histogram": {"field": "price", "buckets": 2}}""", """
-                {"buckets":[{"min":-4.0,"key":0.0,"max":2.5,"doc_count":3},{"min":8.0,"key":8.0,"max":8.0,"doc_count":1}]}""");
+                {"buckets":[{"min":-4.0,"key":0.0,"max":2.5,"doc_count":3},{"min":8.0,"key":8.0,"max":8.0,\
+                "doc_count":1}]}""");
     }
 
     @Test
     void termsSortByASingleBucketAndTakePartitions() throws Exception {
         assertAnswer("""
-                {"terms": {"field": "tag", "order": {"f>m": "asc"}}, "aggs": {"f": {"filter": {"term": {"flag": true}}, \
+                {"terms": {"field": "tag", "order": {"f>m": "asc"}}, \
+                "aggs": {"f": {"filter": {"term": {"flag": true}}, \
                 "aggs": {"m": {"max": {"field": "n"}}}}}}""", """
-                {"doc_count_error_upper_bound":0,"sum_other_doc_count":0,"buckets":[{"key":"c","doc_count":1,"f":{"doc_count":0,\
-                "m":{"value":null}}},{"key":"a","doc_count":1,"f":{"doc_count":1,"m":{"value":1.0}}},{"key":"b","doc_count":3,\
+                {"doc_count_error_upper_bound":0,"sum_other_doc_count":0,"buckets":[{"key":"c","doc_count":1,\
+                "f":{"doc_count":0,\
+                "m":{"value":null}}},{"key":"a","doc_count":1,"f":{"doc_count":1,"m":{"value":1.0}}},{"key":"b",\
+                "doc_count":3,\
                 "f":{"doc_count":2,"m":{"value":18.0}}}]}""");
         assertAnswer("""
                 {"terms": {"field": "n", "include": {"partition": 0, "num_partitions": 2}}}""", """
@@ -208,28 +230,37 @@ class BucketAggregationTest extends SharedClusterTest {
     void histogramsCountRangesInEveryBucketThatTheyTouch() throws Exception {
         send("PUT", "/ranges", """
                 {"settings": {"number_of_replicas": 0}, "mappings": {"properties": {
-                  "number": {"type": "long_range"}, "time": {"type": "date_range", "format": "yyyy-MM-dd"}, "n": {"type": "long"}}}}""");
+                  "number": {"type": "long_range"}, "time": {"type": "date_range", "format": "yyyy-MM-dd"}, \
+                "n": {"type": "long"}}}}""");
         index(
                 "ranges",
                 List.of(
-                        "{\"number\": {\"gte\": 1, \"lte\": 12}, \"time\": {\"gte\": \"2020-01-05\", \"lt\": \"2020-03-01\"}, \"n\": 1}",
-                        "{\"number\": [{\"gte\": -7, \"lte\": 3}, {\"gte\": 2, \"lte\": 4}], \"time\": {\"gte\": \"2020-02-09\", \"lt\": \"2020-03-02\"}, \"n\": 3}",
+                        "{\"number\": {\"gte\": 1, \"lte\": 12}, "
+                                + "\"time\": {\"gte\": \"2020-01-05\", \"lt\": \"2020-03-01\"}, \"n\": 1}",
+                        "{\"number\": [{\"gte\": -7, \"lte\": 3}, {\"gte\": 2, \"lte\": 4}], "
+                                + "\"time\": {\"gte\": \"2020-02-09\", \"lt\": \"2020-03-02\"}, \"n\": 3}",
                         "{\"n\": 4}"));
         assertRanges(
-                "{\"histogram\": {\"field\": \"number\", \"interval\": 5}, \"aggs\": {\"s\": {\"sum\": {\"field\": \"n\"}}}}",
+                "{\"histogram\": {\"field\": \"number\", \"interval\": 5}, "
+                        + "\"aggs\": {\"s\": {\"sum\": {\"field\": \"n\"}}}}",
                 """
                 {"buckets":[{"key":-10.0,"doc_count":1,"s":{"value":3.0}},{"key":-5.0,"doc_count":1,"s":{"value":3.0}},\
                 {"key":0.0,"doc_count":2,"s":{"value":4.0}},{"key":5.0,"doc_count":1,"s":{"value":1.0}},\
                 {"key":10.0,"doc_count":1,"s":{"value":1.0}}]}""");
         assertRanges(
-                "{\"histogram\": {\"field\": \"number\", \"interval\": 5, \"offset\": 2, \"hard_bounds\": {\"min\": 0, \"max\": 9}}}",
-                "{\"buckets\":[{\"key\":-3.0,\"doc_count\":2},{\"key\":2.0,\"doc_count\":2},{\"key\":7.0,\"doc_count\":1}]}");
+                "{\"histogram\": {\"field\": \"number\", \"interval\": 5, \"offset\": 2, "
+                        + "\"hard_bounds\": {\"min\": 0, \"max\": 9}}}",
+                "{\"buckets\":[{\"key\":-3.0,\"doc_count\":2},{\"key\":2.0,\"doc_count\":2},{\"key\":7.0,"
+                        + "\"doc_count\":1}]}");
         assertRanges("{\"date_histogram\": {\"field\": \"time\", \"calendar_interval\": \"month\"}}", """
-                {"buckets":[{"key_as_string":"2020-01-01","key":1577836800000,"doc_count":1},{"key_as_string":"2020-02-01",\
-                "key":1580515200000,"doc_count":2},{"key_as_string":"2020-03-01","key":1583020800000,"doc_count":1}]}""");
+                {"buckets":[{"key_as_string":"2020-01-01","key":1577836800000,"doc_count":1},\
+                {"key_as_string":"2020-02-01",\
+                "key":1580515200000,"doc_count":2},{"key_as_string":"2020-03-01","key":1583020800000,\
+                "doc_count":1}]}""");
         assertRanges("{\"value_count\": {\"field\": \"number\"}}", "{\"value\":2}");
         assertRanges("{\"terms\": {\"field\": \"_index\"}}", """
-                {"doc_count_error_upper_bound":0,"sum_other_doc_count":0,"buckets":[{"key":"ranges","doc_count":3}]}""");
+                {"doc_count_error_upper_bound":0,"sum_other_doc_count":0,"buckets":[{"key":"ranges",\
+                "doc_count":3}]}""");
         assertThatThrownBy(() -> send("GET", "/ranges/_search", """
                         {"aggs": {"x": {"date_histogram": {"field": "number", "calendar_interval": "month"}}}}"""))
                 .hasMessageContaining("Expected date range type but found range type [long_range]");
@@ -256,7 +287,8 @@ class BucketAggregationTest extends SharedClusterTest {
                         "{\"text\": \"good n3 g1 g2 g3 g4 g5 g6\", \"class\": \"good\"}",
                         "{\"text\": \"bad n4 b1 b2 b3 b4 b5 b6\", \"class\": \"bad\"}"));
         String request = """
-                {"query": {"term": {"class": "good"}}, "aggs": {"x": {"significant_text": {"field": "text", "filter_duplicate_text": %s}}}}""";
+                {"query": {"term": {"class": "good"}}, \
+                "aggs": {"x": {"significant_text": {"field": "text", "filter_duplicate_text": %s}}}}""";
         String path = "/texts/_search?size=0&filter_path=aggregations.x.buckets.key";
         assertThat(send("GET", path, request.formatted(true)))
                 .isEqualTo("{\"aggregations\":{\"x\":{\"buckets\":[{\"key\":\"good\"}]}}}");
@@ -270,7 +302,8 @@ class BucketAggregationTest extends SharedClusterTest {
                 "{'composite': {'sources': [{'s': {'terms': {'field': 'tag'}}}], 'after': {'s': 1}}}",
                 "expected string, got Integer");
         assertRejected(
-                "{'terms': {'field': 'n'}, 'aggs': {'c': {'composite': {'sources': [{'s': {'terms': {'field': 'n'}}}]}}}}",
+                "{'terms': {'field': 'n'}, 'aggs': {'c': {'composite': {'sources': [{'s': {'terms': "
+                        + "{'field': 'n'}}}]}}}}",
                 "cannot be used with a parent aggregation of type: [TermsAggregatorFactory]");
         assertRejected("{'multi_terms': {'terms': [{'field': 'n'}]}}", "must has at least 2 terms");
         assertRejected("{'rare_terms': {'field': 'price'}}", "does not support floating point fields");

@@ -91,7 +91,8 @@ class ClientRequestsTest extends SharedClusterTest {
         }
         assertThat(found).isEqualTo(100);
         assertThat(send("POST", "/_reindex?slices=3", """
-                {"source": {"index": "sliced"}, "dest": {"index": "copy"}}""")).contains("\"total\":100,", "\"created\":100,");
+                {"source": {"index": "sliced"}, "dest": {"index": \
+                "copy"}}""")).contains("\"total\":100,", "\"created\":100,");
     }
 
     @Test
@@ -118,23 +119,31 @@ class ClientRequestsTest extends SharedClusterTest {
     @Test
     void tracesAreFound() throws Exception {
         send("PUT", "/zipkin-span-2026-12-01", """
-            {"mappings": {"properties": {"traceId": {"type": "keyword", "norms": false}, "timestamp_millis": {"type": "date", "format": "epoch_millis"},
-              "localEndpoint": {"type": "object", "dynamic": false, "properties": {"serviceName": {"type": "keyword"}}}}}}""");
+            {"mappings": {"properties": {"traceId": {"type": "keyword", "norms": false}, \
+            "timestamp_millis": {"type": "date", "format": "epoch_millis"},
+              "localEndpoint": {"type": "object", "dynamic": false, \
+            "properties": {"serviceName": {"type": "keyword"}}}}}}""");
         index(
                 "zipkin-span-2026-12-01",
                 List.of(
-                        "{\"traceId\": \"a\", \"timestamp_millis\": 1000, \"localEndpoint\": {\"serviceName\": \"shop\"}}",
-                        "{\"traceId\": \"a\", \"timestamp_millis\": 1200, \"localEndpoint\": {\"serviceName\": \"bank\"}}",
-                        "{\"traceId\": \"b\", \"timestamp_millis\": 1500, \"localEndpoint\": {\"serviceName\": \"shop\"}}",
-                        "{\"traceId\": \"c\", \"timestamp_millis\": 9000, \"localEndpoint\": {\"serviceName\": \"shop\"}}"));
-        String path =
-                "/zipkin-span-2026-12-01,zipkin-span-2026-12-02/_search?allow_no_indices=true&expand_wildcards=open&ignore_unavailable=true";
+                        "{\"traceId\": \"a\", \"timestamp_millis\": 1000, "
+                                + "\"localEndpoint\": {\"serviceName\": \"shop\"}}",
+                        "{\"traceId\": \"a\", \"timestamp_millis\": 1200, "
+                                + "\"localEndpoint\": {\"serviceName\": \"bank\"}}",
+                        "{\"traceId\": \"b\", \"timestamp_millis\": 1500, "
+                                + "\"localEndpoint\": {\"serviceName\": \"shop\"}}",
+                        "{\"traceId\": \"c\", \"timestamp_millis\": 9000, "
+                                + "\"localEndpoint\": {\"serviceName\": \"shop\"}}"));
+        String path = "/zipkin-span-2026-12-01,zipkin-span-2026-12-02/_search?allow_no_indices=true&"
+                + "expand_wildcards=open&ignore_unavailable=true";
 
         assertThat(send("POST", path + "&filter_path=aggregations", """
                         {"size": 0, "query": {"bool": {"filter": [
-                          {"range": {"timestamp_millis": {"from": 0, "to": 2000, "include_lower": true, "include_upper": true}}},
+                          {"range": {"timestamp_millis": {"from": 0, "to": 2000, "include_lower": true, \
+                        "include_upper": true}}},
                           {"bool": {"should": [{"term": {"localEndpoint.serviceName": "shop"}}]}}]}},
-                         "aggs": {"traceId": {"terms": {"field": "traceId", "size": 10, "order": {"timestamp_millis": "desc"}},
+                         "aggs": {"traceId": {"terms": {"field": "traceId", "size": 10, \
+                        "order": {"timestamp_millis": "desc"}},
                           "aggs": {"timestamp_millis": {"min": {"field": "timestamp_millis"}}}}}}"""))
                 .contains("{\"key\":\"b\",\"doc_count\":1,", "{\"key\":\"a\",\"doc_count\":1,")
                 .doesNotContain("\"key\":\"c\"");
@@ -147,23 +156,32 @@ class ClientRequestsTest extends SharedClusterTest {
     @Test
     void entitiesAreFound() throws Exception {
         send("PUT", "/book-000001", """
-            {"aliases": {"book-read": {}, "book-write": {"is_write_index": true}}, "mappings": {"dynamic": "strict", "properties": {
-              "_entity_type": {"type": "keyword", "index": false}, "title": {"type": "text"}, "title_sort": {"type": "keyword", "norms": false},
-              "genre": {"type": "keyword"}, "authors": {"type": "nested", "dynamic": "strict", "properties": {"name": {"type": "keyword"}}}}}}""");
+            {"aliases": {"book-read": {}, "book-write": {"is_write_index": true}}, \
+            "mappings": {"dynamic": "strict", "properties": {
+              "_entity_type": {"type": "keyword", "index": false}, "title": {"type": "text"}, \
+            "title_sort": {"type": "keyword", "norms": false},
+              "genre": {"type": "keyword"}, "authors": {"type": "nested", "dynamic": "strict", \
+            "properties": {"name": {"type": "keyword"}}}}}}""");
         for (String title : List.of("I, Robot", "The Robots of Dawn")) {
             send("PUT", "/book-write/_doc/" + title.length() + "?refresh=true", """
-                {"_entity_type": "Book", "title": "%s", "title_sort": "%s", "genre": "sf", "authors": [{"name": "Asimov"}]}""".formatted(title, title));
+                {"_entity_type": "Book", "title": "%s", "title_sort": "%s", "genre": "sf", \
+                "authors": [{"name": "Asimov"}]}""".formatted(title, title));
         }
 
         assertThat(send(
                         "POST",
-                        "/book-read/_search?from=0&size=20&track_total_hits=true&filter_path=hits.hits.fields,aggregations.g.buckets",
+                        "/book-read/_search?from=0&size=20&track_total_hits=true&filter_path=hits.hits."
+                                + "fields,aggregations.g.buckets",
                         """
-                        {"query": {"bool": {"must": {"match": {"title": {"query": "robot robots", "fuzziness": "AUTO"}}},
-                          "filter": [{"nested": {"path": "authors", "query": {"term": {"authors.name": {"value": "Asimov"}}}, "ignore_unmapped": true}}],
+                        {"query": {"bool": {"must": {"match": {"title": {"query": "robot robots", \
+                        "fuzziness": "AUTO"}}},
+                          "filter": [{"nested": {"path": "authors", \
+                        "query": {"term": {"authors.name": {"value": "Asimov"}}}, "ignore_unmapped": true}}],
                           "minimum_should_match": "0"}},
-                         "sort": [{"title_sort": {"order": "desc", "missing": "_last"}}, "_score"], "_source": false, "docvalue_fields": ["_entity_type"],
-                         "aggregations": {"g": {"terms": {"field": "genre", "size": 100, "min_doc_count": 1, "order": [{"_count": "desc"}, {"_key": "asc"}]}}}}"""))
+                         "sort": [{"title_sort": {"order": "desc", "missing": "_last"}}, "_score"], \
+                        "_source": false, "docvalue_fields": ["_entity_type"],
+                         "aggregations": {"g": {"terms": {"field": "genre", "size": 100, "min_doc_count": 1, \
+                        "order": [{"_count": "desc"}, {"_key": "asc"}]}}}}"""))
                 .isEqualTo("""
                         {"hits":{"hits":[{"fields":{"_entity_type":["Book"]}},{"fields":{"_entity_type":["Book"]}}]},\
                         "aggregations":{"g":{"buckets":[{"key":"sf","doc_count":2}]}}}""");

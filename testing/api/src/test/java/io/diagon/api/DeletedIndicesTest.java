@@ -42,7 +42,8 @@ class DeletedIndicesTest extends SharedClusterTest {
         for (int number = 0; number < indices; number++) {
             String index = "goes" + number;
             rest.put("/" + index + "?wait_for_active_shards=all", """
-                    {"settings": {"remote_store.repository": "%s", "analysis.analyzer.default.type": "french"}}""".formatted(number % 2 == 0 ? "bucket" : ""));
+                    {"settings": {"remote_store.repository": "%s", \
+                    "analysis.analyzer.default.type": "french"}}""".formatted(number % 2 == 0 ? "bucket" : ""));
             fill(index, 0, 10);
             rest.search(index, "{\"size\": 0, \"aggs\": {\"n\": {\"terms\": {\"field\": \"n\"}}}}");
             rest.post("/" + index + "/_search?scroll=1h&size=1", "");

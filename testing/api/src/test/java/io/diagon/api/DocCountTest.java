@@ -11,10 +11,12 @@ class DocCountTest extends SharedClusterTest {
     @BeforeAll
     static void index() throws Exception {
         send("PUT", "/d", """
-                {"mappings": {"properties": {"tag": {"type": "keyword"}, "number": {"type": "integer"}, "tags": {"type": "keyword"},
+                {"mappings": {"properties": {"tag": {"type": "keyword"}, "number": {"type": "integer"}, \
+                "tags": {"type": "keyword"},
                   "part": {"type": "nested", "properties": {"name": {"type": "keyword"}}}}}}""");
         send("PUT", "/d/_doc/1", """
-                {"_doc_count": 5, "tag": "a", "number": 1, "tags": ["x", "y"], "part": [{"name": "p"}, {"name": "q"}]}""");
+                {"_doc_count": 5, "tag": "a", "number": 1, "tags": ["x", "y"], "part": [{"name": "p"}, \
+                {"name": "q"}]}""");
         send("PUT", "/d/_doc/2", "{\"tag\": \"a\", \"number\": 2}");
         send("PUT", "/d/_doc/3?refresh=true", "{\"_doc_count\": 3.0, \"tag\": \"b\", \"number\": 7}");
     }

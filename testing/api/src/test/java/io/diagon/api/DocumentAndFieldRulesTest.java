@@ -22,20 +22,27 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
         ADMIN.ok("PUT", "/staff", """
             {"mappings": {"derived": {"bonus": {"type": "keyword", "script": "emit('secretbonus')"}},
              "properties": {"team": {"type": "keyword"}, "name": {"type": "text", "fielddata": true, "store": true},
-              "salary": {"type": "keyword", "store": true, "copy_to": "all", "fields": {"text": {"type": "text"}}}, "pay": {"type": "alias", "path": "salary"},
-              "all": {"type": "text"}, "mail": {"type": "keyword"}, "hint": {"type": "completion"}, "tag": {"type": "keyword"}, "rank": {"type": "long"},
-              "extra": {"type": "flat_object"}, "child": {"type": "nested", "properties": {"name": {"type": "keyword"}, "note": {"type": "keyword"}}}}}}""");
+              "salary": {"type": "keyword", "store": true, "copy_to": "all", "fields": {"text": {"type": "text"}}}, \
+            "pay": {"type": "alias", "path": "salary"},
+              "all": {"type": "text"}, "mail": {"type": "keyword"}, "hint": {"type": "completion"}, \
+            "tag": {"type": "keyword"}, "rank": {"type": "long"},
+              "extra": {"type": "flat_object"}, "child": {"type": "nested", \
+            "properties": {"name": {"type": "keyword"}, "note": {"type": "keyword"}}}}}}""");
         ADMIN.ok("POST", "/staff/_bulk?refresh=true", """
             {"index": {"_id": "1"}}
-            {"team": "reader", "name": "ann", "salary": "secretsalary", "mail": "secretmail", "hint": "search", "tag": "open", "rank": 1, \
+            {"team": "reader", "name": "ann", "salary": "secretsalary", "mail": "secretmail", "hint": "search", \
+            "tag": "open", "rank": 1, \
             "extra": {"pin": "secretpin"}, "child": [{"note": "secretnote"}, {"name": "tim", "note": "secretnote"}]}
             {"index": {"_id": "2"}}
-            {"team": "other", "name": "secretname", "hint": "secrethint", "tag": "secrettag", "rank": -777, "child": {"name": "secretchild"}}
+            {"team": "other", "name": "secretname", "hint": "secrethint", "tag": "secrettag", "rank": -777, \
+            "child": {"name": "secretchild"}}
             """);
         reader = user("reader", """
             {"cluster_permissions": ["cluster_composite_ops"],
-             "index_permissions": [{"index_patterns": ["staff"], "allowed_actions": ["indices_all"], "dls": "{\\"term\\": {\\"team\\": \\"${user.name}\\"}}",
-                                    "fls": ["~salary", "~bonus", "~extra.pin", "~child.note"], "masked_fields": ["mail"]},
+             "index_permissions": [{"index_patterns": ["staff"], "allowed_actions": ["indices_all"], \
+            "dls": "{\\"term\\": {\\"team\\": \\"${user.name}\\"}}",
+                                    "fls": ["~salary", "~bonus", "~extra.pin", "~child.note"], \
+            "masked_fields": ["mail"]},
                                    {"index_patterns": ["copy"], "allowed_actions": ["indices_all"]}]}""");
     }
 
@@ -46,17 +53,25 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
         /staff/_search        | {"stored_fields": ["*"]}
         /staff/_search        | {"docvalue_fields": ["pay", "mail", "tag"], "_source": false}
         /staff/_search        | {"sort": ["mail", {"pay": {"unmapped_type": "keyword"}}], "_source": false}
-        /staff/_search        | {"query": {"query_string": {"query": "s*"}}, "highlight": {"fields": {"*": {}}}, "_source": false}
-        /staff/_search        | {"query": {"match": {"all": {"query": "secritsalary", "fuzziness": 1}}}, "explain": true}
-        /staff/_search        | {"query": {"nested": {"path": "child", "query": {"match_all": {}}, "inner_hits": {}}}, "_source": false}
+        /staff/_search        | {"query": {"query_string": {"query": "s*"}}, "highlight": {"fields": {"*": {}}}, \
+        "_source": false}
+        /staff/_search        | {"query": {"match": {"all": {"query": "secritsalary", "fuzziness": 1}}}, \
+        "explain": true}
+        /staff/_search        | {"query": {"nested": {"path": "child", "query": {"match_all": {}}, "inner_hits": {}}}, \
+        "_source": false}
         /staff/_search        | {"script_fields": {"a": {"script": "params._source"}}}
         /staff/_search        | {"script_fields": {"a": {"script": "doc['pay']"}}}
         /staff/_search        | {"query": {"script": {"script": "throw new Exception(doc['mail'].value)"}}}
-        /staff/_search        | {"query": {"script": {"script": "if (doc['rank'].value < 0) throw new Exception(doc['tag'].value); true"}}}
-        /staff/_search?size=0 | {"aggs": {"a": {"filter": {"script": {"script": "if (doc['rank'].value < 0) throw new Exception(doc['tag'].value); true"}}}}}
-        /staff/_search?size=0 | {"query": {"match_none": {}}, "aggs": {"a": {"terms": {"field": "tag", "min_doc_count": 0}}}}
-        /staff/_search?size=0 | {"query": {"match_none": {}}, "aggs": {"a": {"terms": {"field": "name", "min_doc_count": 0}}}}
-        /staff/_search?size=0 | {"aggs": {"a": {"nested": {"path": "child"}, "aggs": {"b": {"terms": {"field": "child.name", "min_doc_count": 0}}}}}}
+        /staff/_search        | {"query": {"script": {"script": "if (doc['rank'].value < 0) throw new \
+        Exception(doc['tag'].value); true"}}}
+        /staff/_search?size=0 | {"aggs": {"a": {"filter": {"script": {"script": "if (doc['rank'].value < 0) throw new \
+        Exception(doc['tag'].value); true"}}}}}
+        /staff/_search?size=0 | {"query": {"match_none": {}}, \
+        "aggs": {"a": {"terms": {"field": "tag", "min_doc_count": 0}}}}
+        /staff/_search?size=0 | {"query": {"match_none": {}}, \
+        "aggs": {"a": {"terms": {"field": "name", "min_doc_count": 0}}}}
+        /staff/_search?size=0 | {"aggs": {"a": {"nested": {"path": "child"}, \
+        "aggs": {"b": {"terms": {"field": "child.name", "min_doc_count": 0}}}}}}
         /staff/_search?size=0 | {"aggs": {"a": {"global": {}, "aggs": {"b": {"top_hits": {}}}}}}
         /staff/_search?size=0 | {"aggs": {"a": {"composite": {"sources": [{"b": {"terms": {"field": "mail"}}}]}}}}
         /staff/_search?size=0 | {"aggs": {"a": {"rare_terms": {"field": "tag"}}}}
@@ -163,7 +178,8 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
             {"index_permissions": [{"index_patterns": ["staff"], "allowed_actions": ["read"],
               "dls": "{\\"terms\\": {\\"team\\": [\\"${attr.internal.team}\\"]}}"}]}""");
         ADMIN.ok("PUT", API + "internalusers/sly", """
-            {"password": "%s", "opendistro_security_roles": ["by-attribute"], "attributes": {"team": "x\\", \\"other"}}""".formatted(PASSWORD));
+            {"password": "%s", "opendistro_security_roles": ["by-attribute"], \
+            "attributes": {"team": "x\\", \\"other"}}""".formatted(PASSWORD));
         Client sly = Client.basic("sly", PASSWORD);
         assertThat(sly.ok("GET", "/staff/_count", "").get("count").asInt()).isZero();
         ADMIN.ok("PATCH", API + "internalusers/sly", "[{\"op\": \"remove\", \"path\": \"/attributes/team\"}]");

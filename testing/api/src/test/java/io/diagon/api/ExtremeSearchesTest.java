@@ -21,7 +21,8 @@ class ExtremeSearchesTest extends SharedClusterTest {
                 {"settings": {"number_of_replicas": 0}, "mappings": {"properties": {"n": {"type": "long"}}}}""");
         rest.put("/here", """
                 {"settings": {"number_of_replicas": 0}, "mappings": {"properties": {
-                  "where": {"type": "ip"}, "big": {"type": "unsigned_long"}, "price": {"type": "double"}, "day": {"type": "date"}}}}""");
+                  "where": {"type": "ip"}, "big": {"type": "unsigned_long"}, "price": {"type": "double"}, \
+                "day": {"type": "date"}}}}""");
         rest.put("/there", """
                 {"settings": {"number_of_replicas": 0}, "mappings": {"properties": {"where": {"type": "keyword"}}}}""");
         rest.bulk("/_bulk?refresh=true", """

@@ -22,14 +22,17 @@ class FetchedFieldsTest extends SharedClusterTest {
                   "point": {"type": "geo_point"}, "bytes": {"type": "binary"}, "range": {"type": "integer_range"},
                   "nested": {"type": "nested", "properties": {"key": {"type": "keyword"}}},
                   "flat": {"type": "flat_object"}, "words": {"type": "token_count", "analyzer": "standard"},
-                  "lower": {"type": "keyword", "normalizer": "lowercase"}, "alias": {"type": "alias", "path": "integer"},
+                  "lower": {"type": "keyword", "normalizer": "lowercase"}, \
+                "alias": {"type": "alias", "path": "integer"},
                   "null": {"type": "keyword", "null_value": "none"}, "object.long": {"type": "long"}}}}""");
         send("PUT", "/typed/_doc/1?refresh=true", """
-                {"text": ["b", "too long", "a"], "integer": ["3", 1.7, [1]], "wrong": "abc", "float": 1.1, "scaled": [1.26, -1.25],
+                {"text": ["b", "too long", "a"], "integer": ["3", 1.7, [1]], \
+                "wrong": "abc", "float": 1.1, "scaled": [1.26, -1.25],
                  "unsigned": 18446744073709551615, "flag": ["true", false, ""], "ip": "1.2.3.4", "day": "2020/01/02",
                  "time": "2020-01-02T03:04:05.123Z", "point": [{"lat": 1, "lon": 2.123456789}, "3,4"], "bytes": "aGk=",
                  "range": {"gte": 1, "lt": 5}, "nested": [{"key": "x"}, {"key": "y"}], "flat": {"a": {"b": "c"}},
-                 "words": "one two", "lower": "ABC", "null": null, "object": [{"long": [3]}, {"long": 1}, {"long": "2"}]}""");
+                 "words": "one two", "lower": "ABC", "null": null, "object": [{"long": [3]}, {"long": 1}, \
+                {"long": "2"}]}""");
     }
 
     @ParameterizedTest
@@ -48,8 +51,10 @@ class FetchedFieldsTest extends SharedClusterTest {
                 "\"day\"|\"day\":[\"2020/01/02\"]",
                 "{\"field\": \"day\", \"format\": \"epoch_millis\"}|\"day\":[\"1577923200000\"]",
                 "\"time\"|\"time\":[\"2020-01-02T03:04:05.123Z\"]",
-                "\"point\"|\"point\":[{\"coordinates\":[2.123456789,1.0],\"type\":\"Point\"},{\"coordinates\":[4.0,3.0],\"type\":\"Point\"}]",
-                "{\"field\": \"point\", \"format\": \"wkt\"}|\"point\":[\"POINT (2.123456789 1.0)\",\"POINT (4.0 3.0)\"]",
+                "\"point\"|\"point\":[{\"coordinates\":[2.123456789,1.0],\"type\":\"Point\"},"
+                        + "{\"coordinates\":[4.0,3.0],\"type\":\"Point\"}]",
+                "{\"field\": \"point\", \"format\": \"wkt\"}|\"point\":[\"POINT (2.123456789 "
+                        + "1.0)\",\"POINT (4.0 3.0)\"]",
                 "\"bytes\"|\"bytes\":[\"aGk=\"]",
                 "\"range\"|\"range\":[{\"gte\":1,\"lt\":5}]",
                 "\"nested.key\"|\"nested.key\":[\"x\",\"y\"]",
@@ -83,7 +88,8 @@ class FetchedFieldsTest extends SharedClusterTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{\"field\": \"integer\", \"format\": \"0.0\"}|Field [integer] of type [integer] doesn't support formats.",
+                "{\"field\": \"integer\", \"format\": \"0.0\"}|Field [integer] of type [integer] doesn't "
+                        + "support formats.",
                 "{\"field\": \"point\", \"format\": \"svg\"}|Unrecognized geometry format [svg].",
                 "{\"field\": \"*\", \"include_unmapped\": true}|unknown field [include_unmapped]",
                 "{\"format\": \"0.0\"}|Required [field]",
@@ -98,7 +104,7 @@ class FetchedFieldsTest extends SharedClusterTest {
         send("PUT", "/sourceless", "{\"mappings\": {\"_source\": {\"enabled\": false}}}");
         send("PUT", "/sourceless/_doc/1?refresh=true", "{\"a\": 1}");
         assertThatThrownBy(() -> send("GET", "/sourceless/_search", "{\"fields\": [\"a\"]}"))
-                .hasMessageContaining(
-                        "Unable to retrieve the requested [fields] since _source is disabled in the mappings for index [sourceless]");
+                .hasMessageContaining("Unable to retrieve the requested [fields] since _source is disabled in the "
+                        + "mappings for index [sourceless]");
     }
 }

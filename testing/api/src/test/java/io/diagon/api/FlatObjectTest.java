@@ -54,8 +54,8 @@ class FlatObjectTest extends SharedClusterTest {
     @Test
     void mappingDoesNotGrowWithTheNames() throws Exception {
         assertThat(send("GET", "/f/_mapping", ""))
-                .isEqualTo(
-                        "{\"f\":{\"mappings\":{\"properties\":{\"issue\":{\"properties\":{\"labels\":{\"type\":\"flat_object\"}}}}}}}");
+                .isEqualTo("{\"f\":{\"mappings\":{\"properties\":{\"issue\":{\"properties\":{\"labels\":{\""
+                        + "type\":\"flat_object\"}}}}}}}");
     }
 
     @Test
@@ -67,8 +67,8 @@ class FlatObjectTest extends SharedClusterTest {
                 .hasMessageContaining("mapper_parsing_exception");
         assertThatThrownBy(() -> send("PUT", "/g", """
                         {"mappings": {"properties": {"a": {"type": "flat_object", "analyzer": "standard"}}}}"""))
-                .hasMessageContaining(
-                        "\"root_cause\":[{\"type\":\"mapper_parsing_exception\","
-                                + "\"reason\":\"Mapping definition for [a] has unsupported parameters:  [analyzer : standard]\"}]");
+                .hasMessageContaining("\"root_cause\":[{\"type\":\"mapper_parsing_exception\","
+                        + "\"reason\":\"Mapping definition for [a] has unsupported parameters:  [analyzer "
+                        + ": standard]\"}]");
     }
 }

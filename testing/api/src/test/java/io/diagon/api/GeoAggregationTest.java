@@ -47,11 +47,15 @@ class GeoAggregationTest extends SharedClusterTest {
                         + "{\"key\":\"u09tv\",\"doc_count\":1},{\"key\":\"rczxh\",\"doc_count\":1},"
                         + "{\"key\":\"21b37\",\"doc_count\":1},{\"key\":\"00000\",\"doc_count\":1}]}}}");
         assertThat(aggregate("""
-                {"geohash_grid": {"field": "p", "precision": "100km", "size": 1}, "aggs": {"s": {"sum": {"field": "n"}}}}""")).contains("[{\"key\":\"u173\",\"doc_count\":3,\"sum#s\":{\"value\":6.0}}]");
+                {"geohash_grid": {"field": "p", "precision": "100km", "size": 1}, \
+                "aggs": {"s": {"sum": {"field": "n"}}}}\
+                """)).contains("[{\"key\":\"u173\",\"doc_count\":3,\"sum#s\":{\"value\":6.0}}]");
         assertThat(aggregate("{\"geohash_grid\": {\"field\": \"p\", \"precision\": 12}}"))
                 .contains("[{\"key\":\"u173zm8v3786\",\"doc_count\":2},{\"key\":\"21b37qshfb7n\",\"doc_count\":1}");
         assertThat(aggregate("""
-                {"geohash_grid": {"field": "p", "precision": 3, "bounds": {"top_left": "-30,179", "bottom_right": "-40,-179"}}}""")).contains("[{\"key\":\"rcz\",\"doc_count\":1},{\"key\":\"21b\",\"doc_count\":1}]");
+                {"geohash_grid": {"field": "p", "precision": 3, "bounds": {"top_left": "-30,179", \
+                "bottom_right": "-40,-179"}}}\
+                """)).contains("[{\"key\":\"rcz\",\"doc_count\":1},{\"key\":\"21b\",\"doc_count\":1}]");
         assertRejected("{\"geohash_grid\": {\"field\": \"p\", \"precision\": 13}}", "Must be between 1 and 12");
         assertRejected("{\"geohash_grid\": {\"field\": \"n\"}}", "is not supported for aggregation [geohash_grid]");
     }
@@ -86,8 +90,8 @@ class GeoAggregationTest extends SharedClusterTest {
     void centroidIsTheMeanOfAllPoints() throws Exception {
         assertThat(aggregate("""
                 {"terms": {"field": "k", "include": "a"}, "aggs": {"c": {"geo_centroid": {"field": "p"}}}}"""))
-                .containsPattern(
-                        "\"geo_centroid#c\":\\{\"location\":\\{\"lat\":52.37499997951\\d*,\"lon\":4.8999999510124\\d*},\"count\":2}");
+                .containsPattern("\"geo_centroid#c\":\\{\"location\":\\{\"lat\":52.37499997951\\d*,"
+                        + "\"lon\":4.8999999510124\\d*},\"count\":2}");
         assertThat(aggregate("{\"geo_centroid\": {\"field\": \"none\"}}"))
                 .isEqualTo("{\"aggregations\":{\"geo_centroid#a\":{\"count\":0}}}");
     }

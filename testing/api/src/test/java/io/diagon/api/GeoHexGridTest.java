@@ -52,7 +52,8 @@ class GeoHexGridTest extends SharedClusterTest {
         create("/scattered", values);
 
         assertThat(cells("/scattered", """
-                "precision": 1, "bounds": {"top": 50, "bottom": -90, "left": -180, "right": 180}""")).isEqualTo(expected);
+                "precision": 1, "bounds": {"top": 50, "bottom": -90, "left": -180, \
+                "right": 180}""")).isEqualTo(expected);
     }
 
     private static void create(String index, List<String> values) throws Exception {

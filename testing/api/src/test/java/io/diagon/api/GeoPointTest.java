@@ -125,7 +125,8 @@ class GeoPointTest extends SharedClusterTest {
     void queriesFindPointsInTheirRegion() throws Exception {
         assertThat(found("{\"exists\": {\"field\": \"p\"}}")).hasSize(9);
         assertThat(found("""
-                        {"geo_bounding_box": {"p": {"top_left": {"lat": 42, "lon": -88}, "bottom_right": "40,-70"}}}""")).containsExactly("0", "2");
+                        {"geo_bounding_box": {"p": {"top_left": {"lat": 42, "lon": -88}, \
+                        "bottom_right": "40,-70"}}}""")).containsExactly("0", "2");
         assertThat(found("{\"geo_bounding_box\": {\"p\": {\"wkt\": \"BBOX (-88, -70, 42, 40)\"}}}"))
                 .containsExactly("0", "2");
         assertThat(found(
@@ -135,15 +136,14 @@ class GeoPointTest extends SharedClusterTest {
                 .containsExactly("0");
         assertThat(found("{\"geo_polygon\": {\"p\": {\"points\": [[-90, 30], [-70, 30], [-70, 45], [-90, 45]]}}}"))
                 .containsExactly("0", "2");
-        assertThat(
-                        found(
-                                "{\"geo_shape\": {\"p\": {\"shape\": \"POLYGON ((-90 30, -70 30, -70 45, -90 45, -90 30))\"}}}"))
+        assertThat(found("{\"geo_shape\": {\"p\": {\"shape\": \"POLYGON ((-90 30, -70 30, -70 45, "
+                        + "-90 45, -90 30))\"}}}"))
                 .containsExactly("0", "2");
         assertThat(found("""
-                        {"geo_shape": {"p": {"shape": {"type": "circle", "radius": "100km", "coordinates": [1, 2]}}}}""")).containsExactly("6", "8");
-        assertThat(
-                        found(
-                                "{\"geo_shape\": {\"p\": {\"shape\": {\"type\": \"geometrycollection\", \"geometries\": []}}}}"))
+                        {"geo_shape": {"p": {"shape": {"type": "circle", "radius": "100km", "coordinates": [1, \
+                        2]}}}}""")).containsExactly("6", "8");
+        assertThat(found("{\"geo_shape\": {\"p\": {\"shape\": {\"type\": \"geometrycollection\", "
+                        + "\"geometries\": []}}}}"))
                 .isEmpty();
         assertThat(search("{\"query\": {\"geo_shape\": {\"p\": {\"shape\": \"BBOX (-90, -70, 45, 30)\"}}}}"))
                 .contains("\"max_score\":0.0");

@@ -19,7 +19,8 @@ class GeoShapeTest extends SharedClusterTest {
             "square", "\"POLYGON ((0 0, 10 0, 10 10, 0 10, 0 0))\"",
             "frame", "\"POLYGON ((0 0, 20 0, 20 20, 0 20, 0 0), (2 2, 18 2, 18 18, 2 18, 2 2))\"",
             "pacific",
-                    "{\"type\": \"polygon\", \"coordinates\": [[[170, 0], [-170, 0], [-170, 10], [170, 10], [170, 0]]]}",
+                    "{\"type\": \"polygon\", \"coordinates\": [[[170, 0], [-170, 0], [-170, 10], "
+                            + "[170, 10], [170, 0]]]}",
             "envelope", "{\"type\": \"envelope\", \"coordinates\": [[0, 10], [10, 0]]}",
             "points", "\"MULTIPOINT (5 5, 50 50)\"",
             "mixed", "\"GEOMETRYCOLLECTION (POINT (5 5), POLYGON ((0 0, 10 0, 10 10, 0 10, 0 0)))\""));
@@ -110,7 +111,8 @@ class GeoShapeTest extends SharedClusterTest {
     @Test
     void theShapeOfTheQueryIsInADocument() throws Exception {
         assertThat(found("""
-                {"geo_shape": {"shape": {"relation": "contains", "indexed_shape": {"index": "shapes", "id": "point"}}}}""")).containsExactly("envelope", "line", "mixed", "point", "points", "square");
+                {"geo_shape": {"shape": {"relation": "contains", "indexed_shape": {"index": "shapes", "id": "point"}}}}\
+                """)).containsExactly("envelope", "line", "mixed", "point", "points", "square");
         assertThatThrownBy(() -> found("{\"geo_shape\": {\"shape\": {\"indexed_shape\": {\"id\": \"other\"}}}}"))
                 .hasMessageContaining("Shape with ID [other] not found");
         assertThatThrownBy(() -> found(

@@ -19,7 +19,8 @@ class HybridTest extends SharedClusterTest {
     static void index() throws Exception {
         send("PUT", "/h", """
             {"settings": {"number_of_shards": 3}, "aliases": {"even": {"filter": {"term": {"group": "even"}}}},
-             "mappings": {"properties": {"v": {"type": "knn_vector", "dimension": 1}, "group": {"type": "keyword"}}}}""");
+             "mappings": {"properties": {"v": {"type": "knn_vector", "dimension": 1}, \
+            "group": {"type": "keyword"}}}}""");
         index(
                 "h",
                 List.of(
@@ -35,7 +36,8 @@ class HybridTest extends SharedClusterTest {
     private static String body(String ofQuery, String ofSearch) {
         return """
             {%s "query": {"hybrid": {%s "queries": [
-              {"function_score": {"query": {"match": {"text": "fox"}}, "field_value_factor": {"field": "rank"}, "boost_mode": "replace"}},
+              {"function_score": {"query": {"match": {"text": "fox"}}, "field_value_factor": {"field": "rank"}, \
+            "boost_mode": "replace"}},
               {"knn": {"v": {"vector": [0], "k": 3}}}]}}}""".formatted(ofSearch, ofQuery);
     }
 
@@ -65,14 +67,19 @@ class HybridTest extends SharedClusterTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        h    | ``                                         | ``                                          | 2=0.66667 0=0.5 1=0.33333 3=0.188 4=5.0E-4
-        h    | ``                                         | "from": 1, "size": 2,                       | 0=0.5 1=0.33333
-        h    | ``                                         | "sort": "_score", "min_score": 0.4,         | 2=0.66667 0=0.5
+        h    | ``                                         | ``                                          \
+        | 2=0.66667 0=0.5 1=0.33333 3=0.188 4=5.0E-4
+        h    | ``                                         | "from": 1, "size": 2,                       \
+        | 0=0.5 1=0.33333
+        h    | ``                                         | "sort": "_score", "min_score": 0.4,         \
+        | 2=0.66667 0=0.5
         h    | ``                                         | "collapse": {"field": "group"}, "size": 1,  | 2=0.66667
-        h    | ``                                         | "sort": "rank", "search_after": [1], "size": 2, | 2=-1.0 1=-1.0
+        h    | ``                                         | "sort": "rank", "search_after": [1], "size": 2, \
+        | 2=-1.0 1=-1.0
         h    | "filter": {"term": {"group": "odd"}},      | ``                                          | 3=0.5005 1=0.5
         h    | ``                                         | "post_filter": {"term": {"group": "odd"}},  | 3=0.5005 1=0.5
-        even | ``                                         | ``                                          | 2=0.5005 0=0.5 4=5.0E-4
+        even | ``                                         | ``                                          \
+        | 2=0.5005 0=0.5 4=5.0E-4
         """)
     void worksWithTheOtherPartsOfASearch(String index, String ofQuery, String ofSearch, String hits) throws Exception {
         assertThat(scoredHits("/" + index + "/_search", body(ofQuery, ofSearch)))
@@ -82,7 +89,8 @@ class HybridTest extends SharedClusterTest {
     @Test
     void totalsAggregationsAndHighlightsAreThoseOfAllMatches() throws Exception {
         JsonNode response = json("POST", "/h/_search", body("", """
-            "collapse": {"field": "group"}, "highlight": {"fields": {"text": {}}}, "aggs": {"rank": {"sum": {"field": "rank"}}},"""));
+            "collapse": {"field": "group"}, "highlight": {"fields": {"text": {}}}, \
+            "aggs": {"rank": {"sum": {"field": "rank"}}},"""));
         assertThat(response.at("/hits/total/value").asInt()).isEqualTo(5);
         assertThat(response.at("/aggregations/rank/value").asInt()).isEqualTo(10);
         assertThat(response.at("/hits/hits")).hasSize(2);

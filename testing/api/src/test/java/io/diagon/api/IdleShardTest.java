@@ -51,7 +51,8 @@ class IdleShardTest extends SecureClusterTest {
     @ValueSource(strings = {"\"fls\": [\"~born\"]", "\"dls\": \"{\\\"term\\\": {\\\"n\\\": 1}}\""})
     void skippedShardsRevealNoHiddenDate(String rule) {
         Client user = user("curious", """
-            {"index_permissions": [{"index_patterns": ["idle-*"], "allowed_actions": ["read"], %s}]}""".formatted(rule));
+            {"index_permissions": [{"index_patterns": ["idle-*"], "allowed_actions": ["read"], \
+            %s}]}""".formatted(rule));
         for (String bound : List.of("0", "x")) {
             assertThat(searchSuspended(user, bound, 1982)).isEqualTo(searchSuspended(user, bound, 1983));
         }
@@ -70,7 +71,8 @@ class IdleShardTest extends SecureClusterTest {
         rest.put("/idle-1/_settings", "{\"routing.allocation.enable\": \"none\"}");
         String node = rest.text("GET", "/_cat/shards/idle-1?h=node", "").strip();
         rest.post("/_cluster/reroute", """
-            {"commands": [{"cancel": {"index": "idle-1", "shard": 0, "node": "%s", "allow_primary": true}}]}""".formatted(node));
+            {"commands": [{"cancel": {"index": "idle-1", "shard": 0, "node": "%s", \
+            "allow_primary": true}}]}""".formatted(node));
 
         CompletableFuture<JsonNode> count = CompletableFuture.supplyAsync(() -> rest.get("/idle-*/_count"));
         Poll.until(

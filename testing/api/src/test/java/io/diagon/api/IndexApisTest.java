@@ -47,8 +47,8 @@ class IndexApisTest extends SharedClusterTest {
 
     @Test
     void aClosedIndexAcceptsAnalyzers() throws Exception {
-        String analyzer =
-                "{\"analysis\": {\"analyzer\": {\"codes\": {\"tokenizer\": \"keyword\", \"filter\": [\"uppercase\"]}}}}";
+        String analyzer = "{\"analysis\": {\"analyzer\": {\"codes\": {\"tokenizer\": \"keyword\", "
+                + "\"filter\": [\"uppercase\"]}}}}";
         send("PUT", "/parts/_doc/1?refresh=true", "{\"code\": \"a b\"}");
         assertThatThrownBy(() -> send("PUT", "/parts/_settings", analyzer))
                 .hasMessageContaining("non dynamic settings [[index.analysis]] for open indices");
@@ -82,7 +82,8 @@ class IndexApisTest extends SharedClusterTest {
     @Test
     void rangesOfDatesAndAddressesAreSearchable() throws Exception {
         send("PUT", "/bookings", """
-                {"mappings": {"properties": {"stay": {"type": "date_range", "format": "yyyy-MM-dd"}, "net": {"type": "ip_range"}}}}""");
+                {"mappings": {"properties": {"stay": {"type": "date_range", "format": "yyyy-MM-dd"}, \
+                "net": {"type": "ip_range"}}}}""");
         send(
                 "PUT",
                 "/bookings/_doc/1",
@@ -96,7 +97,8 @@ class IndexApisTest extends SharedClusterTest {
         assertThat(count("/bookings", "{\"range\": {\"stay\": {\"gte\": \"2026-12-04\", \"lte\": \"2026-12-05\"}}}"))
                 .isEqualTo(2);
         assertThat(count("/bookings", """
-                        {"range": {"stay": {"gte": "2026-11-01", "lte": "2026-12-31", "relation": "within"}}}""")).isEqualTo(1);
+                        {"range": {"stay": {"gte": "2026-11-01", "lte": "2026-12-31", \
+                        "relation": "within"}}}""")).isEqualTo(1);
         assertThat(count("/bookings", "{\"term\": {\"net\": \"10.1.2.3\"}}")).isEqualTo(2);
         assertThat(count("/bookings", "{\"term\": {\"net\": \"::2\"}}")).isEqualTo(1);
         assertThatThrownBy(() ->
@@ -112,14 +114,16 @@ class IndexApisTest extends SharedClusterTest {
 
         assertThat(send("GET", "/spans/_search", """
                         {"sort": {"at": "desc"}, "query": {"range": {"at": {"lt": "2018-10-29T12:12:12.987654321Z"}}},
-                         "docvalue_fields": [{"field": "at", "format": "strict_date_optional_time_nanos"}, {"field": "at", "format": "epoch_millis"}],
+                         "docvalue_fields": [{"field": "at", "format": "strict_date_optional_time_nanos"}, \
+                        {"field": "at", "format": "epoch_millis"}],
                          "aggs": {"days": {"date_histogram": {"field": "at", "calendar_interval": "1d"}}}}"""))
                 .contains(
                         "\"sort\":[1540815132123456789]",
                         "[\"2018-10-29T12:12:12.123456789Z\",\"1540815132123.456789\"]",
                         "{\"key_as_string\":\"2018-10-29T00:00:00.000Z\",\"key\":1540771200000,\"doc_count\":1}");
         assertThat(send("GET", "/spans/_search", """
-                        {"sort": {"at": "desc"}, "search_after": ["2018-10-29T12:12:12.987654321Z"]}""")).contains("\"sort\":[1540815132123456789]");
+                        {"sort": {"at": "desc"}, "search_after": \
+                        ["2018-10-29T12:12:12.987654321Z"]}""")).contains("\"sort\":[1540815132123456789]");
         assertThat(count("/spans", "{\"term\": {\"at\": \"2018-10-29T12:12:12.987654321Z\"}}"))
                 .isEqualTo(1);
         assertThat(count("/spans", "{\"range\": {\"at\": {\"gte\": \"2018-10-29||/d\", \"lt\": \"now\"}}}"))
@@ -178,7 +182,8 @@ class IndexApisTest extends SharedClusterTest {
     @Test
     void analyzersOfATemplateAreChecked() {
         assertThatThrownBy(() -> send("PUT", "/_template/wrong", """
-                        {"index_patterns": "w*", "mappings": {"properties": {"t": {"type": "text", "analyzer": "none"}}}}""")).hasMessageContaining("\"status\":400");
+                        {"index_patterns": "w*", "mappings": {"properties": {"t": {"type": "text", \
+                        "analyzer": "none"}}}}""")).hasMessageContaining("\"status\":400");
     }
 
     @Test
@@ -186,7 +191,8 @@ class IndexApisTest extends SharedClusterTest {
         addDocuments("numbers", 2500);
 
         assertThat(send("POST", "/_reindex?refresh=true", """
-                        {"source": {"index": "numbers", "query": {"term": {"even": true}}}, "dest": {"index": "even"}}"""))
+                        {"source": {"index": "numbers", "query": {"term": {"even": true}}}, \
+                        "dest": {"index": "even"}}"""))
                 .contains("\"total\":1250", "\"created\":1250", "\"batches\":2", "\"failures\":[]");
         assertThat(get("/even/_count")).contains("\"count\":1250");
         assertThat(send(
@@ -229,7 +235,8 @@ class IndexApisTest extends SharedClusterTest {
         send("PUT", "/after", "");
 
         send("POST", "/_aliases", """
-                {"actions": [{"add": {"index": "after", "alias": "before"}}, {"remove_index": {"index": "before"}}]}""");
+                {"actions": [{"add": {"index": "after", "alias": "before"}}, \
+                {"remove_index": {"index": "before"}}]}""");
 
         assertThat(get("/before")).startsWith("{\"after\"");
     }
@@ -268,7 +275,8 @@ class IndexApisTest extends SharedClusterTest {
         send("POST", "/buckets/_doc?refresh=true", "{\"other\": 1}");
 
         assertThat(send("POST", "/buckets/_search?size=0&typed_keys=true", """
-                        {"aggs": {"even": {"filter": {"term": {"even": true}}, "aggs": {"sum": {"sum": {"field": "n"}}}},
+                        {"aggs": {"even": {"filter": {"term": {"even": true}}, \
+                        "aggs": {"sum": {"sum": {"field": "n"}}}},
                                   "without": {"missing": {"field": "n"}}}}"""))
                 .contains("\"filter#even\":{\"doc_count\":5,\"sum#sum\":{\"value\":20.0}}")
                 .contains("\"missing#without\":{\"doc_count\":1}");

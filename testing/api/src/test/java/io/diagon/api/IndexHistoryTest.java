@@ -17,7 +17,8 @@ class IndexHistoryTest extends SharedClusterTest {
     @Test
     void anIndexKeepsItsAgeItsRolloverAndTheStateOfItsPolicy() throws Exception {
         send("PUT", "/old-000001", """
-            {"aliases": {"old": {}}, "history": {"creation_date": 1000, "provided_name": "<new-{now/y{yyyy}}-000004>", "rollover_info": {"other": {"time": 2000}}}}""");
+            {"aliases": {"old": {}}, "history": {"creation_date": 1000, "provided_name": "<new-{now/y{yyyy}}-000004>", \
+            "rollover_info": {"other": {"time": 2000}}}}""");
         JsonNode rollover = json("POST", "/old/_rollover?dry_run", "{\"conditions\": {\"max_age\": \"3650d\"}}");
         assertThat(rollover.path("conditions").valueStream()).singleElement().matches(JsonNode::asBoolean);
         assertThat(rollover.path("new_index").asString()).matches("new-\\d{4}-000005");

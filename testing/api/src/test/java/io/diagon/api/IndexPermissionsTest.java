@@ -20,7 +20,8 @@ class IndexPermissionsTest extends SecureClusterTest {
         ADMIN.ok("PUT", "/vault", "{\"aliases\": {\"safe\": {}}}");
         ADMIN.ok("PUT", "/vault/_doc/1?refresh=true", "{\"word\": \"hidden\"}");
         owner = user("owner", """
-            {"cluster_permissions": ["cluster_composite_ops", "cluster_monitor", "cluster:admin/scripts/painless/execute"],
+            {"cluster_permissions": ["cluster_composite_ops", "cluster_monitor", \
+            "cluster:admin/scripts/painless/execute"],
              "index_permissions": [{"index_patterns": ["${user.name}*"], "allowed_actions": ["indices_all"]}]}""");
         owner.ok("PUT", "/owner/_doc/1?refresh=true", "{\"word\": \"mine\"}");
         owner.ok("PUT", "/owner/_doc/2?refresh=true", "{\"word\": \"mine\"}");
@@ -74,14 +75,17 @@ class IndexPermissionsTest extends SecureClusterTest {
         PUT    | /NAME/_doc/1                       | {}
         PUT    | /NAME                              |
         DELETE | /NAME                              |
-        POST   | /owner/_search                     | {"query": {"terms": {"word": {"index": "NAME", "id": "1", "path": "word"}}}}
-        POST   | /owner/_search                     | {"query": {"more_like_this": {"like": {"_index": "NAME", "_id": "1"}}}}
+        POST   | /owner/_search                     \
+        | {"query": {"terms": {"word": {"index": "NAME", "id": "1", "path": "word"}}}}
+        POST   | /owner/_search                     \
+        | {"query": {"more_like_this": {"like": {"_index": "NAME", "_id": "1"}}}}
         POST   | /_reindex                          | {"source": {"index": "NAME"}, "dest": {"index": "owner-copy"}}
         POST   | /_aliases                          | {"actions": [{"add": {"index": "NAME", "alias": "owner-door"}}]}
         POST   | /_aliases                          | {"actions": [{"add": {"index": "owner", "alias": "NAME"}}]}
         POST   | /_aliases                          | {"actions": [{"remove_index": {"index": "NAME"}}]}
         PUT    | /owner-new                         | {"aliases": {"NAME": {}}}
-        POST   | /_scripts/painless/_execute        | {"script": {"source": "true"}, "context": "filter", "context_setup": {"index": "NAME", "document": {}}}
+        POST   | /_scripts/painless/_execute        \
+        | {"script": {"source": "true"}, "context": "filter", "context_setup": {"index": "NAME", "document": {}}}
         """)
     void forbiddenNamesAreRefusedAlike(String method, String path, String body) {
         List<HttpResponse<String>> responses = List.of("vault", "safe", "absent").stream()
@@ -119,7 +123,8 @@ class IndexPermissionsTest extends SecureClusterTest {
             assertThat(documents.at("/docs/1/error/type").asString()).isEqualTo("security_exception");
         }
         assertThat(owner.send("POST", "/_reindex", """
-            {"source": {"index": "owner"}, "dest": {"index": "owner-copy"}, "script": {"source": "ctx._index = 'vault'"}}""").body()).contains("security_exception");
+            {"source": {"index": "owner"}, "dest": {"index": "owner-copy"}, \
+            "script": {"source": "ctx._index = 'vault'"}}""").body()).contains("security_exception");
         assertThat(ADMIN.ok("GET", "/vault/_doc/1", "").get("_version").asInt()).isOne();
     }
 
@@ -134,7 +139,8 @@ class IndexPermissionsTest extends SecureClusterTest {
     @Test
     void scrollsAndPointsInTimeBelongToTheirUser() {
         String role = """
-            {"cluster_permissions": ["cluster_composite_ops_ro"], "index_permissions": [{"index_patterns": ["%s"], "allowed_actions": ["read"]}]}""";
+            {"cluster_permissions": ["cluster_composite_ops_ro"], "index_permissions": [{"index_patterns": ["%s"], \
+            "allowed_actions": ["read"]}]}""";
         Client first = user("first", role.formatted("owner"));
         Client second = user("second", role.formatted("owner"));
         String scroll = first.ok("GET", "/owner/_search?scroll=1m&size=1", "")

@@ -9,7 +9,8 @@ class IndirectRightsTest extends SecureClusterTest {
     @Test
     void attachingAPolicyNeedsThePermissionsForItsActions() {
         String policy = """
-            {"policy": {"default_state": "a", "states": [{"name": "a", "actions": [{"alias": {"actions": [{"add": {"alias": "%s"}}]}}]}]}}""";
+            {"policy": {"default_state": "a", "states": [{"name": "a", \
+            "actions": [{"alias": {"actions": [{"add": {"alias": "%s"}}]}}]}]}}""";
         ADMIN.ok("PUT", "/_plugins/_ism/policies/foreign", policy.formatted("public"));
         ADMIN.ok("PUT", "/_plugins/_ism/policies/own", policy.formatted("mine-alias"));
         Client owner = user("owner", """

@@ -73,14 +73,15 @@ class IngestPipelineTest extends SharedClusterTest {
                 .contains("\"type\":\"fail_processor_exception\",\"reason\":\"no x\"")
                 .contains("pipeline with id [missing] does not exist");
         assertThat(get("/items/_search?sort=_id&filter_path=hits.hits._source"))
-                .isEqualTo(
-                        "{\"hits\":{\"hits\":[{\"_source\":{\"a\":\"X\"}},{\"_source\":{\"a\":\"x\"}},{\"_source\":{\"a\":\"X\"}}]}}");
+                .isEqualTo("{\"hits\":{\"hits\":[{\"_source\":{\"a\":\"X\"}},{\"_source\":{\"a\":\"x\"}},"
+                        + "{\"_source\":{\"a\":\"X\"}}]}}");
     }
 
     @Test
     void theSettingsOfAnIndexNamePipelines() throws Exception {
         send("PUT", "/_index_template/piped", """
-                {"index_patterns": ["piped-*"], "template": {"settings": {"index.default_pipeline": "upper", "index.final_pipeline": "named"}}}""");
+                {"index_patterns": ["piped-*"], "template": {"settings": {"index.default_pipeline": "upper", \
+                "index.final_pipeline": "named"}}}""");
 
         send("PUT", "/piped-1/_doc/1", "{\"a\": \"x\"}");
         send("PUT", "/piped-1/_doc/2?pipeline=_none", "{\"a\": \"x\"}");
@@ -109,7 +110,8 @@ class IngestPipelineTest extends SharedClusterTest {
     @Test
     void aPipelineChoosesTheIndexAndTheId() throws Exception {
         store("move", """
-                {"date_index_name": {"field": "day", "index_name_prefix": "moved-", "date_rounding": "M", "date_formats": ["yyyy-MM-dd"]}},
+                {"date_index_name": {"field": "day", "index_name_prefix": "moved-", "date_rounding": "M", \
+                "date_formats": ["yyyy-MM-dd"]}},
                 {"set": {"field": "_id", "value": "{{a}}"}}, {"set": {"field": "_routing", "value": "r"}}""");
 
         send("POST", "/elsewhere/_doc?pipeline=move", "{\"a\": \"x\", \"day\": \"2020-05-17\"}");
@@ -132,7 +134,8 @@ class IngestPipelineTest extends SharedClusterTest {
     @Test
     void aVerboseSimulationShowsEachProcessor() throws Exception {
         String response = send("POST", "/_ingest/pipeline/_simulate?verbose", """
-                {"pipeline": {"processors": [{"pipeline": {"name": "upper"}}, {"trim": {"field": "b", "ignore_failure": true}}, {"drop": {}}]},
+                {"pipeline": {"processors": [{"pipeline": {"name": "upper"}}, \
+                {"trim": {"field": "b", "ignore_failure": true}}, {"drop": {}}]},
                  "docs": [{"_source": {"a": "x"}}]}""");
 
         assertThat(response)

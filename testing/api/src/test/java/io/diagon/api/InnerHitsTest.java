@@ -17,13 +17,15 @@ class InnerHitsTest extends SharedClusterTest {
     static void index() throws Exception {
         send("PUT", "/h", """
                 {"settings": {"number_of_shards": 1}, "mappings": {"properties": {
-                  "k": {"type": "keyword"}, "n": {"type": "long"}, "t": {"type": "text"}, "j": {"type": "join", "relations": {"question": "answer"}},
+                  "k": {"type": "keyword"}, "n": {"type": "long"}, "t": {"type": "text"}, \
+                "j": {"type": "join", "relations": {"question": "answer"}},
                   "c": {"type": "nested", "properties": {
                     "a": {"type": "keyword"}, "s": {"type": "long"}, "t": {"type": "text"},
                     "r": {"type": "nested", "properties": {"w": {"type": "keyword"}}}}}}}}""");
         put("1", """
                 {"k": "x", "n": 1, "t": "red fox", "j": "question",
-                 "c": [{"a": "p", "s": 1, "t": "red fox", "r": [{"w": "u"}, {"w": "v"}]}, {"a": "q", "s": 3, "t": "fox fox"}]}""");
+                 "c": [{"a": "p", "s": 1, "t": "red fox", "r": [{"w": "u"}, {"w": "v"}]}, \
+                {"a": "q", "s": 3, "t": "fox fox"}]}""");
         put("2", "{\"k\": \"y\", \"n\": 2, \"t\": \"blue\", \"c\": {\"a\": \"q\", \"s\": 5, \"t\": \"blue\"}}");
         put("3", "{\"k\": \"x\", \"n\": 3, \"t\": \"fox\", \"j\": {\"name\": \"answer\", \"parent\": \"1\"}}");
         put("4", "{\"n\": 4, \"t\": \"cat\", \"j\": {\"name\": \"answer\", \"parent\": \"1\"}}");
@@ -51,13 +53,18 @@ class InnerHitsTest extends SharedClusterTest {
     void nestedQueryReturnsTheDocumentsThatMatched() throws Exception {
         assertThat(innerHits("""
                 {"nested": {"path": "c", "query": {"match": {"c.t": "fox"}}, "inner_hits": {
-                  "_source": ["c.s"], "highlight": {"fields": {"c.t": {}}}, "docvalue_fields": ["c.a"], "version": true}}}"""))
-                .isEqualTo(
-                        "{\"hits\":{\"hits\":[{\"inner_hits\":{\"c\":{\"hits\":{\"total\":{\"value\":2,\"relation\":\"eq\"},\"max_score\":0.27810866,\"hits\":["
-                                + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":1},\"_version\":1,\"_score\":0.27810866,\"_source\":{\"s\":3},"
-                                + "\"fields\":{\"c.a\":[\"q\"]},\"highlight\":{\"c.t\":[\"<em>fox</em> <em>fox</em>\"]}},"
-                                + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":0},\"_version\":1,\"_score\":0.1974805,\"_source\":{\"s\":1},"
-                                + "\"fields\":{\"c.a\":[\"p\"]},\"highlight\":{\"c.t\":[\"red <em>fox</em>\"]}}]}}}}]}}");
+                  "_source": ["c.s"], "highlight": {"fields": {"c.t": {}}}, "docvalue_fields": ["c.a"], \
+                "version": true}}}"""))
+                .isEqualTo("{\"hits\":{\"hits\":[{\"inner_hits\":{\"c\":{\"hits\":{\"total\":{\"value\":2,"
+                        + "\"relation\":\"eq\"},\"max_score\":0.27810866,\"hits\":["
+                        + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":1},"
+                        + "\"_version\":1,\"_score\":0.27810866,\"_source\":{\"s\":3},"
+                        + "\"fields\":{\"c.a\":[\"q\"]},\"highlight\":{\"c.t\":[\"<em>fox</em> "
+                        + "<em>fox</em>\"]}},"
+                        + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":0},"
+                        + "\"_version\":1,\"_score\":0.1974805,\"_source\":{\"s\":1},"
+                        + "\"fields\":{\"c.a\":[\"p\"]},\"highlight\":{\"c.t\":[\"red "
+                        + "<em>fox</em>\"]}}]}}}}]}}");
     }
 
     @Test
@@ -65,12 +72,15 @@ class InnerHitsTest extends SharedClusterTest {
         assertThat(innerHits("""
                 {"nested": {"path": "c", "inner_hits": {"_source": false, "size": 1}, "query": {
                   "nested": {"path": "c.r", "query": {"term": {"c.r.w": "v"}}, "inner_hits": {"name": "deep"}}}}}"""))
-                .isEqualTo(
-                        "{\"hits\":{\"hits\":[{\"inner_hits\":{\"c\":{\"hits\":{\"total\":{\"value\":1,\"relation\":\"eq\"},\"max_score\":1.0,\"hits\":["
-                                + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":0},\"_score\":1.0,"
-                                + "\"inner_hits\":{\"deep\":{\"hits\":{\"total\":{\"value\":1,\"relation\":\"eq\"},\"max_score\":1.0,\"hits\":["
-                                + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":0,\"_nested\":{\"field\":\"r\",\"offset\":1}},\"_score\":1.0,"
-                                + "\"_source\":{\"w\":\"v\"}}]}}}}]}}}}]}}");
+                .isEqualTo("{\"hits\":{\"hits\":[{\"inner_hits\":{\"c\":{\"hits\":{\"total\":{\"value\":1,"
+                        + "\"relation\":\"eq\"},\"max_score\":1.0,\"hits\":["
+                        + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":0},"
+                        + "\"_score\":1.0,"
+                        + "\"inner_hits\":{\"deep\":{\"hits\":{\"total\":{\"value\":1,\"relation\":\"eq\"},"
+                        + "\"max_score\":1.0,\"hits\":["
+                        + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":0,"
+                        + "\"_nested\":{\"field\":\"r\",\"offset\":1}},\"_score\":1.0,"
+                        + "\"_source\":{\"w\":\"v\"}}]}}}}]}}}}]}}");
     }
 
     @Test
@@ -78,22 +88,26 @@ class InnerHitsTest extends SharedClusterTest {
         assertThat(innerHits("""
                 {"nested": {"path": "c", "query": {"match_all": {}}, "inner_hits": {
                   "sort": [{"c.s": "desc"}], "from": 1, "size": 1, "track_scores": true, "_source": false}}}"""))
-                .isEqualTo(
-                        "{\"hits\":{\"hits\":[{\"inner_hits\":{\"c\":{\"hits\":{\"total\":{\"value\":2,\"relation\":\"eq\"},\"max_score\":1.0,\"hits\":["
-                                + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":0},\"_score\":null,\"sort\":[1]}]}}}},"
-                                + "{\"inner_hits\":{\"c\":{\"hits\":{\"total\":{\"value\":1,\"relation\":\"eq\"},\"max_score\":1.0,\"hits\":[]}}}}]}}");
+                .isEqualTo("{\"hits\":{\"hits\":[{\"inner_hits\":{\"c\":{\"hits\":{\"total\":{\"value\":2,"
+                        + "\"relation\":\"eq\"},\"max_score\":1.0,\"hits\":["
+                        + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":0},"
+                        + "\"_score\":null,\"sort\":[1]}]}}}},"
+                        + "{\"inner_hits\":{\"c\":{\"hits\":{\"total\":{\"value\":1,\"relation\":\"eq\"},"
+                        + "\"max_score\":1.0,\"hits\":[]}}}}]}}");
     }
 
     @Test
     void joinQueriesReturnChildrenAndParents() throws Exception {
-        assertThat(
-                        innerHits(
-                                "{\"has_child\": {\"type\": \"answer\", \"query\": {\"match\": {\"t\": \"fox\"}}, \"inner_hits\": {\"_source\": [\"n\"]}}}"))
-                .isEqualTo(
-                        "{\"hits\":{\"hits\":[{\"inner_hits\":{\"answer\":{\"hits\":{\"total\":{\"value\":1,\"relation\":\"eq\"},\"max_score\":0.34314215,\"hits\":["
-                                + "{\"_index\":\"h\",\"_id\":\"3\",\"_score\":0.34314215,\"_routing\":\"r\",\"_source\":{\"n\":3}}]}}}}]}}");
+        assertThat(innerHits("{\"has_child\": {\"type\": \"answer\", "
+                        + "\"query\": {\"match\": {\"t\": \"fox\"}}, "
+                        + "\"inner_hits\": {\"_source\": [\"n\"]}}}"))
+                .isEqualTo("{\"hits\":{\"hits\":[{\"inner_hits\":{\"answer\":{\"hits\":{\"total\":{\"value\""
+                        + ":1,\"relation\":\"eq\"},\"max_score\":0.34314215,\"hits\":["
+                        + "{\"_index\":\"h\",\"_id\":\"3\",\"_score\":0.34314215,\"_routing\":\"r\","
+                        + "\"_source\":{\"n\":3}}]}}}}]}}");
         assertThat(innerHits("""
-                {"has_parent": {"parent_type": "question", "query": {"term": {"k": "x"}}, "inner_hits": {"_source": false, "name": "p"}}}"""))
+                {"has_parent": {"parent_type": "question", "query": {"term": {"k": "x"}}, \
+                "inner_hits": {"_source": false, "name": "p"}}}"""))
                 .contains("{\"p\":{\"hits\":{\"total\":{\"value\":1,")
                 .contains("\"_id\":\"1\"");
     }
@@ -101,32 +115,39 @@ class InnerHitsTest extends SharedClusterTest {
     @Test
     void topHitsAreThoseOfEachBucket() throws Exception {
         assertThat(search("aggregations.**.h", """
-                {"size": 0, "query": {"match": {"t": "fox"}}, "aggs": {"k": {"terms": {"field": "k"}, "aggs": {"h": {"top_hits": {"size": 1, "_source": "n"}}}}}}"""))
-                .isEqualTo(
-                        "{\"aggregations\":{\"k\":{\"buckets\":[{\"h\":{\"hits\":{\"total\":{\"value\":2,\"relation\":\"eq\"},\"max_score\":0.34314215,\"hits\":["
-                                + "{\"_index\":\"h\",\"_id\":\"3\",\"_score\":0.34314215,\"_routing\":\"r\",\"_source\":{\"n\":3}}]}}}]}}}");
+                {"size": 0, "query": {"match": {"t": "fox"}}, "aggs": {"k": {"terms": {"field": "k"}, \
+                "aggs": {"h": {"top_hits": {"size": 1, "_source": "n"}}}}}}"""))
+                .isEqualTo("{\"aggregations\":{\"k\":{\"buckets\":[{\"h\":{\"hits\":{\"total\":{\"value\":2,"
+                        + "\"relation\":\"eq\"},\"max_score\":0.34314215,\"hits\":["
+                        + "{\"_index\":\"h\",\"_id\":\"3\",\"_score\":0.34314215,\"_routing\":\"r\","
+                        + "\"_source\":{\"n\":3}}]}}}]}}}");
         assertThat(search("aggregations", """
                 {"size": 0, "aggs": {"c": {"nested": {"path": "c"}, "aggs": {
                   "h": {"top_hits": {"size": 1, "from": 1, "sort": [{"c.s": "desc"}], "_source": "c.a"}}}}}}"""))
-                .isEqualTo(
-                        "{\"aggregations\":{\"c\":{\"doc_count\":3,\"h\":{\"hits\":{\"total\":{\"value\":3,\"relation\":\"eq\"},\"max_score\":null,\"hits\":["
-                                + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":1},\"_score\":null,\"_source\":{\"a\":\"q\"},\"sort\":[3]}]}}}}}");
+                .isEqualTo("{\"aggregations\":{\"c\":{\"doc_count\":3,"
+                        + "\"h\":{\"hits\":{\"total\":{\"value\":3,\"relation\":\"eq\"},\"max_score\":null,"
+                        + "\"hits\":["
+                        + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":1},"
+                        + "\"_score\":null,\"_source\":{\"a\":\"q\"},\"sort\":[3]}]}}}}}");
     }
 
     @Test
     void collapsedHitsAreTheBestOfTheirGroups() throws Exception {
-        String group =
-                "\"inner_hits\":{\"i\":{\"hits\":{\"total\":{\"value\":%s,\"relation\":\"eq\"},\"max_score\":null,\"hits\":["
-                        + "{\"_index\":\"h\",\"_id\":\"%s\",\"_score\":null,\"_routing\":\"r\",\"sort\":[%s]}]}}}}";
+        String group = "\"inner_hits\":{\"i\":{\"hits\":{\"total\":{\"value\":%s,\"relation\":\"eq\"},"
+                + "\"max_score\":null,\"hits\":["
+                + "{\"_index\":\"h\",\"_id\":\"%s\",\"_score\":null,\"_routing\":\"r\",\"sort\":[%s]}]}}}}";
         assertThat(search("hits", """
-                {"collapse": {"field": "k", "inner_hits": {"name": "i", "size": 1, "sort": [{"n": "asc"}], "_source": false}},
+                {"collapse": {"field": "k", "inner_hits": {"name": "i", "size": 1, "sort": [{"n": "asc"}], \
+                "_source": false}},
                  "sort": [{"n": "desc"}], "_source": false}"""))
                 .isEqualTo("{\"hits\":{\"total\":{\"value\":4,\"relation\":\"eq\"},\"max_score\":null,\"hits\":["
                         + "{\"_index\":\"h\",\"_id\":\"4\",\"_score\":null,\"_routing\":\"r\",\"sort\":[4],"
                         + group.formatted(1, 4, 4)
-                        + ",{\"_index\":\"h\",\"_id\":\"3\",\"_score\":null,\"_routing\":\"r\",\"fields\":{\"k\":[\"x\"]},\"sort\":[3],"
+                        + ",{\"_index\":\"h\",\"_id\":\"3\",\"_score\":null,\"_routing\":\"r\","
+                        + "\"fields\":{\"k\":[\"x\"]},\"sort\":[3],"
                         + group.formatted(2, 1, 1)
-                        + ",{\"_index\":\"h\",\"_id\":\"2\",\"_score\":null,\"_routing\":\"r\",\"fields\":{\"k\":[\"y\"]},\"sort\":[2],"
+                        + ",{\"_index\":\"h\",\"_id\":\"2\",\"_score\":null,\"_routing\":\"r\","
+                        + "\"fields\":{\"k\":[\"y\"]},\"sort\":[2],"
                         + group.formatted(1, 2, 2) + "]}}");
         assertThat(search(
                         "hits.hits._id",
@@ -136,9 +157,13 @@ class InnerHitsTest extends SharedClusterTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    {"c.s": {"order": "desc", "mode": "sum", "nested": {"path": "c", "filter": {"term": {"c.a": "q"}}}}} | 2:5 1:3 3:-9223372036854775808 4:-9223372036854775808
-                    {"c.s": {"nested": {"path": "c", "max_children": 1}}}                                                | 1:1 2:5 3:9223372036854775807 4:9223372036854775807
-                    {"c.r.w": {"nested": {"path": "c", "nested": {"path": "c.r"}}}}                                      | 1:"u" 2:null 3:null 4:null
+                    {"c.s": {"order": "desc", "mode": "sum", "nested": {"path": "c", \
+                    "filter": {"term": {"c.a": "q"}}}}} | 2:5 1:3 3:-9223372036854775808 4:-9223372036854775808
+                    {"c.s": {"nested": {"path": "c", \
+                    "max_children": 1}}}                                                \
+                    | 1:1 2:5 3:9223372036854775807 4:9223372036854775807
+                    {"c.r.w": {"nested": {"path": "c", \
+                    "nested": {"path": "c.r"}}}}                                      | 1:"u" 2:null 3:null 4:null
                     """)
     void nestedDocumentsSortTheirDocuments(String sort, String hits) throws Exception {
         assertThat(search("hits.hits._id,hits.hits.sort", "{\"sort\": [" + sort + "]}")
@@ -150,15 +175,26 @@ class InnerHitsTest extends SharedClusterTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    {"query": {"nested": {"path": "c", "query": {"match_all": {}}, "inner_hits": {"size": 101}}}}                       | Inner result window is too large
-                    {"query": {"nested": {"path": "c", "query": {"match_all": {}}, "inner_hits": {"other": 1}}}}                        | [inner_hits] unknown field [other]
-                    {"query": {"dis_max": {"queries": [{"nested": {"path": "c", "query": {"match_all": {}}, "inner_hits": {}}}, {"nested": {"path": "c", "query": {"match_all": {}}, "inner_hits": {}}}]}}} | [inner_hits] already contains an entry for key [c]
-                    {"aggs": {"h": {"top_hits": {"size": 101}}}}                                                                        | Top hits result window is too large
-                    {"aggs": {"h": {"top_hits": {"collapse": {}}}}}                                                                     | Unknown key for a START_OBJECT in [collapse].
-                    {"collapse": {"field": "t"}}                                                                                        | unknown type for collapse field `t`, only keywords and numbers are accepted
-                    {"collapse": {"field": "u"}}                                                                                        | no mapping found for `u` in order to collapse on
-                    {"collapse": {"field": "k"}, "sort": ["n"], "search_after": [1]}                                                    | cannot use `collapse` in conjunction with `search_after`
-                    {"sort": [{"c.s": {"nested": {"path": "d"}}}]}                                                                      | [nested] failed to find nested object under path [d]
+                    {"query": {"nested": {"path": "c", "query": {"match_all": {}}, \
+                    "inner_hits": {"size": 101}}}}                       | Inner result window is too large
+                    {"query": {"nested": {"path": "c", "query": {"match_all": {}}, \
+                    "inner_hits": {"other": 1}}}}                        | [inner_hits] unknown field [other]
+                    {"query": {"dis_max": {"queries": [{"nested": {"path": "c", "query": {"match_all": {}}, \
+                    "inner_hits": {}}}, {"nested": {"path": "c", "query": {"match_all": {}}, "inner_hits": {}}}]}}} \
+                    | [inner_hits] already contains an entry for key [c]
+                    {"aggs": {"h": {"top_hits": {"size": 101}}}}                                                       \
+                                     | Top hits result window is too large
+                    {"aggs": {"h": {"top_hits": {"collapse": {}}}}}                                                    \
+                                     | Unknown key for a START_OBJECT in [collapse].
+                    {"collapse": {"field": "t"}}                                                                       \
+                                     | unknown type for collapse field `t`, only keywords and numbers are accepted
+                    {"collapse": {"field": "u"}}                                                                       \
+                                     | no mapping found for `u` in order to collapse on
+                    {"collapse": {"field": "k"}, "sort": ["n"], \
+                    "search_after": [1]}                                                    \
+                    | cannot use `collapse` in conjunction with `search_after`
+                    {"sort": [{"c.s": {"nested": {"path": "d"}}}]}                                                     \
+                                     | [nested] failed to find nested object under path [d]
                     """)
     void invalidRequestsAreRejected(String body, String reason) {
         assertRejected(body, reason);

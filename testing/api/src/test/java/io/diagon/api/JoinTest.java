@@ -15,7 +15,8 @@ class JoinTest extends SharedClusterTest {
     @BeforeAll
     static void index() throws Exception {
         send("PUT", "/j", """
-                {"settings": {"number_of_replicas": 0}, "mappings": {"properties": {"text": {"type": "text"}, "tag": {"type": "keyword"},
+                {"settings": {"number_of_replicas": 0}, "mappings": {"properties": {"text": {"type": "text"}, \
+                "tag": {"type": "keyword"},
                   "j": {"type": "join", "relations": %s}}}}""".formatted(RELATIONS));
         put("1", "red fox", "x", "\"question\"");
         put("2", "blue fox fox", "y", "{\"name\": \"question\"}");
@@ -41,22 +42,39 @@ class JoinTest extends SharedClusterTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    {"term": {"j": "answer"}}                                                                                   | 3:0.37576297 4:0.37576297 7:0.37576297
-                    {"term": {"j#question": "1"}}                                                                               | 1:0.31506687 3:0.31506687 4:0.31506687
-                    {"exists": {"field": "j#answer"}}                                                                           | 3:1.0 4:1.0 6:1.0 7:1.0
-                    {"has_child": {"type": "answer", "query": {"match": {"text": "fox"}}, "boost": 3}}                          | 1:3.0
-                    {"has_child": {"type": "answer", "query": {"match": {"text": "fox"}}, "score_mode": "min", "boost": 3}}     | 1:0.5252712
-                    {"has_child": {"type": "answer", "query": {"match": {"text": "fox"}}, "score_mode": "max"}}                 | 1:0.23865825
-                    {"has_child": {"type": "answer", "query": {"match": {"text": "fox"}}, "score_mode": "sum"}}                 | 1:0.41374865
-                    {"has_child": {"type": "answer", "query": {"match": {"text": "fox"}}, "score_mode": "avg"}}                 | 1:0.20687433
-                    {"has_child": {"type": "answer", "query": {"match_all": {}}, "min_children": 2}}                            | 1:1.0
-                    {"has_child": {"type": "answer", "query": {"match_all": {}}, "min_children": 3}}                            | ''
-                    {"has_child": {"type": "answer", "query": {"match_all": {}}, "max_children": 1}}                            | ''
-                    {"has_child": {"type": "answer", "query": {"has_child": {"type": "vote", "query": {"match_all": {}}}}}}     | 1:1.0
-                    {"has_parent": {"parent_type": "question", "query": {"match": {"text": "fox"}}}}                            | 3:1.0 4:1.0 5:1.0
-                    {"has_parent": {"parent_type": "question", "query": {"match": {"text": "fox"}}, "score": true, "boost": 2}} | 5:0.42100385 3:0.3501808 4:0.3501808
-                    {"parent_id": {"type": "answer", "id": "1"}}                                                                | 3:0.31506687 4:0.31506687
-                    {"parent_id": {"type": "vote", "id": "1"}}                                                                  | ''
+                    {"term": {"j": "answer"}}                                                                          \
+                             | 3:0.37576297 4:0.37576297 7:0.37576297
+                    {"term": {"j#question": "1"}}                                                                      \
+                             | 1:0.31506687 3:0.31506687 4:0.31506687
+                    {"exists": {"field": "j#answer"}}                                                                  \
+                             | 3:1.0 4:1.0 6:1.0 7:1.0
+                    {"has_child": {"type": "answer", "query": {"match": {"text": "fox"}}, \
+                    "boost": 3}}                          | 1:3.0
+                    {"has_child": {"type": "answer", "query": {"match": {"text": "fox"}}, \
+                    "score_mode": "min", "boost": 3}}     | 1:0.5252712
+                    {"has_child": {"type": "answer", "query": {"match": {"text": "fox"}}, \
+                    "score_mode": "max"}}                 | 1:0.23865825
+                    {"has_child": {"type": "answer", "query": {"match": {"text": "fox"}}, \
+                    "score_mode": "sum"}}                 | 1:0.41374865
+                    {"has_child": {"type": "answer", "query": {"match": {"text": "fox"}}, \
+                    "score_mode": "avg"}}                 | 1:0.20687433
+                    {"has_child": {"type": "answer", "query": {"match_all": {}}, \
+                    "min_children": 2}}                            | 1:1.0
+                    {"has_child": {"type": "answer", "query": {"match_all": {}}, \
+                    "min_children": 3}}                            | ''
+                    {"has_child": {"type": "answer", "query": {"match_all": {}}, \
+                    "max_children": 1}}                            | ''
+                    {"has_child": {"type": "answer", "query": {"has_child": {"type": "vote", \
+                    "query": {"match_all": {}}}}}}     | 1:1.0
+                    {"has_parent": {"parent_type": "question", \
+                    "query": {"match": {"text": "fox"}}}}                            | 3:1.0 4:1.0 5:1.0
+                    {"has_parent": {"parent_type": "question", "query": {"match": {"text": "fox"}}, \
+                    "score": true, "boost": 2}} | 5:0.42100385 3:0.3501808 4:0.3501808
+                    {"parent_id": {"type": "answer", \
+                    "id": "1"}}                                                                \
+                    | 3:0.31506687 4:0.31506687
+                    {"parent_id": {"type": "vote", \
+                    "id": "1"}}                                                                  | ''
                     """)
     void queryFindsWithScores(String query, String hits) throws Exception {
         String answer =
@@ -70,11 +88,12 @@ class JoinTest extends SharedClusterTest {
     void aggregationsLeadToChildrenAndBack() throws Exception {
         assertThat(send("GET", "/j/_search?size=0&filter_path=aggregations&typed_keys=true", """
                 {"aggs": {"t": {"terms": {"field": "tag", "include": ["x", "z"]}, "aggs": {
-                  "c": {"children": {"type": "answer"}, "aggs": {"p": {"parent": {"type": "answer"}}, "v": {"children": {"type": "vote"}}}}}}}}"""))
-                .contains(
-                        "\"key\":\"x\",\"doc_count\":3,\"children#c\":{\"doc_count\":2,\"parent#p\":{\"doc_count\":1},\"children#v\":{\"doc_count\":1}}")
-                .contains(
-                        "\"key\":\"z\",\"doc_count\":2,\"children#c\":{\"doc_count\":0,\"parent#p\":{\"doc_count\":0},\"children#v\":{\"doc_count\":0}}");
+                  "c": {"children": {"type": "answer"}, "aggs": {"p": {"parent": {"type": "answer"}}, \
+                "v": {"children": {"type": "vote"}}}}}}}}"""))
+                .contains("\"key\":\"x\",\"doc_count\":3,\"children#c\":{\"doc_count\":2,"
+                        + "\"parent#p\":{\"doc_count\":1},\"children#v\":{\"doc_count\":1}}")
+                .contains("\"key\":\"z\",\"doc_count\":2,\"children#c\":{\"doc_count\":0,"
+                        + "\"parent#p\":{\"doc_count\":0},\"children#v\":{\"doc_count\":0}}");
     }
 
     @Test

@@ -18,7 +18,8 @@ class KnnTest extends SharedClusterTest {
         send(
                 "PUT",
                 "/" + index,
-                "{\"settings\": {\"index.knn\": true}, \"mappings\": {\"properties\": {\"v\": {\"type\": \"knn_vector\", "
+                "{\"settings\": {\"index.knn\": true}, \"mappings\": {\"properties\": {\"v\": {\"type\": "
+                        + "\"knn_vector\", "
                         + field + "}}}}");
         index(
                 index,
@@ -52,9 +53,11 @@ class KnnTest extends SharedClusterTest {
         create("bytes", "\"dimension\": 2, \"data_type\": \"byte\"", "[3, 4]", "[-128, 127]");
         create("bits", "\"dimension\": 16, \"data_type\": \"binary\"", "[3, 4]", "[-1, 1]");
         send("PUT", "/nested", """
-            {"mappings": {"properties": {"o": {"type": "nested", "properties": {"v": {"type": "knn_vector", "dimension": 2}}}}}}""");
+            {"mappings": {"properties": {"o": {"type": "nested", "properties": {"v": {"type": "knn_vector", \
+            "dimension": 2}}}}}}""");
         index("nested", IntStream.range(0, 4).mapToObj("""
-            {"n": %1$d, "o": [{"v": [%1$d, 0], "t": 0}, {"v": [%1$d, 1], "t": 1}, {"v": [%1$d, 2], "t": 2}]}"""::formatted).toList());
+            {"n": %1$d, "o": [{"v": [%1$d, 0], "t": 0}, {"v": [%1$d, 1], "t": 1}, {"v": [%1$d, 2], \
+            "t": 2}]}"""::formatted).toList());
     }
 
     private static String knn(String options) {
@@ -89,7 +92,8 @@ class KnnTest extends SharedClusterTest {
     void theScriptScoresInAnySpace(String space, String hits) throws Exception {
         assertThat(scoredHits("/cosine/_search", """
             {"query": {"script_score": {"query": {"match_all": {}},
-             "script": {"lang": "knn", "source": "knn_score", "params": {"field": "v", "query_value": [1, 1], "space_type": "%s"}}}}}""".formatted(space))).isEqualTo(hits);
+             "script": {"lang": "knn", "source": "knn_score", "params": {"field": "v", "query_value": [1, 1], \
+            "space_type": "%s"}}}}}""".formatted(space))).isEqualTo(hits);
     }
 
     @ParameterizedTest
@@ -101,7 +105,8 @@ class KnnTest extends SharedClusterTest {
         """)
     void nestedVectorsGiveKDocuments(String options, String hits, int innerHits) throws Exception {
         String body = """
-            {"query": {"nested": {"path": "o", "inner_hits": {}, "query": {"knn": {"o.v": {"vector": [1, 1.1], %s}}}}}}""".formatted(options);
+            {"query": {"nested": {"path": "o", "inner_hits": {}, "query": {"knn": {"o.v": {"vector": [1, 1.1], \
+            %s}}}}}}""".formatted(options);
         assertThat(scoredHits("/nested/_search", body)).isEqualTo(hits);
         assertThat(json("POST", "/nested/_search", body).at("/hits/hits/0/inner_hits/o/hits/hits"))
                 .hasSize(innerHits);
@@ -113,32 +118,39 @@ class KnnTest extends SharedClusterTest {
                         "POST",
                         "/cosine/_search?filter_path=hits.hits.fields,hits.hits.matched_queries,aggregations",
                         """
-            {"query": {"bool": {"must": {"knn": {"v": {"vector": [1, 1], "k": 3, "_name": "near"}}}, "must_not": {"term": {"n": 2}}}},
+            {"query": {"bool": {"must": {"knn": {"v": {"vector": [1, 1], "k": 3, "_name": "near"}}}, \
+            "must_not": {"term": {"n": 2}}}},
              "sort": {"n": "desc"}, "size": 1, "fields": ["v"], "aggs": {"n": {"sum": {"field": "n"}}}}"""))
                 .isEqualTo("""
-                {"hits":{"hits":[{"fields":{"v":[1.0,3.0]},"matched_queries":["near"]}]},"aggregations":{"n":{"value":4.0}}}""");
+                {"hits":{"hits":[{"fields":{"v":[1.0,3.0]},"matched_queries":["near"]}]},\
+                "aggregations":{"n":{"value":4.0}}}""");
         assertThat(send("POST", "/cosine/_count", "{\"query\": {\"exists\": {\"field\": \"v\"}}}"))
                 .contains("\"count\":5");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        /cosine/_doc    | {"v": [1]}                                                  | Vector dimension mismatch. Expected: 2, Given: 1
+        /cosine/_doc    | {"v": [1]}                                                  \
+        | Vector dimension mismatch. Expected: 2, Given: 1
         /cosine/_doc    | {"v": [0, 0]}                                               | zero vector is not supported
         /cosine/_doc    | {"v": [1e39, 0]}                                            | cannot be infinity
         /cosine/_doc    | {"v": [[1, 2]]}                                             | not numeric
         /bytes/_doc     | {"v": [128, 0]}                                             | not within in the byte range
         /cosine/_search | {"query": {"knn": {"v": {"vector": [1], "k": 1}}}}          | invalid dimension: 1
-        /cosine/_search | {"query": {"knn": {"v": {"vector": [1, 1]}}}}               | exactly one of k, distance or score
+        /cosine/_search | {"query": {"knn": {"v": {"vector": [1, 1]}}}}               \
+        | exactly one of k, distance or score
         /cosine/_search | {"query": {"knn": {"v": {"vector": [1, 1], "k": 10001}}}}   | range (0, 10000]
         /cosine/_search | {"query": {"knn": {"v": {"vector": ["NaN", 1], "k": 1}}}}   | cannot be NaN
         /cosine/_search | {"query": {"knn": {"n": {"vector": [1, 1], "k": 1}}}}       | is not knn_vector type
         /cosine/_search | {"query": {"term": {"v": 1}}}                               | use KNN queries instead
         /cosine/_search | {"sort": "v"}                                               | do not support sorting
-        /bits/_mapping  | {"properties": {"v": {"type": "knn_vector", "dimension": 3}}} | Cannot update parameter [dimension] from [16] to [3]
+        /bits/_mapping  | {"properties": {"v": {"type": "knn_vector", "dimension": 3}}} \
+        | Cannot update parameter [dimension] from [16] to [3]
         /bits/_mapping  | {"properties": {"w": {"type": "knn_vector"}}}               | Dimension value missing
-        /bits/_mapping  | {"properties": {"w": {"type": "knn_vector", "dimension": 8, "space_type": "hamming"}}} | not supported with [float]
-        /bits/_mapping  | {"properties": {"w": {"type": "knn_vector", "dimension": 8, "method": {"name": "ivf"}}}} | needs a trained index
+        /bits/_mapping  | {"properties": {"w": {"type": "knn_vector", "dimension": 8, "space_type": "hamming"}}} \
+        | not supported with [float]
+        /bits/_mapping  | {"properties": {"w": {"type": "knn_vector", "dimension": 8, "method": {"name": "ivf"}}}} \
+        | needs a trained index
         """)
     void invalidRequestsAreRejected(String path, String body, String reason) {
         assertBadRequest("POST", path, body, reason);

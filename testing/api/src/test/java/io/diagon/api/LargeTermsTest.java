@@ -42,7 +42,8 @@ class LargeTermsTest extends SharedClusterTest {
         useDataNodes(4);
         rest.put("/sales", """
                 {"settings": {"number_of_shards": 8, "number_of_replicas": 0, "refresh_interval": "-1"},
-                 "mappings": {"properties": {"user": {"type": "keyword"}, "city": {"type": "keyword"}, "amount": {"type": "integer"}}}}""");
+                 "mappings": {"properties": {"user": {"type": "keyword"}, "city": {"type": "keyword"}, \
+                "amount": {"type": "integer"}}}}""");
         Random random = new Random(5);
         StringBuilder bulk = new StringBuilder();
         for (int i = 0; i < DOCUMENTS; i++) {
@@ -125,9 +126,11 @@ class LargeTermsTest extends SharedClusterTest {
 
     private static String buckets(String order, int size) throws Exception {
         String response = send("POST", "/sketches/_search?size=0", """
-                {"aggs": {"groups": {"terms": {"field": "group", "size": %d, "shard_size": %1$d, "order": {"%s": "desc"}}, "aggs": {
+                {"aggs": {"groups": {"terms": {"field": "group", "size": %d, "shard_size": %1$d, \
+                "order": {"%s": "desc"}}, "aggs": {
                   "distinct": {"cardinality": {"field": "value", "precision_threshold": 10}},
-                  "high": {"percentiles": {"field": "value", "percents": [99], "tdigest": {"compression": 20}}}}}}}""".formatted(size, order));
+                  "high": {"percentiles": {"field": "value", "percents": [99], \
+                "tdigest": {"compression": 20}}}}}}}""".formatted(size, order));
         return response.substring(response.indexOf("\"buckets\""), response.lastIndexOf("}]"));
     }
 
@@ -137,8 +140,10 @@ class LargeTermsTest extends SharedClusterTest {
 
     private static String body(String field, int size, int shardSize) {
         return """
-                {"size":0, "timeout": "60s", "aggs": {"groups": {"terms": {"field": "%s", "size": %d, "shard_size": %d}, "aggs": {
-                  "sum": {"sum": {"field": "amount"}}, "amount": {"stats": {"field": "amount"}}}}}}""".formatted(field, size, shardSize);
+                {"size":0, "timeout": "60s", "aggs": {"groups": {"terms": {"field": "%s", "size": %d, \
+                "shard_size": %d}, "aggs": {
+                  "sum": {"sum": {"field": "amount"}}, \
+                "amount": {"stats": {"field": "amount"}}}}}}""".formatted(field, size, shardSize);
     }
 
     /** Compares the buckets with the expected ones, ordered by count and then by key. */

@@ -57,7 +57,8 @@ class LastCopyTest extends SharedClusterTest {
         long documents = rest.get("/narrow/_count").get("count").asLong();
         String task = "/_tasks/"
                 + rest.post(
-                                "/narrow/_delete_by_query?q=*:*&scroll_size=25&requests_per_second=40&wait_for_completion=false",
+                                "/narrow/_delete_by_query?q=*:*&scroll_size=25&requests_per_second=40&"
+                                        + "wait_for_completion=false",
                                 "")
                         .get("task")
                         .asString();

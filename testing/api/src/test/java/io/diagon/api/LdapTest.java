@@ -119,9 +119,11 @@ class LdapTest extends SecureClusterTest {
         ADMIN.ok("PUT", API + "securityconfig/config", """
     {"dynamic": {"authc": {"internal": {"http_authenticator": {"type": "basic"}},
       "company": {"http_authenticator": {"type": "basic"}, "authentication_backend": {"type": "ldap", "config": {%1$s,
-        "bind_dn": "%3$s", "password": "secret", "userbase": "o=shop", "usersearch": "(|(sAMAccountName={0})(title={0}))",
+        "bind_dn": "%3$s", "password": "secret", "userbase": "o=shop", \
+    "usersearch": "(|(sAMAccountName={0})(title={0}))",
                 "username_attribute": "cn", "custom_attr_allowlist": ["ou", "user*"]}}}},
-      "authz": {"groups": {"authorization_backend": {"type": "ldap", "config": {%1$s, "rolebase": "o=shop", "rolename": "cn" %2$s}}}}}}""".formatted(connection, groups, ROOT));
+      "authz": {"groups": {"authorization_backend": {"type": "ldap", "config": {%1$s, "rolebase": "o=shop", \
+    "rolename": "cn" %2$s}}}}}}""".formatted(connection, groups, ROOT));
     }
 
     @ParameterizedTest

@@ -99,7 +99,8 @@ class LifecycleTest extends SharedClusterTest {
     @Test
     void aResizedIndexFindsEveryDocumentByItsIdAndRouting() throws Exception {
         send("PUT", "/source", """
-                {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, "mappings": {"properties": {"parts": {"type": "nested"}}}}""");
+                {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, \
+                "mappings": {"properties": {"parts": {"type": "nested"}}}}""");
         fill("source", 0, 1000);
         List<String> paths = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
@@ -123,7 +124,8 @@ class LifecycleTest extends SharedClusterTest {
             assertThat(json(
                                     "POST",
                                     "/" + index + "/_count",
-                                    "{\"query\": {\"nested\": {\"path\": \"parts\", \"query\": {\"term\": {\"parts.a\": 2}}}}}")
+                                    "{\"query\": {\"nested\": {\"path\": \"parts\", "
+                                            + "\"query\": {\"term\": {\"parts.a\": 2}}}}}")
                             .get("count")
                             .asInt())
                     .isEqualTo(paths.size());
@@ -138,8 +140,10 @@ class LifecycleTest extends SharedClusterTest {
         send("PUT", "/_snapshot/archive", "{\"type\": \"fs\", \"settings\": {\"location\": \"archive\"}}");
         send("PUT", ISM + "policies/events", """
                 {"policy": {"default_state": "hot", "ism_template": {"index_patterns": ["events"]}, "states": [
-                  {"name": "hot", "actions": [{"rollover": {"min_doc_count": 1}}], "transitions": [{"state_name": "cold"}]},
-                  {"name": "cold", "actions": [{"force_merge": {"max_num_segments": 1}}, {"snapshot": {"repository": "archive", "snapshot": "old"}}],
+                  {"name": "hot", "actions": [{"rollover": {"min_doc_count": 1}}], \
+                "transitions": [{"state_name": "cold"}]},
+                  {"name": "cold", "actions": [{"force_merge": {"max_num_segments": 1}}, \
+                {"snapshot": {"repository": "archive", "snapshot": "old"}}],
                    "transitions": [{"state_name": "gone", "conditions": {"min_rollover_age": "1s"}}]},
                   {"name": "gone", "actions": [{"delete": {}}]}]}}""");
         createStreamTemplate("events");
@@ -155,10 +159,13 @@ class LifecycleTest extends SharedClusterTest {
     @Test
     void aFailedActionIsExplainedAndRetriedAndThePolicyIsChanged() throws Exception {
         send("PUT", ISM + "policies/first", """
-                {"policy": {"default_state": "a", "states": [{"name": "a", "actions": [{"retry": {"count": 0}, "rollover": {}}, {"read_only": {}}]}]}}""");
+                {"policy": {"default_state": "a", "states": [{"name": "a", "actions": [{"retry": {"count": 0}, \
+                "rollover": {}}, {"read_only": {}}]}]}}""");
         send("PUT", ISM + "policies/second", """
-                {"policy": {"default_state": "b", "states": [{"name": "b", "actions": [{"read_write": {}}, {"replica_count": {"number_of_replicas": 0}},
-                  {"allocation": {"exclude": {"zone": "far"}}}, {"alias": {"actions": [{"add": {"alias": "done"}}]}}]}]}}""");
+                {"policy": {"default_state": "b", "states": [{"name": "b", "actions": [{"read_write": {}}, \
+                {"replica_count": {"number_of_replicas": 0}},
+                  {"allocation": {"exclude": {"zone": "far"}}}, \
+                {"alias": {"actions": [{"add": {"alias": "done"}}]}}]}]}}""");
         send("PUT", "/managed-1", "{\"aliases\": {\"managed\": {}}}");
         String explain = ISM + "explain/managed-1";
         send("POST", ISM + "add/managed-1", "{\"policy_id\": \"first\"}");

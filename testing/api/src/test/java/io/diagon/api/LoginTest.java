@@ -210,8 +210,10 @@ class LoginTest extends SecureClusterTest {
                     "\"openid_connect_url\": \"" + url + "/.well-known/openid-configuration\"",
                     "\"signing_key\": \"" + Base64.getEncoder().encodeToString(publicKey) + '"')) {
                 ADMIN.ok("PATCH", API + "securityconfig", """
-                    [{"op": "add", "path": "/config/dynamic/authc/sso", "value": {"authentication_backend": {"type": "noop"},
-                      "http_authenticator": {"type": "jwt", "config": {%s, "roles_key": "groups", "required_audience": "search"}}}}]""".formatted(source));
+                    [{"op": "add", "path": "/config/dynamic/authc/sso", \
+                    "value": {"authentication_backend": {"type": "noop"},
+                      "http_authenticator": {"type": "jwt", "config": {%s, "roles_key": "groups", \
+                    "required_audience": "search"}}}}]""".formatted(source));
                 JWSSigner signer = new RSASSASigner(key);
                 JsonNode user = bearer(JWSAlgorithm.RS256, signer, claims()).ok("GET", WHO, "");
                 assertThat(user.get("user_name") + " " + user.get("roles")).isEqualTo("\"admin\" [\"readall\"]");
@@ -260,7 +262,9 @@ class LoginTest extends SecureClusterTest {
         rolesmapping/r   | 404 | not found          | {}
         internalusers/u  | 400 | password           | {"password": "short"}
         internalusers/u  | 400 | password           | {}
-        securityconfig/config | 400 | ldap          | {"dynamic": {"authc": {"a": {"http_authenticator": {"type": "basic"}, "authentication_backend": {"type": "ldap"}}}}}
+        securityconfig/config | 400 | ldap          \
+        | {"dynamic": {"authc": {"a": {"http_authenticator": {"type": "basic"}, \
+        "authentication_backend": {"type": "ldap"}}}}}
         """)
     void aRuleThatWouldNotBeEnforcedIsRefused(String path, int status, String reason, String body) {
         HttpResponse<String> response = ADMIN.send("PUT", API + path, body);

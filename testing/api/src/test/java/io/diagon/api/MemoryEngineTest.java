@@ -26,17 +26,23 @@ class MemoryEngineTest {
     private static final List<String> SEARCHES = List.of("""
             {"query": {"match": {"text": "red fox"}}, "sort": ["_score", "n"], "size": 20}""", """
             {"query": {"bool": {"must": [{"match_phrase": {"text": "red fox"}}], "should": [{"term": {"tag": "t1"}}],
-              "filter": [{"range": {"sold": {"gte": "2024-02", "lt": "now/d"}}}], "must_not": [{"term": {"paid": false}}]}},
+              "filter": [{"range": {"sold": {"gte": "2024-02", "lt": "now/d"}}}], \
+            "must_not": [{"term": {"paid": false}}]}},
              "sort": [{"sold": "desc"}], "size": 20}""", """
-            {"query": {"multi_match": {"query": "owl smith", "fields": ["text^2", "author.*"]}}, "sort": ["_score", "n"]}""", """
-            {"query": {"query_string": {"query": "text:(fox AND NOT red) OR tag:t?"}}, "sort": ["address", "n"], "search_after": ["10.0.0.3", 50]}""", """
+            {"query": {"multi_match": {"query": "owl smith", "fields": ["text^2", "author.*"]}}, \
+            "sort": ["_score", "n"]}""", """
+            {"query": {"query_string": {"query": "text:(fox AND NOT red) OR tag:t?"}}, "sort": ["address", "n"], \
+            "search_after": ["10.0.0.3", 50]}""", """
             {"size": 0, "track_total_hits": true, "aggs": {
               "tags": {"terms": {"field": "tag"}, "aggs": {
-                "months": {"date_histogram": {"field": "sold", "calendar_interval": "month", "time_zone": "Europe/Zurich"},
+                "months": {"date_histogram": {"field": "sold", "calendar_interval": "month", \
+            "time_zone": "Europe/Zurich"},
                   "aggs": {"price": {"extended_stats": {"field": "price"}}}}}},
-              "prices": {"histogram": {"field": "price", "interval": 10}, "aggs": {"authors": {"cardinality": {"field": "author.name.keyword"}}}},
+              "prices": {"histogram": {"field": "price", "interval": 10}, \
+            "aggs": {"authors": {"cardinality": {"field": "author.name.keyword"}}}},
               "quarters": {"date_range": {"field": "sold", "ranges": [{"to": "2024-04-01"}, {"from": "2024-04-01"}]}},
-              "paid": {"filters": {"filters": {"yes": {"term": {"paid": true}}}}, "aggs": {"sum": {"sum": {"field": "n"}}}},
+              "paid": {"filters": {"filters": {"yes": {"term": {"paid": true}}}}, \
+            "aggs": {"sum": {"sum": {"field": "n"}}}},
               "missing": {"avg": {"field": "discount", "missing": 3}}}}""");
 
     @Test
@@ -73,11 +79,14 @@ class MemoryEngineTest {
     private void index(RestClient rest) throws Exception {
         rest.text("PUT", "/books", """
                 {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, "mappings": {"properties": {
-                  "text": {"type": "text"}, "tag": {"type": "keyword"}, "address": {"type": "ip"}, "discount": {"type": "integer"}}}}""");
+                  "text": {"type": "text"}, "tag": {"type": "keyword"}, "address": {"type": "ip"}, \
+                "discount": {"type": "integer"}}}}""");
         StringBuilder bulk = new StringBuilder();
         for (int i = 0; i < 300; i++) {
             bulk.append("{\"index\":{\"_id\":\"%d\"}}\n".formatted(i)).append("""
-                            {"n":%d,"text":"%s %s %s","tag":"t%d","price":%d.25,"sold":"2024-0%d-1%dT23:30:00Z","paid":%b,"address":"10.0.0.%d","author":{"name":"%s"}}
+                            {"n":%d,"text":"%s %s \
+                            %s","tag":"t%d","price":%d.25,"sold":"2024-0%d-1%dT23:30:00Z","paid":%b,\
+                            "address":"10.0.0.%d","author":{"name":"%s"}}
                             """.formatted(
                             i,
                             List.of("red", "blue", "grey").get(i % 3),

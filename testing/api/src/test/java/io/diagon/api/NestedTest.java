@@ -16,9 +16,11 @@ class NestedTest extends SharedClusterTest {
                   "k": {"type": "keyword"}, "o": {"properties": {"z": {"type": "keyword"}}},
                   "c": {"type": "nested", "properties": {
                     "a": {"type": "keyword"}, "s": {"type": "long"}, "t": {"type": "text"},
-                    "r": {"type": "nested", "include_in_parent": true, "properties": {"w": {"type": "keyword"}}}}}}}}""");
+                    "r": {"type": "nested", "include_in_parent": true, \
+                "properties": {"w": {"type": "keyword"}}}}}}}}""");
         send("PUT", "/n/_doc/1", """
-                {"k": "x", "c": [{"a": "p", "s": 1, "t": "red fox", "r": {"w": "u"}}, {"a": "q", "s": 3, "t": "fox fox"}]}""");
+                {"k": "x", "c": [{"a": "p", "s": 1, "t": "red fox", "r": {"w": "u"}}, \
+                {"a": "q", "s": 3, "t": "fox fox"}]}""");
         send("PUT", "/n/_doc/2?refresh=true", """
                 {"k": "y", "c": {"a": "q", "s": 5, "t": "blue", "new": "dynamic"}}""");
     }
@@ -41,8 +43,8 @@ class NestedTest extends SharedClusterTest {
     @Test
     void mappingIsReturnedAndProtected() throws Exception {
         assertThat(send("GET", "/n/_mapping", ""))
-                .contains(
-                        "\"r\":{\"type\":\"nested\",\"include_in_parent\":true,\"properties\":{\"w\":{\"type\":\"keyword\"}}}")
+                .contains("\"r\":{\"type\":\"nested\",\"include_in_parent\":true,"
+                        + "\"properties\":{\"w\":{\"type\":\"keyword\"}}}")
                 .contains("\"new\":{\"type\":\"text\"");
         assertThat(send("GET", "/n/_field_caps?fields=c", ""))
                 .contains("\"c\":{\"nested\":{\"type\":\"nested\",\"searchable\":false,\"aggregatable\":false}}");
@@ -57,7 +59,9 @@ class NestedTest extends SharedClusterTest {
                 "{\"properties\": {\"o\": {\"type\": \"nested\"}}}",
                 "cannot change object mapping from non-nested to nested");
         assertRejected("PUT", "/few", """
-                {"settings": {"index.mapping.nested_fields.limit": 0}, "mappings": {"properties": {"c": {"type": "nested"}}}}""", "Limit of nested fields [0] has been exceeded");
+                {"settings": {"index.mapping.nested_fields.limit": 0}, \
+                "mappings": {"properties": {"c": {"type": \
+                "nested"}}}}""", "Limit of nested fields [0] has been exceeded");
     }
 
     @Test
@@ -79,20 +83,19 @@ class NestedTest extends SharedClusterTest {
         assertThat(find("{\"nested\": {\"path\": \"c\", \"query\": {\"match\": {\"c.t\": \"fox\"}}}}"))
                 .isEqualTo("{\"hits\":{\"hits\":[{\"_id\":\"1\",\"_score\":0.23779458}]}}");
         assertThat(find("""
-                {"nested": {"path": "c", "query": {"bool": {"must": [{"term": {"c.a": "p"}}, {"range": {"c.s": {"gt": 1}}}]}}}}""")).isEqualTo("{}");
+                {"nested": {"path": "c", "query": {"bool": {"must": [{"term": {"c.a": "p"}}, \
+                {"range": {"c.s": {"gt": 1}}}]}}}}""")).isEqualTo("{}");
         assertThat(find("{\"term\": {\"c.a\": \"p\"}}")).isEqualTo("{}");
         assertThat(find("{\"exists\": {\"field\": \"c\"}}")).isEqualTo("{}");
     }
 
     @Test
     void scoresOfNestedDocumentsAreCombined() throws Exception {
-        assertThat(
-                        find(
-                                "{\"nested\": {\"path\": \"c\", \"query\": {\"match_all\": {}}, \"score_mode\": \"sum\", \"boost\": 3}}"))
+        assertThat(find("{\"nested\": {\"path\": \"c\", \"query\": {\"match_all\": {}}, "
+                        + "\"score_mode\": \"sum\", \"boost\": 3}}"))
                 .isEqualTo("{\"hits\":{\"hits\":[{\"_id\":\"1\",\"_score\":6.0},{\"_id\":\"2\",\"_score\":3.0}]}}");
-        assertThat(
-                        find(
-                                "{\"nested\": {\"path\": \"c\", \"query\": {\"term\": {\"c.a\": \"p\"}}, \"score_mode\": \"none\"}}"))
+        assertThat(find("{\"nested\": {\"path\": \"c\", \"query\": {\"term\": {\"c.a\": \"p\"}}, "
+                        + "\"score_mode\": \"none\"}}"))
                 .isEqualTo("{\"hits\":{\"hits\":[{\"_id\":\"1\",\"_score\":0.0}]}}");
     }
 
@@ -118,7 +121,8 @@ class NestedTest extends SharedClusterTest {
     void aggregationsGoIntoNestedDocumentsAndBack() throws Exception {
         assertThat(aggregate("""
                 {"n": {"nested": {"path": "c"}, "aggs": {
-                  "s": {"sum": {"field": "c.s"}}, "x": {"reverse_nested": {}, "aggs": {"k": {"terms": {"field": "k"}}}}}}}"""))
+                  "s": {"sum": {"field": "c.s"}}, "x": {"reverse_nested": {}, \
+                "aggs": {"k": {"terms": {"field": "k"}}}}}}}"""))
                 .contains("\"nested#n\":{\"doc_count\":3,")
                 .contains("\"sum#s\":{\"value\":9.0}")
                 .contains("\"reverse_nested#x\":{\"doc_count\":2,")

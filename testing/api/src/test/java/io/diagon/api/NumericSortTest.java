@@ -52,7 +52,9 @@ class NumericSortTest extends SharedClusterTest {
                 "unsigned_long|\"mode\": \"median\"|2 3",
                 "double|\"numeric_type\": \"long\"|0 1 9223372036854775807",
                 "long|\"numeric_type\": \"double\"|1.0 2.0 9.007199254740992E15",
-                "date,date_nanos|\"numeric_type\": \"date\", \"order\": \"desc\"|1609459200000 1577836800123 1577836800000 1514764800000 -9223372036854775808",
+                "date,date_nanos|\"numeric_type\": \"date\", "
+                        + "\"order\": \"desc\"|1609459200000 1577836800123 1577836800000 1514764800000 "
+                        + "-9223372036854775808",
                 "date_nanos|\"numeric_type\": \"date_nanos\"|1514764800000000000 1577836800123456789",
                 "missing*,date_nanos|\"unmapped_type\": \"date_nanos\"|1514764800000000000 1577836800123456789",
             })
@@ -65,10 +67,13 @@ class NumericSortTest extends SharedClusterTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "long,unsigned_long|\"order\": \"asc\"|Can't do sort across indices, as a field has [unsigned_long] type in one index",
-                "date|\"numeric_type\": \"date_nanos\"|are before the epoch in 1970 and cannot be converted to nanoseconds",
+                "long,unsigned_long|\"order\": \"asc\"|Can't do sort across indices, "
+                        + "as a field has [unsigned_long] type in one index",
+                "date|\"numeric_type\": \"date_nanos\"|are before the epoch in 1970 and cannot be "
+                        + "converted to nanoseconds",
                 "long|\"numeric_type\": \"date_nanos\"|wrong field used?",
-                "keyword|\"numeric_type\": \"long\"|[numeric_type] option cannot be set on a non-numeric field, got keyword",
+                "keyword|\"numeric_type\": \"long\"|[numeric_type] option cannot be set on a non-numeric "
+                        + "field, got keyword",
                 "long|\"numeric_type\": \"integer\"|invalid value for [numeric_type]",
             })
     void valuesThatCannotBeComparedAreRejected(String indices, String options, String message) {
@@ -78,6 +83,7 @@ class NumericSortTest extends SharedClusterTest {
     @Test
     void searchAfterTakesValuesOfTheNumericType() throws Exception {
         assertThat(send("GET", "/long/_search", """
-                        {"sort": [{"v": {"numeric_type": "double"}}], "search_after": [1.5]}""")).contains("\"sort\":[2.0]").doesNotContain("\"sort\":[1.0]");
+                        {"sort": [{"v": {"numeric_type": "double"}}], "search_after": [1.5]}\
+                        """)).contains("\"sort\":[2.0]").doesNotContain("\"sort\":[1.0]");
     }
 }

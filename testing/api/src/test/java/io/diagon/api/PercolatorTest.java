@@ -15,7 +15,8 @@ class PercolatorTest extends SharedClusterTest {
     private static final String MAPPING = """
             {"properties": {
               "query": {"type": "percolator"}, "o": {"properties": {"q": {"type": "percolator"}}},
-              "title": {"type": "text"}, "tag": {"type": "keyword"}, "price": {"type": "integer"}, "date": {"type": "date"},
+              "title": {"type": "text"}, "tag": {"type": "keyword"}, "price": {"type": "integer"}, \
+            "date": {"type": "date"},
               "n": {"type": "nested", "properties": {"a": {"type": "keyword"}, "b": {"type": "integer"}}}}}""";
 
     @BeforeAll
@@ -29,11 +30,13 @@ class PercolatorTest extends SharedClusterTest {
                 {"index": {"_id": "3"}}
                 {"query": {"range": {"price": {"gte": 10, "lt": 20}}}}
                 {"index": {"_id": "4"}}
-                {"query": {"bool": {"must": [{"match": {"title": "dog"}}], "filter": [{"term": {"tag": "a"}}]}}, "o": {"q": {"match_all": {}}}}
+                {"query": {"bool": {"must": [{"match": {"title": "dog"}}], "filter": [{"term": {"tag": "a"}}]}}, \
+                "o": {"q": {"match_all": {}}}}
                 {"index": {"_id": "5"}}
                 {"query": {"match_all": {}}}
                 {"index": {"_id": "6"}}
-                {"query": {"nested": {"path": "n", "query": {"bool": {"filter": [{"term": {"n.a": "k"}}, {"term": {"n.b": 1}}]}}}}}
+                {"query": {"nested": {"path": "n", "query": {"bool": {"filter": [{"term": {"n.a": "k"}}, \
+                {"term": {"n.b": 1}}]}}}}}
                 {"index": {"_id": "7"}}
                 {"title": "quick dog", "tag": "a", "price": 15}
                 {"index": {"_id": "8"}}
@@ -80,7 +83,8 @@ class PercolatorTest extends SharedClusterTest {
         }
         send("POST", "/sums/_bulk?refresh", queries.toString());
         assertThat(send("GET", "/sums/_count", """
-                {"query": {"percolate": {"field": "query", "document": {"price": 2}}}}""")).startsWith("{\"count\":128,");
+                {"query": {"percolate": {"field": "query", \
+                "document": {"price": 2}}}}""")).startsWith("{\"count\":128,");
     }
 
     private static String ids(String query) throws Exception {
@@ -97,7 +101,8 @@ class PercolatorTest extends SharedClusterTest {
     void hitsHaveTheScoreTheSlotsAndTheHighlightsOfTheDocuments() throws Exception {
         String answer =
                 send("GET", "/p/_search?filter_path=hits.hits._score,hits.hits.fields,hits.hits.highlight", """
-                {"query": {"bool": {"filter": {"term": {"tag": "x"}}, "must": {"percolate": {"field": "query", "boost": 2,
+                {"query": {"bool": {"filter": {"term": {"tag": "x"}}, \
+                "must": {"percolate": {"field": "query", "boost": 2,
                    "documents": [{"title": "the quick dog"}, {"title": "brown fox"}]}}}},
                  "highlight": {"fields": {"title": {}}}}""");
         assertThat(answer)
@@ -121,15 +126,18 @@ class PercolatorTest extends SharedClusterTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    {"term": {"nope": "a"}}                        | No field mapping can be found for the field with name [nope]
+                    {"term": {"nope": "a"}}                        \
+                    | No field mapping can be found for the field with name [nope]
                     {"bogus": {"tag": "a"}}                        | unknown query [bogus]
-                    {"term": {"tag": "a"}, "match_all": {}}        | malformed query, expected [END_OBJECT] but found [FIELD_NAME]
+                    {"term": {"tag": "a"}, "match_all": {}}        \
+                    | malformed query, expected [END_OBJECT] but found [FIELD_NAME]
                     {"term": {"price": "abc"}}                     | For input string
                     {}                                             | query malformed, empty clause found at
                     null                                           | query malformed, must start with start_object
                     "text"                                         | query malformed, must start with start_object
                     [{"match_all": {}}, {"match_all": {}}]         | a document can only contain one percolator query
-                    {"percolate": {"field": "query", "document": {}}} | the [percolate] query is unsupported inside a percolator query
+                    {"percolate": {"field": "query", "document": {}}} \
+                    | the [percolate] query is unsupported inside a percolator query
                     """)
     void invalidQueryIsRejected(String query, String reason) {
         assertThatThrownBy(() -> send("PUT", "/p/_doc/10", "{\"query\":" + query + "}"))
@@ -141,13 +149,20 @@ class PercolatorTest extends SharedClusterTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     {"percolate": {"field": "nope", "document": {}}}           | 400 | field [nope] does not exist
-                    {"percolate": {"field": "tag", "document": {}}}            | 400 | to be of type [percolator], but is of type [keyword]
-                    {"percolate": {"field": "query"}}                          | 400 | Required one of fields [document, documents, id]
-                    {"percolate": {"field": "query", "document": {"price": "abc"}}} | 400 | in document with id '_temp_id'
-                    {"percolate": {"field": "query", "index": "p", "id": "0"}} | 404 | indexed document [p/0] couldn't be found
-                    {"percolate": {"field": "query", "index": "p", "id": "7", "version": 5}} | 409 | current version [1] is different
-                    {"term": {"query": "a"}}                                   | 400 | Percolator fields are not searchable directly
-                    {"range": {"query": {"gt": "a"}}}                          | 400 | of type [percolator] does not support range queries
+                    {"percolate": {"field": "tag", "document": {}}}            | 400 \
+                    | to be of type [percolator], but is of type [keyword]
+                    {"percolate": {"field": "query"}}                          | 400 \
+                    | Required one of fields [document, documents, id]
+                    {"percolate": {"field": "query", "document": {"price": "abc"}}} | 400 \
+                    | in document with id '_temp_id'
+                    {"percolate": {"field": "query", "index": "p", "id": "0"}} | 404 \
+                    | indexed document [p/0] couldn't be found
+                    {"percolate": {"field": "query", "index": "p", "id": "7", "version": 5}} | 409 \
+                    | current version [1] is different
+                    {"term": {"query": "a"}}                                   | 400 \
+                    | Percolator fields are not searchable directly
+                    {"range": {"query": {"gt": "a"}}}                          | 400 \
+                    | of type [percolator] does not support range queries
                     """)
     void invalidSearchIsRejected(String query, String status, String reason) {
         assertThatThrownBy(() -> send("GET", "/p/_search", "{\"query\": " + query + "}"))

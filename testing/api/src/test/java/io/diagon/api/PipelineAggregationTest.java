@@ -13,7 +13,8 @@ class PipelineAggregationTest extends SharedClusterTest {
     static void index() throws Exception {
         send("PUT", "/p", """
                 {"settings": {"number_of_shards": 2}, "mappings": {"properties": {
-                  "at": {"type": "date"}, "n": {"type": "double"}, "w": {"type": "integer"}, "k": {"type": "keyword"}}}}""");
+                  "at": {"type": "date"}, "n": {"type": "double"}, "w": {"type": "integer"}, \
+                "k": {"type": "keyword"}}}}""");
         List<String> documents = List.of(
                 "{\"at\": \"2024-01-05\", \"n\": 1.5, \"w\": 3, \"k\": \"a\"}",
                 "{\"at\": \"2024-01-20\", \"n\": 4.5, \"w\": 1, \"k\": [\"b\", \"cc\"]}",
@@ -85,7 +86,8 @@ class PipelineAggregationTest extends SharedClusterTest {
                         "\"value\":11.210432999999998");
         assertThat(aggregate("""
                 {'h': {'auto_date_histogram': {'field': 'at', 'buckets': 5},
-                  'aggs': {'x': {'moving_avg': {'buckets_path': '_count', 'predict': 1}}}}}""")).contains("2024-06-01T00:00:00.000Z");
+                  'aggs': {'x': {'moving_avg': {'buckets_path': '_count', \
+                'predict': 1}}}}}""")).contains("2024-06-01T00:00:00.000Z");
         assertRejected(
                 "{'h': {'histogram': {'field': 'n', 'interval': 1}, 'aggs': {'x': {'moving_fn': {'buckets_path':"
                         + " '_count', 'window': 2, 'script': 'values[0]'}}}}}",
@@ -122,9 +124,10 @@ class PipelineAggregationTest extends SharedClusterTest {
                  'f': {'filters': {'filters': {'x': {'term': {'k': 'b'}}, 'y': {'term': {'k': 'a'}}}},
                    'aggs': {'o': {'bucket_sort': {'sort': [{'_count': 'desc'}]}}}},
                  't': {'terms': {'field': 'k'},
-                   'aggs': {'s': {'sum': {'field': 'n'}}, 'o': {'bucket_sort': {'sort': ['s'], 'from': 2, 'size': 1}}}}}"""))
-                .contains(
-                        "[{\"key\":\"3.0-*\",\"from\":3.0,\"doc_count\":4},{\"key\":\"*-3.0\",\"to\":3.0,\"doc_count\":2}]")
+                   'aggs': {'s': {'sum': {'field': 'n'}}, 'o': {'bucket_sort': {'sort': ['s'], \
+                'from': 2, 'size': 1}}}}}"""))
+                .contains("[{\"key\":\"3.0-*\",\"from\":3.0,\"doc_count\":4},{\"key\":\"*-3.0\",\"to\":3.0,"
+                        + "\"doc_count\":2}]")
                 .contains("{\"y\":{\"doc_count\":3},\"x\":{\"doc_count\":2}}")
                 .contains("\"buckets\":[{\"key\":\"dé\",\"doc_count\":1,\"sum#s\":{\"value\":20.0}}]");
     }

@@ -56,7 +56,8 @@ class PositionQueriesTest extends SharedClusterTest {
         assertThat(intervals("{\"match\": {\"query\": \"quick\", \"use_field\": \"u\"}}"))
                 .isEqualTo("[0=0.5, 1=0.5]");
         assertThat(hits("""
-                {"intervals": {"u": {"match": {"query": "quick the fox", "max_gaps": 0, "ordered": true}}}}""")).isEqualTo("[0=0.5, 1=0.5]");
+                {"intervals": {"u": {"match": {"query": "quick the fox", "max_gaps": 0, \
+                "ordered": true}}}}""")).isEqualTo("[0=0.5, 1=0.5]");
     }
 
     @Test
@@ -111,7 +112,8 @@ class PositionQueriesTest extends SharedClusterTest {
         assertThat(hits("{\"span_multi\": {\"match\": {\"prefix\": {\"t\": \"a\"}}}}"))
                 .isEqualTo("[2=2.5754652, 0=1.8698581, 1=1.7278436]");
         assertThat(hits(near("""
-                {"field_masking_span": {"query": {"span_term": {"u": "quick"}}, "field": "t"}}], "slop": 5"""))).isEqualTo("[0=0.3547197]");
+                {"field_masking_span": {"query": {"span_term": {"u": "quick"}}, "field": "t"}}], \
+                "slop": 5"""))).isEqualTo("[0=0.3547197]");
     }
 
     @Test
@@ -130,7 +132,8 @@ class PositionQueriesTest extends SharedClusterTest {
         assertThat(send("GET", "/texts/_search", highlight + near(term("c") + "], \"slop\": 1") + "}"))
                 .contains("<em>a</em> b <em>c</em> d a b");
         assertThat(send("GET", "/texts/_search", highlight + """
-                {"intervals": {"t": {"any_of": {"intervals": [{"match": {"query": "c d"}}, {"prefix": {"prefix": "abc"}}]}}}}}"""))
+                {"intervals": {"t": {"any_of": {"intervals": [{"match": {"query": "c d"}}, \
+                {"prefix": {"prefix": "abc"}}]}}}}}"""))
                 .contains("a b <em>c</em> <em>d</em> a b", "Ab <em>abc</em> abd");
     }
 
@@ -144,7 +147,8 @@ class PositionQueriesTest extends SharedClusterTest {
         assertThat(search("{\"percolate\": {\"field\": \"q\", \"document\": {\"t\": \"x y\"}}}"))
                 .doesNotContain("\"_id\":\"stored\"");
         assertThat(search("""
-                {"span_or": {"_name": "all", "clauses": [{"span_term": {"t": {"value": "c", "_name": "part"}}}]}}""")).contains("\"matched_queries\":[\"all\",\"part\"]");
+                {"span_or": {"_name": "all", "clauses": [{"span_term": {"t": {"value": "c", \
+                "_name": "part"}}}]}}""")).contains("\"matched_queries\":[\"all\",\"part\"]");
     }
 
     @Test

@@ -26,15 +26,20 @@ class PplTest extends SharedClusterTest {
     @BeforeAll
     static void fillIndices() throws Exception {
         send("PUT", "/calls", """
-            {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, "mappings": {"properties": {"host": {"type": "keyword"},
-             "ms": {"type": "integer"}, "tags": {"type": "keyword"}, "client": {"type": "ip"}, "steps": {"type": "nested"}}}}""");
+            {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, \
+            "mappings": {"properties": {"host": {"type": "keyword"},
+             "ms": {"type": "integer"}, "tags": {"type": "keyword"}, "client": {"type": "ip"}, \
+            "steps": {"type": "nested"}}}}""");
         index("calls", """
-            {"id": 1, "@timestamp": "2024-03-01T10:00:00Z", "host": "a", "ms": 10, "line": "GET /cart took 10ms", "tags": ["x", "y"], \
+            {"id": 1, "@timestamp": "2024-03-01T10:00:00Z", "host": "a", "ms": 10, "line": "GET /cart took 10ms", \
+            "tags": ["x", "y"], \
             "client": "10.0.0.1", "user": {"name": "ann"}, "steps": [{"name": "find", "n": 1}, {"name": "pay", "n": 2}]}
-            {"id": 2, "@timestamp": "2024-03-01T10:30:00Z", "host": "a", "ms": 20, "line": "timeout after 20ms", "tags": "y", "client": "9.0.0.1"}
+            {"id": 2, "@timestamp": "2024-03-01T10:30:00Z", "host": "a", "ms": 20, "line": "timeout after 20ms", \
+            "tags": "y", "client": "9.0.0.1"}
             {"id": 3, "@timestamp": "2024-03-01T11:00:00Z", "host": "b", "ms": 30, "line": "GET /home took 30ms"}
             {"id": 4, "@timestamp": "2024-03-02T10:00:00Z", "line": "started"}
-            {"id": 5, "@timestamp": "2024-03-02T11:00:00Z", "host": "c", "ms": 100, "line": "{\\"a\\": [{\\"b\\": 1}, {\\"b\\": 2}]}"}
+            {"id": 5, "@timestamp": "2024-03-02T11:00:00Z", "host": "c", "ms": 100, "line": "{\\"a\\": [{\\"b\\": 1}, \
+            {\\"b\\": 2}]}"}
             """.lines().toList());
         index("hosts", """
             {"host": "a", "rack": 1}
@@ -93,9 +98,12 @@ class PplTest extends SharedClusterTest {
     @Test
     void theSchemaHasTheTypesOfPplAndParametersKeepTheirOrder() {
         assertThat(post(JsonMapper.shared().readTree("""
-            {"query": "source=calls | where id in [ source=hosts | where rack = ? | fields rack ] and host = ? | eval a = array(ms) | fields id, host, user, a",
-             "parameters": [{"type": "long", "value": 1}, {"type": "string", "value": "a"}]}""")).toString()).isEqualTo("""
-            {"schema":[{"name":"id","type":"bigint"},{"name":"host","type":"string"},{"name":"user","type":"struct"},{"name":"a","type":"array"}],\
+            {"query": "source=calls | where id in [ source=hosts | where rack = ? | fields rack ] and host = ? \
+            | eval a = array(ms) | fields id, host, user, a",
+             "parameters": [{"type": "long", "value": 1}, \
+            {"type": "string", "value": "a"}]}""")).toString()).isEqualTo("""
+            {"schema":[{"name":"id","type":"bigint"},{"name":"host","type":"string"},{"name":"user","type":"struct"},\
+            {"name":"a","type":"array"}],\
             "datarows":[[1,"a",{"name":"ann"},[10]]],"total":1,"size":1,"status":200}""");
     }
 
@@ -127,7 +135,8 @@ class PplTest extends SharedClusterTest {
     void discoverGetsHighlightsAndNoMoreRowsThanItShows() {
         JsonNode response = post(JsonMapper.shared().readTree("""
             {"query": "source=calls took | sort id | dedup host | fields id", "fetch_size": 1,
-             "highlight": {"pre_tags": ["("], "post_tags": [")"], "fields": {"*": {}}, "fragment_size": 2147483647}}"""));
+             "highlight": {"pre_tags": ["("], "post_tags": [")"], "fields": {"*": {}}, \
+            "fragment_size": 2147483647}}"""));
         assertThat(response.path("datarows"))
                 .as(response.toString())
                 .hasToString("[[1,{\"line\":[\"GET /cart (took) 10ms\"]}]]");

@@ -14,9 +14,11 @@ import tools.jackson.databind.json.JsonMapper;
 /** {@code profile} tells where each shard spent its time, and changes nothing else in the response. */
 class ProfileTest extends SharedClusterTest {
     private static final String SEARCH = """
-        {"profile": %s, "query": {"bool": {"must": [{"match": {"t": "quick fox"}}], "filter": [{"range": {"n": {"gte": 1}}}]}},
+        {"profile": %s, "query": {"bool": {"must": [{"match": {"t": "quick fox"}}], \
+        "filter": [{"range": {"n": {"gte": 1}}}]}},
          "highlight": {"fields": {"t": {}}},
-         "aggs": {"k": {"terms": {"field": "k"}, "aggs": {"most": {"max": {"field": "n"}}}}, "c": {"cardinality": {"field": "n"}}}}""";
+         "aggs": {"k": {"terms": {"field": "k"}, "aggs": {"most": {"max": {"field": "n"}}}}, \
+        "c": {"cardinality": {"field": "n"}}}}""";
 
     @BeforeAll
     static void index() throws Exception {
@@ -83,7 +85,8 @@ class ProfileTest extends SharedClusterTest {
     void measuresTheFiltersOfAggregationsAsQueries() throws Exception {
         JsonNode shard = JsonMapper.shared()
                 .readTree(send("POST", "/profiled1/_search", """
-                {"profile": true, "aggs": {"f": {"filter": {"term": {"k": "a"}}, "aggs": {"most": {"max": {"field": "n"}}}}}}"""))
+                {"profile": true, "aggs": {"f": {"filter": {"term": {"k": "a"}}, \
+                "aggs": {"most": {"max": {"field": "n"}}}}}}"""))
                 .at("/profile/shards/0");
         assertThat(values(shard.at("/searches/0/query"), "type")).containsExactlyInAnyOrder("match_all", "term");
         assertThat(values(shard.at("/aggregations/0/children"), "type")).containsExactly("max");

@@ -16,11 +16,15 @@ import tools.jackson.databind.node.ObjectNode;
 /** Random documents with missing and several values, and random queries over them. */
 final class RandomSql {
     static final String MAPPINGS = """
-        {"properties": {"id": {"type": "long"}, "k": {"type": "keyword"}, "i": {"type": "integer"}, "l": {"type": "long"}, "f": {"type": "float"},
-         "d": {"type": "double"}, "b": {"type": "boolean"}, "t": {"type": "date"}, "cut": {"type": "keyword", "ignore_above": 2},
+        {"properties": {"id": {"type": "long"}, "k": {"type": "keyword"}, "i": {"type": "integer"}, \
+        "l": {"type": "long"}, "f": {"type": "float"},
+         "d": {"type": "double"}, "b": {"type": "boolean"}, "t": {"type": "date"}, \
+        "cut": {"type": "keyword", "ignore_above": 2},
          "text": {"type": "text", "fields": {"keyword": {"type": "keyword", "ignore_above": 256}}},
-          "ip": {"type": "ip"}, "nanos": {"type": "date_nanos"}, "k1": {"type": "keyword"}, "i1": {"type": "integer"}, "l1": {"type": "long"},
-          "f1": {"type": "float"}, "d1": {"type": "double"}, "t1": {"type": "date"}, "nanos1": {"type": "date_nanos"}}}""";
+          "ip": {"type": "ip"}, "nanos": {"type": "date_nanos"}, "k1": {"type": "keyword"}, "i1": {"type": "integer"}, \
+        "l1": {"type": "long"},
+          "f1": {"type": "float"}, "d1": {"type": "double"}, "t1": {"type": "date"}, \
+        "nanos1": {"type": "date_nanos"}}}""";
 
     private static final List<String> WORDS =
             List.of("", "a", "A", "ab", "b c", "a*", "é", "É", "😀", "\uFFFD", "%", "12");

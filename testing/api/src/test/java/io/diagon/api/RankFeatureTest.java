@@ -72,7 +72,8 @@ class RankFeatureTest extends SharedClusterTest {
     void invalidDocumentsAreRejected() {
         assertInvalid(
                 "{\"rank\": -1}",
-                "featureValue must be a positive normal float, got: -1.0 for feature rank on field _feature which is less"
+                "featureValue must be a positive normal float, "
+                        + "got: -1.0 for feature rank on field _feature which is less"
                         + " than the minimum positive normal float: 1.1754944E-38");
         assertInvalid("{\"length\": 0}", "featureValue must be finite, got: Infinity for feature length");
         assertInvalid("{\"rank\": [1, 2]}", "[rank_feature] fields do not support indexing multiple values");

@@ -28,7 +28,8 @@ class RemoteReindexTest extends SharedClusterTest {
 
     private static String request(String host, String source, String target) {
         return """
-            {"source": {"index": "origin", "size": 100 %s, "remote": {"host": "%s", "username": "ann", "password": "%s"}},
+            {"source": {"index": "origin", "size": 100 %s, "remote": {"host": "%s", "username": "ann", \
+            "password": "%s"}},
              "dest": {"index": "%s", "version_type": "external"}}""".formatted(source, host, SECRET, target);
     }
 

@@ -42,7 +42,8 @@ class RemoteStoreTest extends SharedClusterTest {
         create("local", "\"number_of_replicas\": 0");
         create(
                 "remote",
-                "\"remote_store.repository\": \"bucket\", \"remote_store.idle_after\": \"500ms\", \"store.data_locality\": \""
+                "\"remote_store.repository\": \"bucket\", \"remote_store.idle_after\": \"500ms\", "
+                        + "\"store.data_locality\": \""
                         + locality + "\"");
         write(0, 6000);
         write(5000, 3000);
@@ -159,7 +160,8 @@ class RemoteStoreTest extends SharedClusterTest {
         create("logs", "\"remote_store.idle_after\": \"500ms\"");
         rest.bulk("/logs/_bulk", new Corpus(1).bulk(0, 100));
         rest.put("/_plugins/_ism/policies/move", """
-    {"policy": {"default_state": "cold", "states": [{"name": "cold", "actions": [{"remote_store": {"repository": "bucket"}}]}]}}""");
+    {"policy": {"default_state": "cold", "states": [{"name": "cold", \
+    "actions": [{"remote_store": {"repository": "bucket"}}]}]}}""");
         rest.put("/_cluster/settings", "{\"transient\": {\"plugins.index_state_management.job_interval\": \"1s\"}}");
         rest.post("/_plugins/_ism/add/logs", "{\"policy_id\": \"move\"}");
         awaitIdle("logs");

@@ -143,7 +143,8 @@ class RouteAuthorizationTest extends SecureClusterTest {
 
     private static void grant(String role, String indices, Stream<String> permissions) {
         ADMIN.ok("PUT", API + "roles/" + role, """
-            {"cluster_permissions": %1$s, "index_permissions": [{"index_patterns": ["%2$s"], "allowed_actions": %1$s}]}""".formatted(
+            {"cluster_permissions": %1$s, "index_permissions": [{"index_patterns": ["%2$s"], \
+            "allowed_actions": %1$s}]}""".formatted(
                         permissions.map(name -> '"' + name + '"').collect(Collectors.joining(",", "[", "]")), indices));
     }
 

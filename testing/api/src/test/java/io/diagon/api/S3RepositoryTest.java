@@ -31,8 +31,10 @@ class S3RepositoryTest extends SharedClusterTest {
         try (UnreliableS3 s3 = new UnreliableS3(disk)) {
             fill();
             rest.put("/_snapshot/s3", """
-                    {"type": "s3", "settings": {"bucket": "%s", "base_path": "a/b", "endpoint": "%s", "path_style_access": true,
-                      "buffer_size": "5mb", "server_side_encryption": true}}""".formatted(UnreliableS3.BUCKET, s3.endpoint()));
+                    {"type": "s3", "settings": {"bucket": "%s", "base_path": "a/b", "endpoint": "%s", \
+                    "path_style_access": true,
+                      "buffer_size": "5mb", "server_side_encryption": \
+                    true}}""".formatted(UnreliableS3.BUCKET, s3.endpoint()));
 
             JsonNode snapshot = rest.put("/_snapshot/s3/s?wait_for_completion=true", "");
             assertThat(snapshot.at("/snapshot/state").asString())
@@ -98,7 +100,8 @@ class S3RepositoryTest extends SharedClusterTest {
     private static void fill() {
         rest.put(
                 "/large",
-                "{\"settings\": {\"number_of_replicas\": 0}, \"mappings\": {\"dynamic\": false, \"properties\": {\"n\": {\"type\": \"long\"}}}}");
+                "{\"settings\": {\"number_of_replicas\": 0}, "
+                        + "\"mappings\": {\"dynamic\": false, \"properties\": {\"n\": {\"type\": \"long\"}}}}");
         Random random = new Random(1);
         byte[] noise = new byte[4000];
         StringBuilder bulk = new StringBuilder();

@@ -25,8 +25,10 @@ class ScoringTest extends SharedClusterTest {
                   "same": {"type": "text", "similarity": "boolean"}}}}""");
         for (int i = 1; i <= 5; i++) {
             send("PUT", "/docs/_doc/" + i, """
-                    {"t": "quick brown fox %1$d fox", "k": "a%1$d", "n": %1$d, "l": %1$d, "d": "2020-01-0%1$d", "g": [1, %1$d],
-                     "bits": "OjAAAAEAAAAAAAIAEAAAAAEAAgADAA==", "o": [{"ids": ["a1", "a2"]}, {"ids": "a5"}], "same": "fox fox %1$d"}""".formatted(i));
+                    {"t": "quick brown fox %1$d fox", "k": "a%1$d", "n": %1$d, "l": %1$d, "d": "2020-01-0%1$d", \
+                    "g": [1, %1$d],
+                     "bits": "OjAAAAEAAAAAAAIAEAAAAAEAAgADAA==", "o": [{"ids": ["a1", "a2"]}, {"ids": "a5"}], \
+                    "same": "fox fox %1$d"}""".formatted(i));
         }
         send("POST", "/docs/_refresh", "");
         send("PUT", "/others", "{\"settings\": {\"number_of_replicas\": 0}}");
@@ -34,7 +36,8 @@ class ScoringTest extends SharedClusterTest {
         send(
                 "POST",
                 "/_aliases",
-                "{\"actions\": [{\"add\": {\"index\": \"docs\", \"alias\": \"few\", \"filter\": {\"range\": {\"n\": {\"lte\": 2}}}}}]}");
+                "{\"actions\": [{\"add\": {\"index\": \"docs\", \"alias\": \"few\", "
+                        + "\"filter\": {\"range\": {\"n\": {\"lte\": 2}}}}}]}");
     }
 
     private static String search(String body) throws Exception {
@@ -69,7 +72,8 @@ class ScoringTest extends SharedClusterTest {
         assertThat(hits("{\"query\": {\"terms\": {\"n\": [" + bitmap + "], \"value_type\": \"bitmap\"}}}"))
                 .isEqualTo("1=1.0 2=1.0 3=1.0");
         assertThat(hits("""
-                        {"query": {"terms": {"n": {"index": "docs", "id": "3", "path": "bits", "store": true}, "value_type": "bitmap"}}}""")).isEqualTo("1=1.0 2=1.0 3=1.0");
+                        {"query": {"terms": {"n": {"index": "docs", "id": "3", "path": "bits", "store": true}, \
+                        "value_type": "bitmap"}}}""")).isEqualTo("1=1.0 2=1.0 3=1.0");
     }
 
     @ParameterizedTest
@@ -102,13 +106,15 @@ class ScoringTest extends SharedClusterTest {
     @Test
     void pointsDecayByTheirDistance() throws Exception {
         assertThat(hits("""
-                        {"size": 2, "query": {"function_score": {"linear": {"g": {"origin": [1, 1], "scale": "222.39016km", "offset": "0m"}}}}}""")).matches("1=(1.0|0.99\\d+) 2=0.7[45]\\d*");
+                        {"size": 2, "query": {"function_score": {"linear": {"g": {"origin": [1, 1], \
+                        "scale": "222.39016km", "offset": "0m"}}}}}""")).matches("1=(1.0|0.99\\d+) 2=0.7[45]\\d*");
     }
 
     @Test
     void crossFieldsAreOneFieldIfTheQueryHasAnAnalyzer() throws Exception {
         String query = """
-                {"query": {"multi_match": {"type": "cross_fields", "operator": "and", "query": "a1 quick", "fields": ["t", "k"]%s}}}""";
+                {"query": {"multi_match": {"type": "cross_fields", "operator": "and", "query": "a1 quick", \
+                "fields": ["t", "k"]%s}}}""";
         assertThat(hits(query.formatted(""))).isEmpty();
         assertThat(hits(query.formatted(", \"analyzer\": \"standard\""))).startsWith("1=");
     }
@@ -165,7 +171,8 @@ class ScoringTest extends SharedClusterTest {
                     "{\"first\": \"" + names[0] + "\", \"last\": \"" + names[1] + "\"}");
         }
         String search = """
-                {"query": {"multi_match": {"query": "will smith", "fields": [%s], "type": "cross_fields", "cutoff_frequency": %s}}}""";
+                {"query": {"multi_match": {"query": "will smith", "fields": [%s], \
+                "type": "cross_fields", "cutoff_frequency": %s}}}""";
         String both = "\"first\", \"last\"";
         assertThat(hits("people", search.formatted(both, 0.01))).isEqualTo("4=0.37576297 3=0.2449984");
         assertThat(hits("people", search.formatted(both, 2)))
@@ -181,7 +188,8 @@ class ScoringTest extends SharedClusterTest {
                 {"settings": {"number_of_replicas": 0, "analysis": {
                   "filter": {"graph": {"type": "synonym_graph", "synonyms": ["wifi, wireless fidelity"]}},
                   "analyzer": {"graph": {"tokenizer": "standard", "filter": ["lowercase", "graph"]}}}},
-                 "mappings": {"properties": {"t": {"type": "text", "analyzer": "standard", "search_analyzer": "graph"}}}}""");
+                 "mappings": {"properties": {"t": {"type": "text", "analyzer": "standard", \
+                "search_analyzer": "graph"}}}}""");
         index(
                 "synonyms",
                 List.of("wifi card", "wireless fidelity card", "fidelity wireless card", "wireless", "card").stream()
@@ -205,27 +213,26 @@ class ScoringTest extends SharedClusterTest {
     }
 
     private static String moreLike(String like) {
-        return "{\"query\": {\"more_like_this\": {\"fields\": [\"t\"], \"min_term_freq\": 1, \"min_doc_freq\": 1, \"like\": "
+        return "{\"query\": {\"more_like_this\": {\"fields\": [\"t\"], "
+                + "\"min_term_freq\": 1, \"min_doc_freq\": 1, \"like\": "
                 + like + "}}}";
     }
 
     @Test
     void scoresByDistance() throws Exception {
-        assertThat(
-                        hits(
-                                "{\"query\": {\"distance_feature\": {\"field\": \"d\", \"origin\": \"2020-01-03\", \"pivot\": \"1d\"}}}"))
+        assertThat(hits("{\"query\": {\"distance_feature\": {\"field\": \"d\", "
+                        + "\"origin\": \"2020-01-03\", \"pivot\": \"1d\"}}}"))
                 .isEqualTo("4=1.0 3=0.5 5=0.5 2=0.33333334 1=0.25");
-        assertThat(
-                        hits(
-                                "{\"query\": {\"distance_feature\": {\"field\": \"g\", \"origin\": [1, 3], \"pivot\": \"100km\"}}}"))
+        assertThat(hits("{\"query\": {\"distance_feature\": {\"field\": \"g\", \"origin\": [1, "
+                        + "3], \"pivot\": \"100km\"}}}"))
                 .endsWith("2=0.47349587 1=0.31018317 5=0.31018317");
     }
 
     @Test
     void rescoresTheBestHits() throws Exception {
         String rescore = "{\"query\": {\"match\": {\"t\": \"fox\"}}, \"explain\": %s, \"rescore\": %s}";
-        String five =
-                "{\"window_size\": 5, \"query\": {\"rescore_query\": {\"term\": {\"n\": 5}}, \"query_weight\": 0.5, \"rescore_query_weight\": 3}}";
+        String five = "{\"window_size\": 5, \"query\": {\"rescore_query\": {\"term\": {\"n\": 5}}, "
+                + "\"query_weight\": 0.5, \"rescore_query_weight\": 3}}";
         assertThat(hits(rescore.formatted(false, five))).startsWith("5=3.0271912 1=0.027191054 2=0.027191054");
         assertThat(hits(rescore.formatted(false, five.replace("\"window_size\": 5", "\"window_size\": 2"))))
                 .startsWith("1=0.027191054 2=0.027191054");
@@ -254,7 +261,8 @@ class ScoringTest extends SharedClusterTest {
     @Test
     void namedQueriesHaveScores() throws Exception {
         String named = """
-                {"query": {"bool": {"must": {"match": {"t": {"query": "fox", "_name": "a"}}}, "filter": {"term": {"n": {"value": 5, "_name": "p", "boost": 3}}}}}}""";
+                {"query": {"bool": {"must": {"match": {"t": {"query": "fox", "_name": "a"}}}, \
+                "filter": {"term": {"n": {"value": 5, "_name": "p", "boost": 3}}}}}}""";
         assertThat(send("GET", "/docs/_search?include_named_queries_score=true", named))
                 .contains("\"matched_queries\":{\"a\":0.05438211,\"p\":3.0}");
         assertThat(search(named)).contains("\"matched_queries\":[\"a\",\"p\"]");
@@ -265,7 +273,8 @@ class ScoringTest extends SharedClusterTest {
         for (String nothing : List.of("{\"match_none\": {}}", "{\"term\": {\"_index\": \"others\"}}")) {
             assertThat(search("""
                     {"query": {"bool": {"must": {"match": {"t": {"query": "fox", "_name": "a"}}}, "should":
-                      {"bool": {"must": {"match": {"t": {"query": "fox", "_name": "b"}}}, "filter": %s}}}}}""".formatted(nothing))).contains("\"matched_queries\":[\"a\"]");
+                      {"bool": {"must": {"match": {"t": {"query": "fox", "_name": "b"}}}, \
+                    "filter": %s}}}}}""".formatted(nothing))).contains("\"matched_queries\":[\"a\"]");
         }
     }
 
@@ -297,16 +306,24 @@ class ScoringTest extends SharedClusterTest {
             quoteCharacter = '`',
             value = {
                 "{\"query\": {\"terms\": {\"k\": {\"index\": \"docs\", \"id\": \"1\"}}}}|Required [path]",
-                "{\"query\": {\"terms\": {\"k\": {\"index\": \"none\", \"id\": \"1\", \"path\": \"k\"}}}}|no such index [none]",
-                "{\"query\": {\"terms\": {\"n\": [\"AAAA\"], \"value_type\": \"bitmap\"}}}|Failed to deserialize the bitmap",
+                "{\"query\": {\"terms\": {\"k\": {\"index\": \"none\", \"id\": \"1\", "
+                        + "\"path\": \"k\"}}}}|no such index [none]",
+                "{\"query\": {\"terms\": {\"n\": [\"AAAA\"], "
+                        + "\"value_type\": \"bitmap\"}}}|Failed to deserialize the bitmap",
                 "{\"query\": {\"terms\": {\"n\": [1, 2], \"value_type\": \"bitmap\"}}}|Invalid value for bitmap type",
-                "{\"query\": {\"more_like_this\": {\"fields\": [\"n\"], \"like\": \"x\"}}}|more_like_this only supports text/keyword fields: [n]",
+                "{\"query\": {\"more_like_this\": {\"fields\": [\"n\"], "
+                        + "\"like\": \"x\"}}}|more_like_this only supports text/keyword fields: [n]",
                 "{\"query\": {\"more_like_this\": {\"like\": \"x\"}}}|cannot infer the field",
-                "{\"query\": {\"distance_feature\": {\"field\": \"n\", \"origin\": 1, \"pivot\": \"1d\"}}}|Illegal data type of [integer]",
-                "{\"query\": {\"distance_feature\": {\"field\": \"d\", \"origin\": \"now\", \"pivot\": \"0d\"}}}|pivotDistance must be > 0, got 0",
-                "{\"query\": {\"combined_fields\": {\"fields\": [\"t\", \"k\"], \"query\": \"x\"}}}|does not support [combined_fields] queries",
-                "{\"sort\": \"n\", \"rescore\": {\"query\": {\"rescore_query\": {\"match_all\": {}}}}}|Cannot use [sort] option in conjunction with [rescore]",
-                "{\"rescore\": {\"window_size\": 10001, \"query\": {\"rescore_query\": {\"match_all\": {}}}}}|Rescore window [10001] is too large",
+                "{\"query\": {\"distance_feature\": {\"field\": \"n\", \"origin\": 1, "
+                        + "\"pivot\": \"1d\"}}}|Illegal data type of [integer]",
+                "{\"query\": {\"distance_feature\": {\"field\": \"d\", \"origin\": \"now\", "
+                        + "\"pivot\": \"0d\"}}}|pivotDistance must be > 0, got 0",
+                "{\"query\": {\"combined_fields\": {\"fields\": [\"t\", \"k\"], "
+                        + "\"query\": \"x\"}}}|does not support [combined_fields] queries",
+                "{\"sort\": \"n\", \"rescore\": {\"query\": {\"rescore_query\": {\"match_all\": "
+                        + "{}}}}}|Cannot use [sort] option in conjunction with [rescore]",
+                "{\"rescore\": {\"window_size\": 10001, \"query\": {\"rescore_query\": {\"match_all\": "
+                        + "{}}}}}|Rescore window [10001] is too large",
                 "{\"rescore\": {\"window_size\": 5}}|missing rescore type",
             })
     void invalidRequestsAreRejected(String body, String problem) {
@@ -318,6 +335,7 @@ class ScoringTest extends SharedClusterTest {
         index("boosted", List.of("{}"));
 
         assertThat(send("POST", "/boosted/_search", """
-            {"query": {"function_score": {"_name": "lifted", "boost": 2, "min_score": 1.5, "weight": 1}}}""")).contains("\"matched_queries\":[\"lifted\"]");
+            {"query": {"function_score": {"_name": "lifted", "boost": 2, "min_score": 1.5, \
+            "weight": 1}}}""")).contains("\"matched_queries\":[\"lifted\"]");
     }
 }

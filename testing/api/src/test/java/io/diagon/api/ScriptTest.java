@@ -27,8 +27,8 @@ class ScriptTest extends SharedClusterTest {
 
     @Test
     void aChangedStoredScriptIsNotAnsweredFromTheRequestCache() throws Exception {
-        String search =
-                "{'query': {'bool': {'filter': [{'script': {'script': {'id': 'above'}}}, {'exists': {'field': 'n'}}]}}}";
+        String search = "{'query': {'bool': {'filter': [{'script': {'script': {'id': 'above'}}}, "
+                + "{'exists': {'field': 'n'}}]}}}";
         for (int limit = 0; limit < 3; limit++) {
             call(
                     "PUT",
@@ -77,17 +77,17 @@ class ScriptTest extends SharedClusterTest {
     void scriptsDoNotSeeDeletedDocuments() throws Exception {
         call("POST", "/deleted/_bulk?refresh=true", "{'index': {'_id': '1'}}\n{'n': 1}\n{'index': {'_id': '2'}}\n{}\n");
         call("DELETE", "/deleted/_doc/2?refresh=true", "");
-        assertThat(
-                        ids(
-                                "/deleted/_search?",
-                                "{'query': {'script_score': {'query': {'match_all': {}}, 'script': {'source': 'doc.n.value'}}}}"))
+        assertThat(ids(
+                        "/deleted/_search?",
+                        "{'query': {'script_score': {'query': {'match_all': {}}, "
+                                + "'script': {'source': 'doc.n.value'}}}}"))
                 .isEqualTo("1");
     }
 
     @Test
     void aSortByScriptContinuesAfterAValue() throws Exception {
-        String search =
-                "{'query': {'exists': {'field': 'n'}}, 'sort': {'_script': {'type': '%s', 'script': '%s'}}, 'search_after': [1]}";
+        String search = "{'query': {'exists': {'field': 'n'}}, 'sort': {'_script': {'type': '%s', "
+                + "'script': '%s'}}, 'search_after': [1]}";
         assertThat(ids("/books/_search?", search.formatted("number", "doc.n.value")))
                 .isEqualTo("20");
         assertThat(ids("/books/_search?", search.formatted("string", "String.valueOf(doc.n.value)")))
@@ -96,11 +96,11 @@ class ScriptTest extends SharedClusterTest {
 
     @Test
     void bucketsAreOrderedByAMetricWithAScript() throws Exception {
-        assertThat(
-                        call(
-                                "POST",
-                                "/books/_search?filter_path=**.key",
-                                "{'aggs': {'t': {'terms': {'field': 'n', 'order': {'m': 'asc'}}, 'aggs': {'m': {'max': {'script': '-doc.n.value'}}}}}}"))
+        assertThat(call(
+                        "POST",
+                        "/books/_search?filter_path=**.key",
+                        "{'aggs': {'t': {'terms': {'field': 'n', 'order': {'m': 'asc'}}, "
+                                + "'aggs': {'m': {'max': {'script': '-doc.n.value'}}}}}}"))
                 .contains("[{'key':3},{'key':2},{'key':1}]");
     }
 
@@ -122,8 +122,8 @@ class ScriptTest extends SharedClusterTest {
     @Test
     void updatesOfOneBulkSeeEachOther() throws Exception {
         call("PUT", "/_scripts/add", "{'script': {'lang': 'painless', 'source': 'ctx._source.n += params.by'}}");
-        String update =
-                "{'update': {'_id': '1'}}\n{'script': {'id': 'add', 'params': {'by': %s}}, 'scripted_upsert': true, 'upsert': {'n': 1}}\n";
+        String update = "{'update': {'_id': '1'}}\n{'script': {'id': 'add', 'params': {'by': %s}}, "
+                + "'scripted_upsert': true, 'upsert': {'n': 1}}\n";
         assertThat(call(
                         "POST",
                         "/counters/_bulk",

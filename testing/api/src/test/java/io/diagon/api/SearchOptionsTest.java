@@ -54,9 +54,11 @@ class SearchOptionsTest extends SharedClusterTest {
     @Test
     void errorsOfNestedObjectsNameTheObject() {
         assertRejected("/open/_search", """
-                {"aggs": {"a": {"extended_stats": {"field": "n", "sigma": -1}}}}""", "[extended_stats] failed to parse field [sigma]");
+                {"aggs": {"a": {"extended_stats": {"field": "n", \
+                "sigma": -1}}}}""", "[extended_stats] failed to parse field [sigma]");
         assertRejected("/open/_search", """
-                {"collapse": {"field": "n", "inner_hits": {"collapse": {"field": "n", "inner_hits": {}}}}}""", "Invalid token in the inner collapse");
+                {"collapse": {"field": "n", "inner_hits": {"collapse": {"field": "n", \
+                "inner_hits": {}}}}}""", "Invalid token in the inner collapse");
     }
 
     @Test
@@ -87,13 +89,15 @@ class SearchOptionsTest extends SharedClusterTest {
     @Test
     void searchShardsReturnsTheFiltersOfAliases() throws Exception {
         send("PUT", "/aliased", """
-                {"aliases": {"a": {}, "b": {"filter": {"term": {"f": "v"}}}, "c": {"filter": {"bool": {"must": {"exists": {"field": "f"}}}}}}}""");
+                {"aliases": {"a": {}, "b": {"filter": {"term": {"f": "v"}}}, \
+                "c": {"filter": {"bool": {"must": {"exists": {"field": "f"}}}}}}}""");
         assertThat(send("GET", "/a,b/_search_shards?filter_path=indices", ""))
                 .isEqualTo("{\"indices\":{\"aliased\":{\"aliases\":[\"a\",\"b\"]}}}");
         assertThat(send("GET", "/b,c/_search_shards?filter_path=indices.*.filter", ""))
                 .isEqualTo("{\"indices\":{\"aliased\":{\"filter\":{\"bool\":{\"should\":["
                         + "{\"term\":{\"f\":{\"value\":\"v\",\"boost\":1.0}}},"
-                        + "{\"bool\":{\"must\":[{\"exists\":{\"field\":\"f\"}}],\"adjust_pure_negative\":true,\"boost\":1.0}}],"
+                        + "{\"bool\":{\"must\":[{\"exists\":{\"field\":\"f\"}}],\"adjust_pure_negative\":true,"
+                        + "\"boost\":1.0}}],"
                         + "\"adjust_pure_negative\":true,\"boost\":1.0}}}}}");
     }
 
@@ -135,7 +139,8 @@ class SearchOptionsTest extends SharedClusterTest {
         send("PUT", "/strings/_doc/1?refresh=true", "{\"t\": \"noble prize\"}");
         assertRejected("/strings/_search", """
                 {"suggest": {"s": {"text": "nobl prize", "phrase": {
-                  "field": "t", "collate": {"query": "{\\"prefix\\": {\\"t\\": \\"{{suggestion}}\\"}}"}}}}}""", "[prefix] queries" + forbidden);
+                  "field": "t", "collate": {"query": "{\\"prefix\\": {\\"t\\": \
+                \\"{{suggestion}}\\"}}"}}}}}""", "[prefix] queries" + forbidden);
         send("POST", "/strings/_search", """
                 {"query": {"bool": {"should": [{"range": {"n": {"gt": 1}}}, {"match_bool_prefix": {"s": "x"}}]}}}""");
         send("PUT", "/_cluster/settings", "{\"transient\": {\"search.allow_expensive_queries\": null}}");
@@ -152,13 +157,16 @@ class SearchOptionsTest extends SharedClusterTest {
         }
         String search = "/dated-*/_search?pre_filter_shard_size=1&filter_path=_shards,hits.total.value";
         assertThat(send("POST", search, """
-                {"query": {"bool": {"filter": {"range": {"at": {"gte": "2016-02-01", "lt": "2018-02-01"}}}}}}""")).isEqualTo(shards(1, 2));
+                {"query": {"bool": {"filter": {"range": {"at": {"gte": "2016-02-01", \
+                "lt": "2018-02-01"}}}}}}""")).isEqualTo(shards(1, 2));
         assertThat(send("POST", search, "{\"query\": {\"range\": {\"at\": {\"gte\": \"2019-01-01\"}}}}"))
                 .isEqualTo(shards(2, 0));
         assertThat(send("POST", search, """
-                {"query": {"range": {"at": {"gte": "2019-01-01"}}}, "aggs": {"g": {"global": {}}}}""")).isEqualTo(shards(0, 0));
+                {"query": {"range": {"at": {"gte": "2019-01-01"}}}, \
+                "aggs": {"g": {"global": {}}}}""")).isEqualTo(shards(0, 0));
         assertThat(send("POST", search, """
-                {"query": {"range": {"at": {"gte": "2019-01-01"}}}, "suggest": {"s": {"text": "x", "term": {"field": "at"}}}}""")).isEqualTo(shards(0, 0));
+                {"query": {"range": {"at": {"gte": "2019-01-01"}}}, \
+                "suggest": {"s": {"text": "x", "term": {"field": "at"}}}}""")).isEqualTo(shards(0, 0));
         assertThat(send(
                         "POST",
                         search,
@@ -182,8 +190,10 @@ class SearchOptionsTest extends SharedClusterTest {
         String aggregations = """
                 {"size": 0, "aggs": {
                   "t": {"terms": {"field": "k.keyword", "size": 2, "show_term_doc_count_error": true},
-                        "aggs": {"h": {"histogram": {"field": "n", "interval": 10}, "aggs": {"a": {"avg": {"field": "n"}}}}}},
-                  "r": {"range": {"field": "n", "ranges": [{"to": 20}, {"from": 20}]}, "aggs": {"c": {"cardinality": {"field": "n"}}}},
+                        "aggs": {"h": {"histogram": {"field": "n", "interval": 10}, \
+                "aggs": {"a": {"avg": {"field": "n"}}}}}},
+                  "r": {"range": {"field": "n", "ranges": [{"to": 20}, {"from": 20}]}, \
+                "aggs": {"c": {"cardinality": {"field": "n"}}}},
                   "m": {"terms": {"field": "n", "min_doc_count": 2, "order": {"_key": "desc"}}}}}""";
         String path = "/batched/_search?filter_path=num_reduce_phases,aggregations";
         String once = send("POST", path, aggregations);

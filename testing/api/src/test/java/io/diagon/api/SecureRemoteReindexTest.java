@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 class SecureRemoteReindexTest extends SecureClusterTest {
     private static String request(String password, String target) {
         return """
-            {"source": {"index": "origin", "remote": {"host": "%s", "username": "admin", "password": "%s"}}, "dest": {"index": "%s"}}""".formatted(URL, password, target);
+            {"source": {"index": "origin", "remote": {"host": "%s", "username": "admin", "password": "%s"}}, \
+            "dest": {"index": "%s"}}""".formatted(URL, password, target);
     }
 
     @Test

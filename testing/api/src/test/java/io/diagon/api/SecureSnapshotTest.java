@@ -52,8 +52,10 @@ class SecureSnapshotTest extends SecureClusterTest {
         Client restorer = user("restorer", """
             {"cluster_permissions": ["cluster:admin/snapshot/*"],
              "index_permissions": [
-               {"index_patterns": ["copy*", "granted", ".ds-*", "t-later", "t-deleted", "t-open"], "allowed_actions": ["*"]},
-               {"index_patterns": ["hr", "restricted"], "allowed_actions": ["read"], "dls": "{\\"match_none\\": {}}"}]}""");
+               {"index_patterns": ["copy*", "granted", ".ds-*", "t-later", "t-deleted", "t-open"], \
+            "allowed_actions": ["*"]},
+               {"index_patterns": ["hr", "restricted"], "allowed_actions": ["read"], \
+            "dls": "{\\"match_none\\": {}}"}]}""");
         String body = """
             {"indices": "%s", "include_aliases": false, "rename_pattern": ".+", "rename_replacement": "copy"}""";
 

@@ -12,7 +12,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 class SecureSqlTest extends SecureClusterTest {
     private static final String ROLE = """
-        {"cluster_permissions": ["cluster:admin/opensearch/sql"], "index_permissions": [{"index_patterns": ["whole"], "allowed_actions": ["read"],
+        {"cluster_permissions": ["cluster:admin/opensearch/sql"], "index_permissions": [{"index_patterns": ["whole"], \
+        "allowed_actions": ["read"],
          "dls": "{\\"range\\": {\\"id\\": {\\"lt\\": 25}}}", "fls": ["~secret"]}]}""";
 
     private static final RandomSql random = new RandomSql();

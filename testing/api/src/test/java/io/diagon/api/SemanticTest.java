@@ -110,10 +110,12 @@ class SemanticTest extends SharedClusterTest {
     @Test
     void theProcessorFillsAVectorField() throws Exception {
         send("PUT", "/_ingest/pipeline/embed", """
-            {"processors": [{"text_embedding": {"model_id": "all-minilm-l6-v2", "field_map": {"plot": "vector", "more": {"tags": "vectors"}}}},
+            {"processors": [{"text_embedding": {"model_id": "all-minilm-l6-v2", "field_map": {"plot": "vector", \
+            "more": {"tags": "vectors"}}}},
                 {"script": {"source": "ctx.dimension = ctx.vector?.size()"}}]}""");
         send("PUT", "/piped", """
-            {"settings": {"default_pipeline": "embed"}, "mappings": {"properties": {"vector": {"type": "knn_vector", "dimension": 384}}}}""");
+            {"settings": {"default_pipeline": "embed"}, \
+            "mappings": {"properties": {"vector": {"type": "knn_vector", "dimension": 384}}}}""");
         index("piped", List.of(plot(SPACE), plot(SHARK), "{\"more\": {\"tags\": [\"a\", \"b\"]}}"));
         assertThat(best("piped", "vector", "dangerous fish")).isEqualTo("1");
         assertThat(json("GET", "/piped/_source/2", "").at("/more/vectors/1/knn"))
@@ -125,7 +127,8 @@ class SemanticTest extends SharedClusterTest {
     void aDocumentThatCanNotBeEmbeddedFailsAlone() throws Exception {
         create(
                 "failing",
-                "{\"plot\": {\"type\": \"semantic\"}, \"other\": {\"type\": \"semantic\", \"model_id\": \"x\", \"dimension\": 3}}");
+                "{\"plot\": {\"type\": \"semantic\"}, \"other\": {\"type\": \"semantic\", "
+                        + "\"model_id\": \"x\", \"dimension\": 3}}");
         JsonNode items = json(
                         "POST",
                         "/failing/_bulk",

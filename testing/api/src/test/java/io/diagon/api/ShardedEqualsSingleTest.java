@@ -46,11 +46,14 @@ class ShardedEqualsSingleTest extends SharedClusterTest {
                 "{\"terms\":{\"field\":\"quantity\",\"size\":200,\"missing\":7}}",
                 "{\"histogram\":{\"field\":\"price\",\"interval\":50,\"offset\":10}}",
                 "{\"histogram\":{\"field\":\"quantity\",\"interval\":7,\"extended_bounds\":{\"min\":-20,\"max\":150}}}",
-                "{\"date_histogram\":{\"field\":\"sold\",\"calendar_interval\":\"month\",\"time_zone\":\"Europe/Zurich\"}}",
+                "{\"date_histogram\":{\"field\":\"sold\",\"calendar_interval\":\"month\","
+                        + "\"time_zone\":\"Europe/Zurich\"}}",
                 "{\"date_histogram\":{\"field\":\"sold\",\"fixed_interval\":\"36h\",\"offset\":\"3h\"}}",
                 "{\"range\":{\"field\":\"price\",\"ranges\":[{\"to\":100},{\"from\":100,\"to\":500},{\"from\":500}]}}",
-                "{\"date_range\":{\"field\":\"sold\",\"ranges\":[{\"to\":\"2018-01-01\"},{\"from\":\"2018-01-01\",\"to\":\"2019-06-01||/M\"}]}}",
-                "{\"filters\":{\"other_bucket\":true,\"filters\":{\"paid\":{\"term\":{\"paid\":true}},\"word\":{\"match\":{\"text\":\"w1\"}}}}}",
+                "{\"date_range\":{\"field\":\"sold\",\"ranges\":[{\"to\":\"2018-01-01\"},"
+                        + "{\"from\":\"2018-01-01\",\"to\":\"2019-06-01||/M\"}]}}",
+                "{\"filters\":{\"other_bucket\":true,\"filters\":{\"paid\":{\"term\":{\"paid\":true}},"
+                        + "\"word\":{\"match\":{\"text\":\"w1\"}}}}}",
                 "{\"avg\":{\"field\":\"price\"}}",
                 "{\"min\":{\"field\":\"price\"}}",
                 "{\"max\":{\"field\":\"sold\"}}",
@@ -70,14 +73,16 @@ class ShardedEqualsSingleTest extends SharedClusterTest {
         assertSameAggregation("{\"match_all\":{}}", """
                 {"a": {"terms": {"field": "category", "size": 100}, "aggs": {
                   "months": {"date_histogram": {"field": "sold", "calendar_interval": "quarter"}, "aggs": {
-                    "paid": {"terms": {"field": "paid"}, "aggs": {"price": {"stats": {"field": "price"}}, "sum": {"sum": {"field": "quantity"}}}}}},
+                    "paid": {"terms": {"field": "paid"}, "aggs": {"price": {"stats": {"field": "price"}}, \
+                "sum": {"sum": {"field": "quantity"}}}}}},
                   "mean": {"avg": {"field": "rating"}}}}}""");
     }
 
     @Test
     void termsOrderedByAMetricAreTheSame() {
         assertSameAggregation("{\"match_all\":{}}", """
-                {"a": {"terms": {"field": "category", "size": 100, "order": {"worth": "desc"}}, "aggs": {"worth": {"sum": {"field": "quantity"}}}}}""");
+                {"a": {"terms": {"field": "category", "size": 100, "order": {"worth": "desc"}}, \
+                "aggs": {"worth": {"sum": {"field": "quantity"}}}}}""");
     }
 
     @Test
@@ -107,11 +112,16 @@ class ShardedEqualsSingleTest extends SharedClusterTest {
     @ValueSource(
             strings = {
                 "{\"match\":{\"text\":\"w1 w70 w900\"}}",
-                "{\"bool\":{\"must\":[{\"match\":{\"text\":\"w2\"}}],\"should\":[{\"term\":{\"category\":\"c3\"}}],\"filter\":[{\"range\":{\"quantity\":{\"gte\":50}}}]}}",
+                "{\"bool\":{\"must\":[{\"match\":{\"text\":\"w2\"}}],"
+                        + "\"should\":[{\"term\":{\"category\":\"c3\"}}],"
+                        + "\"filter\":[{\"range\":{\"quantity\":{\"gte\":50}}}]}}",
                 "{\"match_phrase\":{\"text\":\"w0 w1\"}}",
-                "{\"bool\":{\"should\":[{\"match\":{\"text\":\"w2\"}},{\"term\":{\"_routing\":\"a\"}},{\"term\":{\"_ignored\":\"a\"}}]}}",
-                "{\"dis_max\":{\"queries\":[{\"match\":{\"text\":\"w9\"}},{\"match\":{\"text\":\"w30\"}}],\"tie_breaker\":0.3}}",
-                "{\"function_score\":{\"query\":{\"match\":{\"text\":\"w4\"}},\"field_value_factor\":{\"field\":\"quantity\",\"modifier\":\"log1p\"}}}",
+                "{\"bool\":{\"should\":[{\"match\":{\"text\":\"w2\"}},{\"term\":{\"_routing\":\"a\"}},"
+                        + "{\"term\":{\"_ignored\":\"a\"}}]}}",
+                "{\"dis_max\":{\"queries\":[{\"match\":{\"text\":\"w9\"}},"
+                        + "{\"match\":{\"text\":\"w30\"}}],\"tie_breaker\":0.3}}",
+                "{\"function_score\":{\"query\":{\"match\":{\"text\":\"w4\"}},"
+                        + "\"field_value_factor\":{\"field\":\"quantity\",\"modifier\":\"log1p\"}}}",
             })
     void hitsAndScoresAreTheSameWithGlobalStatistics(String query) {
         String body = "{\"size\":300,\"track_total_hits\":true,\"query\":" + query + "}";

@@ -94,7 +94,8 @@ public abstract class SharedClusterTest {
         JsonNode response = json(
                 "POST",
                 "/" + index
-                        + "/_search?allow_partial_search_results=false&filter_path=hits.total,hits.hits._source,aggregations",
+                        + "/_search?allow_partial_search_results=false&filter_path=hits.total,hits.hits._source,"
+                        + "aggregations",
                 """
                 {"track_total_hits": true, "size": 20, "sort": {"n": "desc"}, "post_filter": {"match": {"text": "w3"}},
                  "aggs": {"n": {"stats": {"field": "n"}}}}""");

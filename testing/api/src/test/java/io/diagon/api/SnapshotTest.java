@@ -241,7 +241,8 @@ class SnapshotTest extends SharedClusterTest {
         send(
                 "PUT",
                 "/_snapshot/aborted",
-                "{\"type\": \"fs\", \"settings\": {\"location\": \"aborted\", \"max_snapshot_bytes_per_sec\": \"1kb\"}}");
+                "{\"type\": \"fs\", \"settings\": {\"location\": \"aborted\", "
+                        + "\"max_snapshot_bytes_per_sec\": \"1kb\"}}");
         send("PUT", "/_snapshot/aborted/s", "{\"indices\": \"aborted\"}");
         assertThat(send("GET", "/_snapshot/_status", "")).contains("\"state\":\"STARTED\"");
         assertThatThrownBy(() -> send("DELETE", "/aborted", "")).hasMessageContaining("snapshot_in_progress_exception");

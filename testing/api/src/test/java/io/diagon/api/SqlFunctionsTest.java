@@ -77,7 +77,8 @@ class SqlFunctionsTest extends SharedClusterTest {
 
                 %s
 
-                A parameter with `?` is optional, and `...` stands for further arguments. The examples of aggregates and window
+                A parameter with `?` is optional, \
+                and `...` stands for further arguments. The examples of aggregates and window
                 functions read four rows, whose `n` is 1, 2, 2 and 7. Each aggregate also takes `OVER`.
                 The guides on [SQL](../guides/sql.md#the-language) and [PPL](../guides/ppl.md) describe the relevance
                 functions. The language also has `CASE`, `CAST`, `if`, `typeof` and clocks such as `now()`.

@@ -28,22 +28,28 @@ class SqlTest extends SharedClusterTest {
     @BeforeAll
     static void fillIndices() throws Exception {
         send("PUT", "/staff", """
-            {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, "mappings": {"properties": {"team": {"type": "keyword"},
-             "age": {"type": "integer"}, "tags": {"type": "keyword"}, "big": {"type": "long"}, "extra": {"type": "flat_object"}}}}""");
+            {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, \
+            "mappings": {"properties": {"team": {"type": "keyword"},
+             "age": {"type": "integer"}, "tags": {"type": "keyword"}, "big": {"type": "long"}, \
+            "extra": {"type": "flat_object"}}}}""");
         index(
                 "staff",
                 List.of(
                         """
-                {"name": "Ann Lee", "team": "a", "age": 30, "tags": ["x", "y"], "since": "2020-01-31T10:00:00Z", "big": 9007199254740993,
+                {"name": "Ann Lee", "team": "a", "age": 30, "tags": ["x", "y"], \
+                "since": "2020-01-31T10:00:00Z", "big": 9007199254740993,
                  "home": {"city": "Oslo"}, "extra": {"k": "v"}}""",
-                        "{\"name\": \"Bob Lee\", \"team\": \"a\", \"age\": 40, \"tags\": \"y\", \"since\": \"2021-06-01\", \"big\": 2, \"pay\": 1.1}",
+                        "{\"name\": \"Bob Lee\", \"team\": \"a\", \"age\": 40, \"tags\": \"y\", "
+                                + "\"since\": \"2021-06-01\", \"big\": 2, \"pay\": 1.1}",
                         "{\"name\": \"=Cy, \\\"Jr\\\"\", \"team\": \"b\", \"note\": \"short\"}",
                         "{\"age\": 25, \"note\": [\"short\", \"" + "long ".repeat(60) + "\"]}"));
         index("teams", List.of("{\"id\": \"a\", \"floor\": 1}", "{\"id\": \"c\", \"floor\": 3}"));
         fill("many", 0, 2500);
         send("PUT", "/odd", """
-            {"mappings": {"_source": {"excludes": ["price"]}, "properties": {"ip": {"type": "ip"}, "zero": {"type": "double"}, "k": {"type": "keyword"},
-             "at": {"type": "geo_point"}, "huge": {"type": "unsigned_long"}, "price": {"type": "scaled_float", "scaling_factor": 100}}}}""");
+            {"mappings": {"_source": {"excludes": ["price"]}, "properties": {"ip": {"type": "ip"}, \
+            "zero": {"type": "double"}, "k": {"type": "keyword"},
+             "at": {"type": "geo_point"}, "huge": {"type": "unsigned_long"}, \
+            "price": {"type": "scaled_float", "scaling_factor": 100}}}}""");
         index("odd", """
             {"ip": "10.0.0.1", "zero": -0.0, "k": "ı", "at": [2, 1], "huge": 18446744073709551615, "price": 1.5}
             {"ip": "9.0.0.1", "zero": 0.0, "k": "I"}
@@ -58,45 +64,59 @@ class SqlTest extends SharedClusterTest {
 
     @ParameterizedTest
     @CsvSource(delimiterString = " => ", quoteCharacter = '~', textBlock = """
-        SELECT 7 / 2, 7 / 0, 0.06 + 0.01, -7 % 3, "it's", 'a' = 'A', 'ab' LIKE 'A_' => [[3,null,0.07,-1,"it's",false,true]]
-        SELECT DATE '2020-01-31' + INTERVAL 1 MONTH, WEEK('2008-02-20', 1), DATE_FORMAT('1998-01-02', '%D %M') => [["2020-02-29 00:00:00",8,"2nd January"]]
+        SELECT 7 / 2, 7 / 0, 0.06 + 0.01, -7 % 3, "it's", 'a' = 'A', 'ab' LIKE 'A_' \
+        => [[3,null,0.07,-1,"it's",false,true]]
+        SELECT DATE '2020-01-31' + INTERVAL 1 MONTH, WEEK('2008-02-20', 1), DATE_FORMAT('1998-01-02', '%D %M') \
+        => [["2020-02-29 00:00:00",8,"2nd January"]]
         SELECT name, pay FROM staff WHERE pay = 1.1 => [["Bob Lee",1.1]]
         SELECT age FROM staff WHERE NOT age = 30 ORDER BY age DESC => [[40],[25]]
         SELECT age FROM staff ORDER BY age LIMIT 1, 2 => [[25],[30]]
         SELECT count(*) FROM staff WHERE age NOT IN (30, NULL) => [[0]]
-        SELECT tags, home.city, extra.k, since FROM staff WHERE tags = 'x' => [[["x","y"],"Oslo","v","2020-01-31 10:00:00"]]
+        SELECT tags, home.city, extra.k, since FROM staff WHERE tags = 'x' \
+        => [[["x","y"],"Oslo","v","2020-01-31 10:00:00"]]
         SELECT tags, count(*), avg(age) FROM staff GROUP BY tags => [[null,2,25.0],["x",1,30.0],["y",2,35.0]]
         SELECT sum(age), count(age) FROM staff WHERE age > 99 => [[null,0]]
         SELECT sum(big), max(big) FROM staff => [[9007199254740995,9007199254740993]]
-        SELECT length(n), c FROM (SELECT note AS n, count(*) AS c FROM staff GROUP BY note) t ORDER BY 1 => [[null,2],[5,2],[300,1]]
+        SELECT length(n), c FROM (SELECT note AS n, count(*) AS c FROM staff GROUP BY note) t ORDER BY 1 \
+        => [[null,2],[5,2],[300,1]]
         SELECT team, count(*) FILTER (WHERE age > 35) AS old FROM staff GROUP BY 1 HAVING old > 0 => [["a",1]]
-        SELECT count(DISTINCT tags), max(since), min(name) FROM staff WHERE team = 'a' => [[2,"2021-06-01 00:00:00","Ann Lee"]]
+        SELECT count(DISTINCT tags), max(since), min(name) FROM staff WHERE team = 'a' \
+        => [[2,"2021-06-01 00:00:00","Ann Lee"]]
         SELECT age FROM staff WHERE match(name, 'ann') OR age + 1 = 26 ORDER BY -age => [[30],[25]]
         SELECT sum(CASE WHEN big < 9 THEN big * big END) FROM staff => [[4]]
         SELECT count(DISTINCT x) FROM (SELECT (floor - 2) * 0.0 AS x FROM teams LIMIT 5) t => [[1]]
-        SELECT DISTINCT ip FROM odd WHERE ip BETWEEN '9.0.0.0' AND '10.0.0.255' ORDER BY ip => [["9.0.0.1"],["10.0.0.1"]]
+        SELECT DISTINCT ip FROM odd WHERE ip BETWEEN '9.0.0.0' AND '10.0.0.255' ORDER BY ip \
+        => [["9.0.0.1"],["10.0.0.1"]]
         SELECT min(ip), max(ip) FROM odd => [["9.0.0.1","10.0.0.1"]]
         SELECT count(*) FROM odd WHERE zero = 0 AND zero >= 0 AND NOT zero < 0 => [[2]]
-        SELECT k LIKE 'i', at, huge FROM odd ORDER BY ip => [[true,null,null],[false,{"lat":1,"lon":2},1.8446744073709552E19]]
-        SELECT CAST(1.256 AS decimal(10, 2)), CAST('abc' AS varchar(2)), sum(CAST(age / 2.0 AS int)) FROM staff => [[1.26,"ab",47]]
+        SELECT k LIKE 'i', at, huge FROM odd ORDER BY ip \
+        => [[true,null,null],[false,{"lat":1,"lon":2},1.8446744073709552E19]]
+        SELECT CAST(1.256 AS decimal(10, 2)), CAST('abc' AS varchar(2)), sum(CAST(age / 2.0 AS int)) FROM staff \
+        => [[1.26,"ab",47]]
         SELECT id FROM teams WHERE EXISTS (SELECT 1 FROM staff WHERE team = id LIMIT 1 OFFSET 1) => [["a"]]
         SELECT count(DISTINCT text), count(*) FROM many => [[2500,2500]]
         SELECT count(DISTINCT n) FROM many WHERE n >= 100 => [[2400]]
-        SELECT name, highlight(name) FROM staff WHERE match(name, 'ann lee', operator='AND') => [["Ann Lee",["<em>Ann</em> <em>Lee</em>"]]]
-        SELECT floor, sum(age) FROM staff s JOIN teams t ON s.team = t.id WHERE match(s.name, 'lee') GROUP BY floor => [[1,70]]
-        SELECT team, id FROM staff FULL JOIN teams ON team = id AND age < 35 ORDER BY 1, 2 => [[null,null],[null,"c"],["a",null],["a","a"],["b",null]]
+        SELECT name, highlight(name) FROM staff WHERE match(name, 'ann lee', operator='AND') \
+        => [["Ann Lee",["<em>Ann</em> <em>Lee</em>"]]]
+        SELECT floor, sum(age) FROM staff s JOIN teams t ON s.team = t.id WHERE match(s.name, 'lee') GROUP BY floor \
+        => [[1,70]]
+        SELECT team, id FROM staff FULL JOIN teams ON team = id AND age < 35 ORDER BY 1, 2 \
+        => [[null,null],[null,"c"],["a",null],["a","a"],["b",null]]
         SELECT count(*) FROM staff, teams, many WHERE team = id AND n = age + floor => [[2]]
         SELECT age FROM staff s WHERE age = (SELECT max(age) FROM staff WHERE team = s.team) => [[40]]
         SELECT id, (SELECT count(*) FROM staff WHERE team = id) FROM teams ORDER BY id => [["a",2],["c",0]]
         SELECT id FROM teams WHERE NOT EXISTS (SELECT 1 FROM staff WHERE team = id) => [["c"]]
         SELECT id FROM teams WHERE id NOT IN (SELECT team FROM staff) => []
-        WITH t AS (SELECT team FROM staff) SELECT * FROM t EXCEPT SELECT id FROM teams UNION ALL SELECT 'z' ORDER BY 1 => [[null],["b"],["z"]]
+        WITH t AS (SELECT team FROM staff) SELECT * FROM t EXCEPT SELECT id FROM teams UNION ALL SELECT 'z' ORDER BY 1 \
+        => [[null],["b"],["z"]]
         SELECT nested(item.*) FROM carts WHERE match(id, 1) ORDER BY nested(item.n, item) DESC => [[2,"jam"],[1,"tea"]]
-        SELECT nested(item.name), sum(nested(item.n)) FROM carts WHERE nested(item.n) > 1 GROUP BY 1 => [["jam",2],["tea",2]]
+        SELECT nested(item.name), sum(nested(item.n)) FROM carts WHERE nested(item.n) > 1 GROUP BY 1 \
+        => [["jam",2],["tea",2]]
         SELECT id FROM carts WHERE nested(item.name) = 'tea' AND nested(item.n) = 2 ORDER BY id => [[1],[2]]
         SELECT id FROM carts WHERE nested(item, item.name = 'tea' AND item.n = 2) => [[2]]
         SELECT rank() OVER (ORDER BY team), sum(age) OVER (ORDER BY team) FROM staff => [[1,25],[2,95],[2,95],[4,95]]
-        SELECT lag(age) OVER (ORDER BY age), max(age) OVER (ORDER BY age ROWS BETWEEN 1 PRECEDING AND 1 FOLLOWING) FROM staff => [[null,25],[null,30],[25,40],[30,40]]
+        SELECT lag(age) OVER (ORDER BY age), max(age) OVER (ORDER BY age ROWS BETWEEN 1 PRECEDING AND 1 FOLLOWING) \
+        FROM staff => [[null,25],[null,30],[25,40],[30,40]]
         """)
     void aQueryHasTheseRows(String query, String rows) {
         JsonNode response = post(body(query));
@@ -155,8 +175,10 @@ class SqlTest extends SharedClusterTest {
                         .readTree("[{\"type\": \"double\", \"value\": 1}, {\"type\": \"string\", \"value\": \"a\"}]"));
         request.set("filter", JsonMapper.shared().readTree("{\"range\": {\"age\": {\"lt\": 35}}}"));
         assertThat(post(request).toString()).isEqualTo("""
-            {"schema":[{"name":"name","type":"text"},{"name":"since","alias":"t","type":"timestamp"},{"name":"age + ?","type":"double"},\
-            {"name":"home","type":"object"}],"datarows":[["Ann Lee","2020-01-31 10:00:00",31.0,{"city":"Oslo"}]],"total":1,"size":1,"status":200}""");
+            {"schema":[{"name":"name","type":"text"},{"name":"since","alias":"t","type":"timestamp"},{"name":"age + \
+            ?","type":"double"},\
+            {"name":"home","type":"object"}],"datarows":[["Ann Lee","2020-01-31 \
+            10:00:00",31.0,{"city":"Oslo"}]],"total":1,"size":1,"status":200}""");
         assertThat(post(body("SHOW TABLES LIKE 't%'")).at("/datarows/0/2").asString())
                 .isEqualTo("teams");
         assertThat(post(body("DESCRIBE TABLES LIKE 'staff' COLUMNS LIKE 'si%'"))

@@ -15,8 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class StoredFieldsTest extends SharedClusterTest {
     private static final String PROPERTIES = """
-            "text": {"type": "text", "store": true}, "tags": {"type": "keyword", "store": true}, "other": {"type": "text"},
-            "number": {"type": "long", "store": true, "ignore_malformed": true}, "point": {"type": "geo_point", "store": true},
+            "text": {"type": "text", "store": true}, "tags": {"type": "keyword", "store": true}, \
+            "other": {"type": "text"},
+            "number": {"type": "long", "store": true, "ignore_malformed": true}, \
+            "point": {"type": "geo_point", "store": true},
             "bytes": {"type": "binary", "store": true},
             "item": {"type": "nested", "properties": {"name": {"type": "text", "store": true}}}""";
 
@@ -35,7 +37,8 @@ class StoredFieldsTest extends SharedClusterTest {
                         + (source.equals("true") ? "" : "\"_source\": " + source + ", ") + "\"properties\": {"
                         + PROPERTIES + "}}}");
         send("PUT", "/" + index + "/_doc/1?routing=r&refresh=true", """
-                {"text": ["b one", "a two"], "tags": ["z", "a", "z"], "other": "two", "number": [5, "3"], "point": "1.5,2.25",
+                {"text": ["b one", "a two"], "tags": ["z", "a", "z"], "other": "two", "number": [5, "3"], \
+                "point": "1.5,2.25",
                  "bytes": "AQID", "item": [{"size": 1}, {"name": "red fox", "size": 2}]}""");
         send("PUT", "/" + index + "/_doc/2?refresh=true", "{\"number\": \"many\"}");
         send("POST", "/" + index + "/_forcemerge?max_num_segments=1", "");

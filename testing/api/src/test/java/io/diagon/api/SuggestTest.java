@@ -29,11 +29,13 @@ class SuggestTest extends SharedClusterTest {
                         "GET",
                         "/s/_search?filter_path=hits,suggest&typed_keys=true",
                         "{\"suggest\": {\"r\": {\"text\": \"ba\", \"completion\": {\"field\": \"bar.completion\"}}}}"))
-                .isEqualTo(
-                        "{\"hits\":{\"total\":{\"value\":0,\"relation\":\"eq\"},\"max_score\":null,\"hits\":[]},"
-                                + "\"suggest\":{\"completion#r\":[{\"text\":\"ba\",\"offset\":0,\"length\":2,\"options\":["
-                                + "{\"text\":\"bar\",\"_index\":\"s\",\"_id\":\"1\",\"_score\":1.0,\"_source\":{\"bar\":\"bar\"}},"
-                                + "{\"text\":\"bare feet\",\"_index\":\"s\",\"_id\":\"3\",\"_score\":1.0,\"_source\":{\"bar\":\"bare feet\"}}]}]}}");
+                .isEqualTo("{\"hits\":{\"total\":{\"value\":0,\"relation\":\"eq\"},\"max_score\":null,\"hits\":[]},"
+                        + "\"suggest\":{\"completion#r\":[{\"text\":\"ba\",\"offset\":0,\"length\":2,"
+                        + "\"options\":["
+                        + "{\"text\":\"bar\",\"_index\":\"s\",\"_id\":\"1\",\"_score\":1.0,"
+                        + "\"_source\":{\"bar\":\"bar\"}},"
+                        + "{\"text\":\"bare feet\",\"_index\":\"s\",\"_id\":\"3\",\"_score\":1.0,"
+                        + "\"_source\":{\"bar\":\"bare feet\"}}]}]}}");
     }
 
     @Test
@@ -43,7 +45,8 @@ class SuggestTest extends SharedClusterTest {
         send("PUT", "/parts/_doc/2?refresh", "{\"name\": \"bolt\"}");
 
         assertThat(suggest("parts", """
-                {"text": "bolt", "term": {"field": "name", "suggest_mode": "always", "max_term_freq": 0.5}}""")).contains("boat");
+                {"text": "bolt", "term": {"field": "name", "suggest_mode": "always", \
+                "max_term_freq": 0.5}}""")).contains("boat");
     }
 
     @Test
@@ -51,10 +54,10 @@ class SuggestTest extends SharedClusterTest {
         assertThat(suggest("s", "{\"text\": \"Barr\", \"term\": {\"field\": \"bar\"}}"))
                 .isEqualTo("{\"suggest\":{\"r\":[{\"options\":[{\"text\":\"bare\",\"score\":0.75,\"freq\":1},"
                         + "{\"text\":\"bar\",\"score\":0.6666666,\"freq\":1}]}]}}");
-        assertThat(
-                        suggest(
-                                "s",
-                                "{\"text\": \"barr feet\", \"phrase\": {\"field\": \"bar\", \"highlight\": {\"pre_tag\": \"<\", \"post_tag\": \">\"}}}"))
+        assertThat(suggest(
+                        "s",
+                        "{\"text\": \"barr feet\", \"phrase\": {\"field\": \"bar\", "
+                                + "\"highlight\": {\"pre_tag\": \"<\", \"post_tag\": \">\"}}}"))
                 .contains("\"text\":\"bar feet\",\"highlighted\":\"<bar> feet\"");
         assertRejected(
                 "GET",
@@ -88,7 +91,8 @@ class SuggestTest extends SharedClusterTest {
                         nobelPrices.formatted(",\"collate_match\":true"),
                         noblePrices.formatted(",\"collate_match\":true")));
         assertThat(collate("""
-                {"params": {"field": "t", "least": 3}, "query": "{\\"bool\\": {\\"filter\\": {\\"range\\": {\\"n\\": {\\"gte\\": {{least}} }}},
+                {"params": {"field": "t", "least": 3}, \
+                "query": "{\\"bool\\": {\\"filter\\": {\\"range\\": {\\"n\\": {\\"gte\\": {{least}} }}},
                   \\"must\\": {\\"match_phrase\\": {\\"{{field}}\\": \\"{{ suggestion }}\\"}}}}"}""".replace("\n", "")))
                 .isEqualTo(options(nobelPrize.formatted(""), nobelPrices.formatted(""), noblePrices.formatted("")));
         assertCollateRejected("{\"source\": {\"term\": {\"n\": \"{{suggestion}}\"}}}", "For input string: \\\"no");
@@ -134,16 +138,17 @@ class SuggestTest extends SharedClusterTest {
         send("PUT", "/f/_doc/3?refresh=true", "{\"s\": {\"input\": \"nirrvana\", \"weight\": 0}}");
         String options = "{\"suggest\":{\"r\":[{\"options\":[%s]}]}}";
         assertThat(suggest("f", "{\"prefix\": \"nirvana\", \"completion\": {\"field\": \"s\", \"fuzzy\": {}}}"))
-                .isEqualTo(options.formatted(
-                        "{\"text\":\"nirvana\",\"_id\":\"1\",\"_score\":204.0},{\"text\":\"nirvona\",\"_id\":\"2\",\"_score\":12.0},"
+                .isEqualTo(
+                        options.formatted("{\"text\":\"nirvana\",\"_id\":\"1\",\"_score\":204.0},{\"text\":\"nirvona\","
+                                + "\"_id\":\"2\",\"_score\":12.0},"
                                 + "{\"text\":\"nirrvana\",\"_id\":\"3\",\"_score\":3.0}"));
         assertThat(suggest("f", """
-                {"prefix": "nivrana", "completion": {"field": "s", "fuzzy": {"fuzziness": 1, "transpositions": true}}}"""))
+                {"prefix": "nivrana", "completion": {"field": "s", "fuzzy": {"fuzziness": 1, \
+                "transpositions": true}}}"""))
                 .isEqualTo(options.formatted("{\"text\":\"nirvana\",\"_id\":\"1\",\"_score\":68.0}"));
         assertThat(suggest("f", "{\"regex\": \"nev|nirr\", \"completion\": {\"field\": \"s\"}}"))
-                .isEqualTo(
-                        options.formatted(
-                                "{\"text\":\"Nevermind\",\"_id\":\"1\",\"_score\":34.0},{\"text\":\"nirrvana\",\"_id\":\"3\",\"_score\":0.0}"));
+                .isEqualTo(options.formatted("{\"text\":\"Nevermind\",\"_id\":\"1\",\"_score\":34.0},"
+                        + "{\"text\":\"nirrvana\",\"_id\":\"3\",\"_score\":0.0}"));
         assertThat(suggest("f", "{\"prefix\": \"\", \"completion\": {\"field\": \"s\"}}"))
                 .isEqualTo(options.formatted(""));
     }
@@ -156,17 +161,19 @@ class SuggestTest extends SharedClusterTest {
                   {"name": "kind", "type": "category", "path": "kind"}]}}}}""");
         send("PUT", "/c/_doc/1", """
                 {"kind": "big", "c": {"input": "foo red", "weight": 5,
-                  "contexts": {"color": ["red", "redish"], "place": [{"lat": 52.22, "lon": 4.53}, "u173zq37x014"]}}}""");
+                  "contexts": {"color": ["red", "redish"], "place": [{"lat": 52.22, "lon": 4.53}, \
+                "u173zq37x014"]}}}""");
         send("PUT", "/c/_doc/2?refresh=true", """
-                {"c": {"input": ["foo blue", "foo azure"], "weight": 2, "contexts": {"color": "blue", "place": "u1h"}}}""");
+                {"c": {"input": ["foo blue", "foo azure"], \
+                "weight": 2, "contexts": {"color": "blue", "place": "u1h"}}}""");
         assertThat(send("GET", "/c/_mapping", ""))
-                .contains(
-                        "\"contexts\":[{\"name\":\"color\",\"type\":\"CATEGORY\"},{\"name\":\"place\",\"type\":\"GEO\",\"precision\":4}");
+                .contains("\"contexts\":[{\"name\":\"color\",\"type\":\"CATEGORY\"},{\"name\":\"place\","
+                        + "\"type\":\"GEO\",\"precision\":4}");
         String prefix = "{\"prefix\": \"foo\", \"completion\": {\"field\": \"c\", \"contexts\": %s}}";
         assertThat(suggest("c", prefix.formatted("""
                 {"color": [{"context": "re", "prefix": true, "boost": 3}, {"context": "blue"}]}""")))
-                .contains(
-                        "{\"text\":\"foo red\",\"_id\":\"1\",\"_score\":15.0,\"contexts\":{\"color\":[\"red\",\"redish\"]}}")
+                .contains("{\"text\":\"foo red\",\"_id\":\"1\",\"_score\":15.0,"
+                        + "\"contexts\":{\"color\":[\"red\",\"redish\"]}}")
                 .contains("{\"text\":\"foo azure\",\"_id\":\"2\",\"_score\":2.0,\"contexts\":{\"color\":[\"blue\"]}}");
         assertThat(suggest("c", prefix.formatted("{\"place\": {\"lat\": 52.22, \"lon\": 4.53}}")))
                 .contains("\"_score\":5.0,\"contexts\":{\"place\":[\"u171\",\"u173\"]}}]");

@@ -25,7 +25,8 @@ class TenantsTest extends SecureClusterTest {
             {"cluster_permissions": ["cluster_composite_ops"],
              "index_permissions": [{"index_patterns": ["*"], "allowed_actions": ["read"]},
                                    {"index_patterns": [".kibana*"], "allowed_actions": ["indices_all"]}],
-             "tenant_permissions": [{"tenant_patterns": ["%s"], "allowed_actions": ["%s"]}]}""".formatted(tenant, action));
+             "tenant_permissions": [{"tenant_patterns": ["%s"], \
+            "allowed_actions": ["%s"]}]}""".formatted(tenant, action));
     }
 
     private static Client in(String tenant, Client client) {
@@ -51,7 +52,8 @@ class TenantsTest extends SecureClusterTest {
         server.ok(
                 "POST", "/_reindex", "{\"source\": {\"index\": \".kibana_1\"}, \"dest\": {\"index\": \".kibana_2\"}}");
         server.ok("POST", "/_aliases", """
-            {"actions": [{"remove_index": {"index": ".kibana_1"}}, {"add": {"index": ".kibana_2", "alias": ".kibana"}}]}""");
+            {"actions": [{"remove_index": {"index": ".kibana_1"}}, \
+            {"add": {"index": ".kibana_2", "alias": ".kibana"}}]}""");
         ADMIN.ok("PUT", "/logs/_doc/1?refresh", "{\"at\": \"2026-01-01\"}");
         assertThat(server.status("GET", "/logs/_search", "")).isEqualTo(403);
 
@@ -64,7 +66,8 @@ class TenantsTest extends SecureClusterTest {
             person.ok("GET", "/.kibana/_doc/index-pattern:logs", "");
             person.ok("POST", "/logs/_search?ignore_throttled=true&preference=1", """
                 {"stored_fields": ["*"], "docvalue_fields": ["at"], "highlight": {"fields": {"*": {}}},
-                 "aggs": {"2": {"date_histogram": {"field": "at", "calendar_interval": "1d", "time_zone": "Asia/Tokyo"}}}}""");
+                 "aggs": {"2": {"date_histogram": {"field": "at", "calendar_interval": "1d", \
+                "time_zone": "Asia/Tokyo"}}}}""");
         }
         ADMIN.ok("DELETE", "/.kibana_2", "");
     }

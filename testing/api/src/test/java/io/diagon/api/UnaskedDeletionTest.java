@@ -129,7 +129,8 @@ class UnaskedDeletionTest extends SharedClusterTest {
     @Test
     void aChangeOfThePolicyKeepsTheState() {
         rest.put(ISM + "policies/old", """
-                {"policy": {"default_state": "kept", "states": [{"name": "kept"}, {"name": "own"}, {"name": "hot"}]}}""");
+                {"policy": {"default_state": "kept", "states": [{"name": "kept"}, {"name": "own"}, \
+                {"name": "hot"}]}}""");
         putDeletingPolicy("new", "");
         for (String state : List.of("kept", "own", "hot")) {
             rest.put("/" + state, "");

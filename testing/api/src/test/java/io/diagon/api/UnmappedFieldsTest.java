@@ -27,7 +27,8 @@ class UnmappedFieldsTest extends SharedClusterTest {
     void aBoolQueryThatRequiresAnUnmappedFieldHasNoHighlights() {
         String search = """
             {"highlight": {"fields": {"a": {}}}, "query": {"bool": {"should": [
-              {"term": {"a": "fox"}}, {"bool": {"must": {"term": {"a": "red"}}, "filter": {"exists": {"field": "unmapped"}}}}]}}}""";
+              {"term": {"a": "fox"}}, {"bool": {"must": {"term": {"a": "red"}}, \
+            "filter": {"exists": {"field": "unmapped"}}}}]}}}""";
 
         assertThat(rest.search("words", search).at("/hits/hits/0/highlight/a/0").asString())
                 .isEqualTo("red <em>fox</em>");

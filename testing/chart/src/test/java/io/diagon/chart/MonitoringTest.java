@@ -55,7 +55,8 @@ class MonitoringTest {
         Render render = Render.with(
                 KUBERNETES,
                 "monitoring: {alerts: {enabled: true, runbookBaseUrl: 'https://r.example.com/', "
-                        + "disabled: {DiagonClusterYellow: true}, overrides: {DiagonClusterRed: {for: 9m, severity: info}}}}");
+                        + "disabled: {DiagonClusterYellow: true}, overrides: {DiagonClusterRed: {for: 9m, "
+                        + "severity: info}}}}");
         List<Map<String, Object>> alerts = alerts(render);
 
         assertThat(alerts).noneMatch(alert -> "DiagonClusterYellow".equals(alert.get("alert")));

@@ -80,7 +80,8 @@ class NodeConfigurationTest {
     void nodeAttributesAreInTheConfiguration() {
         Render render = Render.with(
                 NEWEST,
-                "dataNodeGroups: {default: {enabled: false}, a: {zone: eu-1a, attributes: {rack: r7}}, b: {zone: eu-1b}}");
+                "dataNodeGroups: {default: {enabled: false}, a: {zone: eu-1a, attributes: {rack: r7}}, "
+                        + "b: {zone: eu-1b}}");
         assertThat(configuration(render, "search-diagon-data-a", "diagon.node.attributes"))
                 .isEqualTo(Map.of("zone", "eu-1a", "rack", "r7"));
         assertThat(configuration(render, "search-diagon-data-b", "diagon.node.attributes"))

@@ -67,7 +67,8 @@ class SecurityTest {
     void certManagerIssuesACertificateForEachRole() {
         Render render = Render.with(
                 NEWEST,
-                "security: {admin: {existingSecret: own}, certificates: {source: cert-manager, issuerRef: {name: own}}}");
+                "security: {admin: {existingSecret: own}, certificates: {source: cert-manager, "
+                        + "issuerRef: {name: own}}}");
         assertThat(render.ofKind("Job", "Issuer")).isEmpty();
         assertThat(render.ofKind("Certificate")
                         .map(certificate -> certificate.text("spec.secretName")
@@ -100,7 +101,8 @@ class SecurityTest {
     void clientsAndPrometheusReachOnlyTheirOwnPorts() {
         Render render = Render.with(
                 NEWEST,
-                "networkPolicy: {clients: [{podSelector: {matchLabels: {app: shop}}}], metricsClients: [{podSelector: {matchLabels: {app: prometheus}}}]}");
+                "networkPolicy: {clients: [{podSelector: {matchLabels: {app: shop}}}], "
+                        + "metricsClients: [{podSelector: {matchLabels: {app: prometheus}}}]}");
         assertThat(portsOpenTo(render, "shop")).containsExactly(9200);
         assertThat(portsOpenTo(render, "prometheus")).containsExactlyInAnyOrder(9201, 9300, 9401);
     }

@@ -60,13 +60,15 @@ class ValidationTest {
                         "remoteStore: {enabled: true, repository: {settings: {readonly: true}}}",
                         "every upload would fail"),
                 Arguments.of(
-                        "{remoteStore: {enabled: true, existingSecret: a}, snapshots: {enabled: true, existingSecret: b}}",
+                        "{remoteStore: {enabled: true, existingSecret: a}, "
+                                + "snapshots: {enabled: true, existingSecret: b}}",
                         "use one Secret"),
                 Arguments.of(
                         "{remoteStore: {enabled: true, name: backup}, snapshots: {enabled: true, existingClaim: a}}",
                         "choose another name"),
                 Arguments.of(
-                        "{remoteStore: {enabled: true, existingClaim: a}, snapshots: {enabled: true, existingClaim: a}}",
+                        "{remoteStore: {enabled: true, existingClaim: a}, "
+                                + "snapshots: {enabled: true, existingClaim: a}}",
                         "have the same claim"),
                 Arguments.of(
                         "searchNodes: {enabled: true, autoscaling: {enabled: true, minReplicas: 11}}",

@@ -129,7 +129,8 @@ class AnalysisComparisonTest {
     @Test
     void ofAggregationsWithTheFormatAndLocaleOfTheirField() {
         servers.ok("PUT", "/formats", """
-            {"mappings": {"properties": {"day": {"type": "date", "format": "d MMMM yyyy", "locale": "de"}, "time": {"type": "date_nanos"}}}}""");
+            {"mappings": {"properties": {"day": {"type": "date", "format": "d MMMM yyyy", "locale": "de"}, \
+            "time": {"type": "date_nanos"}}}}""");
         servers.bulk("/formats", """
             {"index": {}}
             {"day": "3 März 2024", "time": "2024-03-02T20:15"}
@@ -138,9 +139,12 @@ class AnalysisComparisonTest {
             """);
         compare("POST", "/formats/_search?filter_path=aggregations,hits.hits.fields", """
             {"sort": "day", "docvalue_fields": ["time"], "aggs": {
-              "bounds": {"date_histogram": {"field": "day", "calendar_interval": "month", "extended_bounds": {"min": "1 März 2024||-1M", "max": "1 Juni 2024"}}},
-              "named": {"date_histogram": {"field": "day", "calendar_interval": "month", "format": "MMMM yyyy", "hard_bounds": {"min": "März 2024", "max": "Mai 2024"}}},
-              "pages": {"composite": {"sources": {"d": {"date_histogram": {"field": "day", "calendar_interval": "day", "format": "d MMMM"}}}}}}}""");
+              "bounds": {"date_histogram": {"field": "day", "calendar_interval": "month", \
+            "extended_bounds": {"min": "1 März 2024||-1M", "max": "1 Juni 2024"}}},
+              "named": {"date_histogram": {"field": "day", "calendar_interval": "month", "format": "MMMM yyyy", \
+            "hard_bounds": {"min": "März 2024", "max": "Mai 2024"}}},
+              "pages": {"composite": {"sources": {"d": {"date_histogram": {"field": "day", "calendar_interval": "day", \
+            "format": "d MMMM"}}}}}}}""");
         report.verify("formats");
     }
 

@@ -143,7 +143,8 @@ class DeclaredTypesTest {
 
     private static BothServers.Answers search(String aggregations) {
         return servers.send("POST", "/shop/_search?typed_keys=true", """
-                {"size": 0, "query": {"bool": {"must_not": {"term": {"tag": "t3"}}}}, "aggs": {%s}}""".formatted(aggregations));
+                {"size": 0, "query": {"bool": {"must_not": {"term": {"tag": "t3"}}}}, \
+                "aggs": {%s}}""".formatted(aggregations));
     }
 
     private void compare(Declaration type, BothServers.Answers answers) {

@@ -56,7 +56,8 @@ class InputComparisonTest {
 
     private static void fill(String index) {
         servers.ok("PUT", index, """
-            {"settings": {"number_of_replicas": 0, "refresh_interval": -1}, "aliases": {"keyboard": {}}, "mappings": %s}""".formatted(RandomDocuments.MAPPING));
+            {"settings": {"number_of_replicas": 0, "refresh_interval": -1}, "aliases": {"keyboard": {}}, \
+            "mappings": %s}""".formatted(RandomDocuments.MAPPING));
         servers.bulk(index, new RandomDocuments(random("")).bulk(0, 60));
     }
 
@@ -202,7 +203,8 @@ class InputComparisonTest {
                 bulk.append("{\"index\":{\"_id\":\"%d-%d\"}}\n%s\n".formatted(batch, i, document.source()));
                 searches.append("""
                     {}
-                    {"_source":false,"query":{"bool":{"filter":{"ids":{"values":["%d-%d"]}},"should":{"exists":{"field":"%s","_name":"exists"}}}},"docvalue_fields":[%s]}
+                    {"_source":false,"query":{"bool":{"filter":{"ids":{"values":["%d-%d"]}},\
+                    "should":{"exists":{"field":"%s","_name":"exists"}}}},"docvalue_fields":[%s]}
                     """.formatted(
                         batch, i, document.field(), document.hasDocValues() ? '"' + document.field() + '"' : ""));
             }
@@ -280,20 +282,30 @@ class InputComparisonTest {
     void ofAVisitToDashboards() {
         fill("/visited");
         for (String line : """
-                PUT /.kibana_1?filter_path=acknowledged {"mappings": {"dynamic": "strict", "properties": {"type": {"type": "keyword"}}}, "aliases": {".kibana": {}}}
+                PUT /.kibana_1?filter_path=acknowledged {"mappings": {"dynamic": "strict", \
+                "properties": {"type": {"type": "keyword"}}}, "aliases": {".kibana": {}}}
                 PUT /.kibana/_create/config:1?refresh=wait_for&filter_path=result {"type": "config"}
                 PUT /.kibana_2?filter_path=acknowledged {}
-                POST /_reindex?refresh=true&filter_path=created {"source": {"index": ".kibana_1"}, "dest": {"index": ".kibana_2"}}
-                POST /_aliases {"actions": [{"remove_index": {"index": ".kibana_1"}}, {"add": {"index": ".kibana_2", "alias": ".kibana"}}]}
-                POST /.kibana/_search?rest_total_hits_as_int=true&filter_path=hits {"query": {"simple_query_string": {"query": "\\"config:1\\"", "fields": ["_id"]}}}
+                POST /_reindex?refresh=true&filter_path=created {"source": {"index": ".kibana_1"}, \
+                "dest": {"index": ".kibana_2"}}
+                POST /_aliases {"actions": [{"remove_index": {"index": ".kibana_1"}}, \
+                {"add": {"index": ".kibana_2", "alias": ".kibana"}}]}
+                POST /.kibana/_search?rest_total_hits_as_int=true&filter_path=hits {"query": {"simple_query_string": \
+                {"query": "\\"config:1\\"", "fields": ["_id"]}}}
                 GET /visited/_field_caps?fields=_*,t*e,at,place&ignore_unavailable=true&allow_no_indices=false
-                POST /visited/_search?ignore_unavailable=true&track_total_hits=true&timeout=30000ms&preference=1&ignore_throttled=true&filter_path=hits,aggregations \
-                {"version": true, "size": 5, "sort": [{"at": {"order": "desc", "unmapped_type": "boolean"}}], "stored_fields": ["*"], "script_fields": {}, \
-                "docvalue_fields": [{"field": "at", "format": "date_time"}, {"field": "precise", "format": "strict_date_time"}], "_source": {"excludes": []}, \
-                "query": {"bool": {"must": [{"query_string": {"query": "title:fox AND number:>1", "analyze_wildcard": true, "time_zone": "Asia/Tokyo"}}]}}, \
-                "aggs": {"2": {"date_histogram": {"field": "at", "calendar_interval": "1w", "time_zone": "Asia/Tokyo", "min_doc_count": 1}}}, \
+                POST /visited/_search?ignore_unavailable=true&track_total_hits=true&timeout=30000ms&preference=1&\
+                ignore_throttled=true&filter_path=hits,aggregations \
+                {"version": true, "size": 5, "sort": [{"at": {"order": "desc", "unmapped_type": "boolean"}}], \
+                "stored_fields": ["*"], "script_fields": {}, \
+                "docvalue_fields": [{"field": "at", "format": "date_time"}, \
+                {"field": "precise", "format": "strict_date_time"}], "_source": {"excludes": []}, \
+                "query": {"bool": {"must": [{"query_string": {"query": "title:fox AND number:>1", \
+                "analyze_wildcard": true, "time_zone": "Asia/Tokyo"}}]}}, \
+                "aggs": {"2": {"date_histogram": {"field": "at", "calendar_interval": "1w", "time_zone": "Asia/Tokyo", \
+                "min_doc_count": 1}}}, \
                 "highlight": {"pre_tags": ["@"], "post_tags": ["@"], "fields": {"*": {}}, "fragment_size": 2147483647}}
-                POST /visited/_search?filter_path=aggregations {"size": 0, "aggs": {"2": {"terms": {"field": "tag", "order": {"1": "desc"}}, "aggs": {"1": {"cardinality": {"field": "_id"}}}}}}
+                POST /visited/_search?filter_path=aggregations {"size": 0, "aggs": {"2": {"terms": {"field": "tag", \
+                "order": {"1": "desc"}}, "aggs": {"1": {"cardinality": {"field": "_id"}}}}}}
                 """.lines().toList()) {
             String[] request = (line + " ").split(" ", 3);
             BothServers.Answers answers = servers.send(request[0], request[1], request[2].strip());

@@ -56,7 +56,8 @@ abstract class MigrationCases {
     String snapshot(String name) {
         String location = old.get("/_nodes/settings").findValue("repo").path(0).asString() + "/" + name;
         old.put("/_snapshot/" + name, """
-            {"type": "fs", "settings": {"location": "%s", "chunk_size": "20kb", "compress": true, "shard_path_type": "HASHED_PREFIX"}}""".formatted(location));
+            {"type": "fs", "settings": {"location": "%s", "chunk_size": "20kb", "compress": true, \
+            "shard_path_type": "HASHED_PREFIX"}}""".formatted(location));
         old.put("/_snapshot/" + name + "/first?wait_for_completion=true", "");
         old.ok("DELETE", "/_snapshot/" + name, "");
         return location;

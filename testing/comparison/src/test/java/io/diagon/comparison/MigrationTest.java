@@ -28,9 +28,11 @@ import org.junit.jupiter.api.Test;
 class MigrationTest extends MigrationCases {
     private static final Map<String, String> PLUGINS = Map.of(
             "/_plugins/_ism/policies", """
-                {"total_policies": 1, "policies": [{"_id": "ages", "_seq_no": 4, "policy": {"policy_id": "ages", "schema_version": 21,
+                {"total_policies": 1, "policies": [{"_id": "ages", "_seq_no": 4, "policy": {"policy_id": "ages", \
+                "schema_version": 21,
                  "error_notification": null, "default_state": "hot", "ism_template": null,
-                 "states": [{"name": "hot", "actions": [], "transitions": []}, {"name": "warm", "actions": [], "transitions": []}]}}]}""",
+                 "states": [{"name": "hot", "actions": [], "transitions": []}, {"name": "warm", "actions": [], \
+                "transitions": []}]}}]}""",
             "/_plugins/_ism/explain", """
                 {".ds-logs-000002": {"policy_id": "ages", "state": {"name": "warm", "start_time": 5000}},
              ".ds-logs-000003": {"policy_id": "ages", "policy_seq_no": 3},
@@ -147,11 +149,14 @@ class MigrationTest extends MigrationCases {
         diagon.put("/_index_template/streams", "{\"index_patterns\": [\"bad-name\"], \"data_stream\": {}}");
         Map<String, String> responses = new HashMap<>(PLUGINS);
         responses.put("/_plugins/_security/api/roles", """
-            {"reader": {"reserved": false, "hidden": false, "static": false, "cluster_permissions": [], "tenant_permissions": [],
-              "index_permissions": [{"index_patterns": ["a*"], "dls": "", "fls": [], "masked_fields": [], "allowed_actions": ["read"]}]},
+            {"reader": {"reserved": false, "hidden": false, "static": false, "cluster_permissions": [], \
+            "tenant_permissions": [],
+              "index_permissions": [{"index_patterns": ["a*"], "dls": "", "fls": [], "masked_fields": [], \
+            "allowed_actions": ["read"]}]},
              "alerting_full_access": {"reserved": true, "static": false}}""");
         responses.put("/_plugins/_security/api/internalusers", """
-            {"ann": {"hash": "", "backend_roles": [], "attributes": {}, "opendistro_security_roles": ["reader"]}, "bob": {"hash": ""}}""");
+            {"ann": {"hash": "", "backend_roles": [], "attributes": {}, "opendistro_security_roles": ["reader"]}, \
+            "bob": {"hash": ""}}""");
         Path users = Files.writeString(home.resolve("users.yml"), "ann:\n  hash: \"$2y$12$" + "a".repeat(53) + "\"\n");
         try (Relay relay = withPlugins(responses, text -> text.replace("lithuanian", "ik_max_word"))) {
             assertThat(MigrateProcess.run(

@@ -53,7 +53,8 @@ final class NamedIndices {
             server.put(
                     "/" + index, """
                     {"settings": {"number_of_replicas": 0, "hidden": %s}, "aliases": {%s},
-                     "mappings": {"properties": {"tenant": {"type": "keyword"}, "@timestamp": {"type": "date"}}}}""".formatted(index.equals("logs-hid") || index.equals(".dot"), ALIASES.get(index)));
+                     "mappings": {"properties": {"tenant": {"type": "keyword"}, "@timestamp": {"type": "date"}}}}\
+                    """.formatted(index.equals("logs-hid") || index.equals(".dot"), ALIASES.get(index)));
         }
         server.bulk(
                 "/" + (index.equals(BACKING) ? "logs-stream" : index) + "/_bulk?refresh=true",

@@ -21,7 +21,8 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class OddDocuments {
     private static final String MAPPINGS = """
-        {"properties": {"n": {"type": "long"}, "text": {"type": "text"}, "tag": {"type": "keyword"}, "suggest": {"type": "completion"},
+        {"properties": {"n": {"type": "long"}, "text": {"type": "text"}, "tag": {"type": "keyword"}, \
+        "suggest": {"type": "completion"},
          "parts": {"type": "nested", "properties": {"k": {"type": "keyword"}}}}}""";
 
     private final RestClient cluster;
@@ -36,10 +37,13 @@ final class OddDocuments {
     void fill() {
         // Without its tombstone, a document that is created again has the version 1.
         cluster.put("/odd", """
-            {"settings": {"number_of_shards": 3, "number_of_replicas": 0, "codec": "best_compression", "gc_deletes": "0s"}, "mappings": %s,
-             "aliases": {"some": {"filter": {"term": {"tag": "t1"}}, "index_routing": "a", "search_routing": "a"}}}""".formatted(MAPPINGS));
+            {"settings": {"number_of_shards": 3, "number_of_replicas": 0, "codec": "best_compression", \
+            "gc_deletes": "0s"}, "mappings": %s,
+             "aliases": {"some": {"filter": {"term": {"tag": "t1"}}, \
+            "index_routing": "a", "search_routing": "a"}}}""".formatted(MAPPINGS));
         cluster.put("/odd-sorted", """
-            {"settings": {"number_of_replicas": 0, "sort.field": ["n"], "sort.order": ["desc"], "max_result_window": 300},
+            {"settings": {"number_of_replicas": 0, "sort.field": ["n"], "sort.order": ["desc"], \
+            "max_result_window": 300},
              "mappings": {"properties": {"n": {"type": "long"}}}}""");
         cluster.put("/odd-wide", "{\"settings\": {\"number_of_shards\": 6, \"number_of_replicas\": 0}}");
         for (int round = 0; round < Suite.volume(3, 12); round++) {

@@ -252,7 +252,8 @@ class OpenSearchComparisonTest {
     /** Each bulk request makes one segment in each shard. */
     private static void create(String index, int shards, String mapping, String... bulks) {
         String definition = """
-            {"settings": {"number_of_shards": %d, "number_of_replicas": 0, "refresh_interval": -1}, "mappings": %s}""".formatted(shards, mapping);
+            {"settings": {"number_of_shards": %d, "number_of_replicas": 0, "refresh_interval": -1}, \
+            "mappings": %s}""".formatted(shards, mapping);
         servers.ok("PUT", index, definition);
         for (String bulk : bulks) {
             servers.bulk(index, bulk);

@@ -138,7 +138,8 @@ final class Browser implements AutoCloseable {
         find(selector, text);
         for (int stop = 0; stop < MAX_TAB_STOPS; stop++) {
             if (Boolean.TRUE.equals(run(
-                    "return document.activeElement.matches(arguments[0]) && document.activeElement.textContent.includes(arguments[1])",
+                    "return document.activeElement.matches(arguments[0]) && "
+                            + "document.activeElement.textContent.includes(arguments[1])",
                     selector,
                     text))) {
                 return;

@@ -45,13 +45,16 @@ class ConsoleTest {
     /** 300 films, one a day. Every third is a drama, every second is about a river. */
     private static void createFilms(RestClient rest, String index) {
         rest.put("/" + index, """
-            {"settings": {"number_of_shards": 3, "max_result_window": 500}, "mappings": {"properties": {"title": {"type": "text"},
-              "genre": {"type": "keyword"}, "released": {"type": "date"}, "minutes": {"type": "long"}, "crew": {"properties": {"director": {"type": "keyword"}}}}}}""");
+            {"settings": {"number_of_shards": 3, "max_result_window": 500}, \
+            "mappings": {"properties": {"title": {"type": "text"},
+              "genre": {"type": "keyword"}, "released": {"type": "date"}, "minutes": {"type": "long"}, \
+            "crew": {"properties": {"director": {"type": "keyword"}}}}}}""");
         StringBuilder bulk = new StringBuilder();
         for (int i = 0; i < 300; i++) {
             bulk.append("""
                 {"index": {"_id": "%d"}}
-                {"title": "The %s <img src=x> %d", "genre": "%s", "released": "%s", "minutes": %d, "crew": {"director": "Ada"}, "big": 9007199254740993}
+                {"title": "The %s <img src=x> %d", "genre": "%s", "released": "%s", "minutes": %d, \
+                "crew": {"director": "Ada"}, "big": 9007199254740993}
                 """.formatted(
                             i,
                             i % 2 == 0 ? "river" : "hill",
@@ -363,7 +366,8 @@ class ConsoleTest {
         browser.run("""
             const clipboardData = new DataTransfer();
             clipboardData.setData('text/plain', arguments[1]);
-            arguments[0].dispatchEvent(new ClipboardEvent('paste', {clipboardData}))""", browser.find(".cm-content", ""), text);
+            arguments[0].dispatchEvent(new ClipboardEvent('paste', \
+            {clipboardData}))""", browser.find(".cm-content", ""), text);
     }
 
     @Test
@@ -376,7 +380,8 @@ class ConsoleTest {
             secure.rest()
                     .put(
                             "/_plugins/_security/api/roles/viewer",
-                            "{\"index_permissions\": [{\"index_patterns\": [\"films\"], \"allowed_actions\": [\"read\"], \"fls\": [\"~minutes\"]}]}");
+                            "{\"index_permissions\": [{\"index_patterns\": [\"films\"], "
+                                    + "\"allowed_actions\": [\"read\"], \"fls\": [\"~minutes\"]}]}");
             secure.rest()
                     .put(
                             "/_plugins/_security/api/internalusers/ada",

@@ -73,7 +73,8 @@ class LiveMonitoringTest {
         Load load = new Load(cluster.rest());
         load.createIndices();
         cluster.rest().ok("POST", "/_plugins/_sm/policies/backup", """
-                {"creation": {"schedule": {"cron": {"expression": "0 0 29 2 *"}}}, "snapshot_config": {"repository": "backup"}}""");
+                {"creation": {"schedule": {"cron": {"expression": "0 0 29 2 *"}}}, \
+                "snapshot_config": {"repository": "backup"}}""");
         from = Instant.now();
         loadUntilScraped(load, 12);
         cluster.killNode("data-node-1");
@@ -98,7 +99,8 @@ class LiveMonitoringTest {
                       - job_name: %1$s
                         honor_labels: true
                         metrics_path: /actuator/prometheus
-                        static_configs: [{targets: ["127.0.0.1:%2$d"], labels: {job: diagon-%3$s, cluster: %4$s, namespace: books, pod: %1$s}}]
+                        static_configs: [{targets: ["127.0.0.1:%2$d"], \
+                    labels: {job: diagon-%3$s, cluster: %4$s, namespace: books, pod: %1$s}}]
                     """.formatted(node, cluster.port(node, "http"), node.substring(0, node.lastIndexOf('-')), NAME));
         }
         return yaml.toString();

@@ -10,7 +10,8 @@ final class Load {
 
     private static final List<String> SEARCHES = List.of(
             "{\"query\": {\"match\": {\"title\": \"red book\"}}}",
-            "{\"query\": {\"bool\": {\"must\": [{\"match\": {\"title\": \"story\"}}], \"filter\": [{\"range\": {\"price\": {\"gte\": 20}}}]}},"
+            "{\"query\": {\"bool\": {\"must\": [{\"match\": {\"title\": \"story\"}}], "
+                    + "\"filter\": [{\"range\": {\"price\": {\"gte\": 20}}}]}},"
                     + " \"sort\": [{\"price\": \"desc\"}]}",
             "{\"query\": {\"term\": {\"shelf\": \"s3\"}}, \"size\": 3}");
 
@@ -24,7 +25,8 @@ final class Load {
               "a5": {"date_range": {"field": "day", "ranges": [{"to": "2026-01-10"}, {"from": "2026-01-10"}]}},
               "a6": {"filters": {"filters": {"cheap": {"range": {"price": {"lt": 10}}}}}},
               "a7": {"min": {"field": "price"}}, "a8": {"max": {"field": "price"}}, "a9": {"sum": {"field": "price"}},
-              "b1": {"value_count": {"field": "price"}}, "b2": {"stats": {"field": "price"}}, "b3": {"avg": {"field": "price"}},
+              "b1": {"value_count": {"field": "price"}}, "b2": {"stats": {"field": "price"}}, \
+            "b3": {"avg": {"field": "price"}},
               "b4": {"extended_stats": {"field": "price"}}, "b5": {"percentiles": {"field": "price"}},
               "b6": {"cardinality": {"field": "shelf"}}}}""";
 
@@ -37,7 +39,8 @@ final class Load {
 
     void createIndices() {
         String mappings = """
-                "mappings": {"properties": {"title": {"type": "text"}, "shelf": {"type": "keyword"}, "price": {"type": "double"},
+                "mappings": {"properties": {"title": {"type": "text"}, "shelf": {"type": "keyword"}, \
+                "price": {"type": "double"},
                   "day": {"type": "date"}}}""";
         rest.ok(
                 "PUT",
@@ -104,9 +107,9 @@ final class Load {
         StringBuilder bulk = new StringBuilder();
         for (int i = 0; i < DOCUMENTS; i++) {
             bulk.append("{\"index\": {\"_id\": \"%d-%d\"}}\n".formatted(round, i))
-                    .append(
-                            "{\"title\": \"the %s book, story %d\", \"shelf\": \"s%d\", \"price\": %d.5, \"day\": \"2026-01-%02d\"}\n"
-                                    .formatted(i % 2 == 0 ? "red" : "blue", i, i % 7, i * 13 % 97, i % 28 + 1));
+                    .append(("{\"title\": \"the %s book, story %d\", \"shelf\": \"s%d\", \"price\": %d.5, "
+                                    + "\"day\": \"2026-01-%02d\"}\n")
+                            .formatted(i % 2 == 0 ? "red" : "blue", i, i % 7, i * 13 % 97, i % 28 + 1));
         }
         rest.ok("POST", "/" + index + "/_bulk?refresh=true", bulk.toString());
     }

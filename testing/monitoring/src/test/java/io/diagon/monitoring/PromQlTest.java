@@ -8,9 +8,11 @@ class PromQlTest {
     @Test
     void ignoresFunctionsLabelsAndKeywords() {
         assertThat(PromQl.metrics("""
-                        histogram_quantile(0.99, sum by (le, cluster) (rate(a_seconds_bucket{cluster=~"x", y!="b_total"}[$__rate_interval])))
+                        histogram_quantile(0.99, sum by (le, cluster) (rate(a_seconds_bucket{cluster=~"x", \
+                        y!="b_total"}[$__rate_interval])))
                           / on (cluster) group_left (version) sum without (node) (c:d:rate5m) > bool 1e3
-                          unless e offset 5m or vector(0) and sum(f) by (le)""")).containsExactly("a_seconds_bucket", "c:d:rate5m", "e", "f");
+                          unless e offset 5m or vector(0) and sum(f) by (le)\
+                        """)).containsExactly("a_seconds_bucket", "c:d:rate5m", "e", "f");
     }
 
     @Test

@@ -35,11 +35,15 @@ final class Report {
             body{font:13px/1.4 "DejaVu Sans",sans-serif;margin:24px;background:#eef0f3;color:#2b3440;width:1500px}
             h1{font-size:20px;margin:40px 0 4px}h2{font-size:14px;margin:0;align-self:end}h3{font-size:12px;margin:0}
             .board{display:grid;grid-template-columns:repeat(24,1fr);grid-auto-rows:34px;gap:6px}
-            .panel{background:#fff;border:1px solid #d8dce2;border-radius:4px;padding:6px 8px;overflow:hidden;display:flex;flex-direction:column}
+            .panel{background:#fff;border:1px solid #d8dce2;border-radius:4px;padding:6px \
+            8px;overflow:hidden;display:flex;flex-direction:column}
             .panel.empty{border-color:#c23b3b}.tiles{display:flex;flex:1;gap:4px}
-            .tile{flex:1;display:flex;flex-direction:column;align-items:center;justify-content:center;font-size:19px;border-radius:3px;white-space:nowrap}
-            .tile small{font-size:10px}.legend{font-size:9px;line-height:1.3;max-height:40px;overflow:hidden}.legend b{font-weight:400;margin-right:8px;white-space:nowrap}
-            svg{flex:1;min-height:0;width:100%}table{font-size:11px;border-collapse:collapse;width:100%}td{border-top:1px solid #e3e6ea;padding:3px}
+            .tile{flex:1;display:flex;flex-direction:column;align-items:center;justify-content:center;font-size:19px;\
+            border-radius:3px;white-space:nowrap}
+            .tile small{font-size:10px}.legend{font-size:9px;line-height:1.3;max-height:40px;overflow:hidden}.legend \
+            b{font-weight:400;margin-right:8px;white-space:nowrap}
+            svg{flex:1;min-height:0;width:100%}table{font-size:11px;border-collapse:collapse;width:100%}td{border-top:\
+            1px solid #e3e6ea;padding:3px}
             </style>
             """;
 

@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Test;
 class CreateIndexParserTest {
     @Test
     void fieldNamesWithDotsBecomeObjects() {
-        List<FieldMapping> fields = properties(
-                "'a.b':{'type':'long'},'a':{'dynamic':'strict','properties':{'c':{'type':'long'}}},'a.d.e.':{'type':'ip'}");
+        List<FieldMapping> fields =
+                properties("'a.b':{'type':'long'},'a':{'dynamic':'strict','properties':{'c':{'type':'long'}}},"
+                        + "'a.d.e.':{'type':'ip'}");
         assertThat(fields).hasSize(1);
         assertThat(fields.getFirst().getDynamicValue()).isNotZero();
         assertThat(fields.getFirst().getPropertiesList())

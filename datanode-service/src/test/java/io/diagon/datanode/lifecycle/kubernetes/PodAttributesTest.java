@@ -48,9 +48,9 @@ class PodAttributesTest {
 
     @Test
     void labelsOfThePodBecomeAttributes() {
-        pod(
-                "'topology.kubernetes.io/zone': 'b', 'topology.kubernetes.io/region': 'north', 'diagon.io/attribute.rack': '7',"
-                        + " 'app.kubernetes.io/component': 'data-node'");
+        pod("'topology.kubernetes.io/zone': 'b', 'topology.kubernetes.io/region': 'north', "
+                + "'diagon.io/attribute.rack': '7',"
+                + " 'app.kubernetes.io/component': 'data-node'");
 
         assertThat(read())
                 .containsOnlyKeys("zone", "region", "rack")

@@ -176,7 +176,8 @@ class CrashLoopDetectorTest {
                 #
                 # A fatal error has been detected by the Java Runtime Environment:
                 #
-                Current thread (0x00007f8a1c0d3a40):  JavaThread "%s" daemon [_thread_in_native, id=4711, stack(0x1,0x2)]
+                Current thread (0x00007f8a1c0d3a40):  JavaThread "%s" daemon [_thread_in_native, id=4711, \
+                stack(0x1,0x2)]
                 """.formatted(Thread.currentThread().getName()));
         }
     }

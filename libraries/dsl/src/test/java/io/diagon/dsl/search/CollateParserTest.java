@@ -29,9 +29,9 @@ class CollateParserTest {
     }
 
     private static String valueFor(String phrase, String query) {
-        PhraseSuggester suggester = parse(
-                "{\"query\": " + query
-                        + ", \"params\": {\"field\": \"f\", \"x\": \"5\\\"\", \"missing\": null, \"suggestion\": \"ignored\"}}");
+        PhraseSuggester suggester = parse("{\"query\": " + query
+                + ", \"params\": {\"field\": \"f\", \"x\": \"5\\\"\", \"missing\": null, "
+                + "\"suggestion\": \"ignored\"}}");
         Query parsed = CollateParser.queryFor(
                 phrase,
                 suggester.getCollate(),

@@ -47,7 +47,8 @@ class WasmFunctionTest {
         (loop (br_table 0 0 (local.get 0))) => instructions
         (call $f (i32.const 0) (i32.const 0)) => levels deep
         (loop (drop (memory.grow (i32.const 1))) br 0) => instructions
-        (drop (memory.grow (i32.const 200))) (loop (memory.fill (i32.const 0) (i32.const 1) (i32.const 13000000)) br 0) => computes longer
+        (drop (memory.grow (i32.const 200))) (loop (memory.fill (i32.const 0) (i32.const 1) (i32.const 13000000)) br \
+        0) => computes longer
         (loop (memory.copy (i32.const 0) (i32.const 1) (i32.const -1)) br 0) => out of bounds
         (f64.store (local.get 1) (f64.convert_i32_s (memory.grow (i32.const 255)))) => -1.0
         (drop (i32.load (i32.const -8))) => out of bounds
@@ -64,7 +65,8 @@ class WasmFunctionTest {
         (memory 60000) => fewer than [256] pages
         (global i32 (i32.const 0)) => one memory
         (memory 1) (table 9000000 funcref) => one table
-        (memory 1) (table 1 funcref) (func (drop (table.grow 0 (ref.null func) (i32.const 9000000)))) => unsupported instruction
+        (memory 1) (table 1 funcref) (func (drop (table.grow 0 (ref.null func) (i32.const 9000000)))) \
+        => unsupported instruction
         (memory 1) (func $spin (loop br 0)) (start $spin) => instructions
         """)
     void hostileModulesAreRejected(String fields, String reason) {
@@ -94,7 +96,8 @@ class WasmFunctionTest {
     @Test
     void damagedModulesAllocateNothingHuge() {
         byte[] module = module(
-                "(memory 1) (table 9 funcref) (elem (i32.const 0) $f $f $f $f $f $f) (data (i32.const 0) \"some data\") (func (export \"a long name\") (param i32 i32 i32 i32 i32 i32))",
+                "(memory 1) (table 9 funcref) (elem (i32.const 0) $f $f $f $f $f $f) (data (i32.const 0) "
+                        + "\"some data\") (func (export \"a long name\") (param i32 i32 i32 i32 i32 i32))",
                 "(local i32 i64 f32 f64)");
         assertThat(run(module)).isEqualTo("0.0");
         byte[] huge = {(byte) 0xF0, -1, -1, -1, 7};
@@ -109,8 +112,10 @@ class WasmFunctionTest {
     void theExampleInCRuns() throws Exception {
         byte[] module = build("affordable.c", "clang", "clang-16");
         String definition = """
-      {'function': 'matches', 'returns': 'boolean', 'parameters': [{'name': 'price', 'type': 'double', 'field': 'price'},
-       {'name': 'discount', 'type': 'long', 'field': 'discount', 'missing': 0}, {'name': 'budget', 'type': 'double'}]}""";
+      {'function': 'matches', 'returns': 'boolean', 'parameters': [{'name': 'price', 'type': 'double', \
+      'field': 'price'},
+       {'name': 'discount', 'type': 'long', 'field': 'discount', 'missing': 0}, \
+      {'name': 'budget', 'type': 'double'}]}""";
         assertThat(run(module, definition, Map.of("budget", 50), Map.of("price", 60, "discount", 20)))
                 .isEqualTo("true");
         assertThat(run(module, definition, Map.of("budget", 50), Map.of("price", 60)))
@@ -120,8 +125,8 @@ class WasmFunctionTest {
 
     @Test
     void theExampleInRustRuns() throws Exception {
-        String definition =
-                "{'function': 'score', 'returns': 'double', 'parameters': [{'name': 'names', 'type': 'string', 'field': 'name'}, {'name': 'wanted', 'type': 'string'}]}";
+        String definition = "{'function': 'score', 'returns': 'double', 'parameters': [{'name': 'names', "
+                + "'type': 'string', 'field': 'name'}, {'name': 'wanted', 'type': 'string'}]}";
         assertThat(run(
                         build("prefix.rs", "rustc", "/usr/bin/rustc"),
                         definition,

@@ -48,9 +48,10 @@ final class TestRun {
             "unavailable", 503);
 
     /** Requests that leave nothing behind but indices. */
-    private static final Pattern LEAVES_ONLY_INDICES = Pattern.compile(
-            "index|create|update|delete|bulk|search|msearch|count|explain|mget|field_caps"
-                    + "|indices\\.(create|delete|refresh|flush|forcemerge|open|close|analyze|put_mapping|put_settings|put_alias|delete_alias|update_aliases)");
+    private static final Pattern LEAVES_ONLY_INDICES =
+            Pattern.compile("index|create|update|delete|bulk|search|msearch|count|explain|mget|field_caps"
+                    + "|indices\\.(create|delete|refresh|flush|forcemerge|open|close|analyze|put_mapping|"
+                    + "put_settings|put_alias|delete_alias|update_aliases)");
 
     private final HttpClient http;
     private final String url;

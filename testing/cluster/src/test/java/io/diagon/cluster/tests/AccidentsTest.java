@@ -375,7 +375,8 @@ class AccidentsTest {
         upload();
         rest.post("/_cluster/reroute", """
                 {"commands": [{"cancel": {"index": "orders", "shard": 0, "node": "%1$s", "allow_primary": true}},
-                  {"allocate_empty_primary": {"index": "orders", "shard": 0, "node": "%1$s", "accept_data_loss": true}}]}""".formatted(NODE));
+                  {"allocate_empty_primary": {"index": "orders", "shard": 0, "node": "%1$s", \
+                "accept_data_loss": true}}]}""".formatted(NODE));
         rest.get("/_cluster/health/orders?wait_for_status=green");
         assertThat(count("orders")).isEqualTo(hasBucket ? 100 : 0);
         rest.put("/orders/_doc/0", "{\"a\": \"newer\"}");

@@ -36,7 +36,8 @@ class BadInputTest {
         rest = cluster.rest();
         rest.put("/good", """
                 {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, "mappings": {"properties": {
-                  "text": {"type": "text"}, "tag": {"type": "keyword"}, "number": {"type": "integer"}, "day": {"type": "date"},
+                  "text": {"type": "text"}, "tag": {"type": "keyword"}, "number": {"type": "integer"}, \
+                "day": {"type": "date"},
                   "alias": {"type": "alias", "path": "tag"}}}}""");
         rest.bulk("/good/_bulk?refresh=true", """
                 {"index": {"_id": "1"}}
@@ -197,7 +198,8 @@ class BadInputTest {
         rest.post("/names/_flush", "");
         rest.post("/names/_forcemerge?max_num_segments=1", "");
         JsonNode found = rest.search("names", """
-                {"query": {"term": {"clnt/finagle.version.keyword": "6.45.0"}}, "aggs": {"versions": {"terms": {"field": "clnt/finagle.version.keyword"}}}}""");
+                {"query": {"term": {"clnt/finagle.version.keyword": "6.45.0"}}, \
+                "aggs": {"versions": {"terms": {"field": "clnt/finagle.version.keyword"}}}}""");
         assertThat(found.at("/hits/total/value").asInt()).isEqualTo(1);
         assertThat(found.at("/aggregations/versions/buckets/0/key").asString()).isEqualTo("6.45.0");
         assertThat(rest.search("names", "{}").at("/hits/total/value").asInt()).isEqualTo(9);

@@ -28,7 +28,8 @@ class BucketTest {
                 1, 1, "--diagon.remote-store.type=fs", "--diagon.remote-store.settings.location=bucket")) {
             RestClient rest = cluster.rest();
             rest.put("/logs", """
-    {"settings": {"number_of_shards": 2, "remote_store.idle_after": "500ms", "store.data_locality": "partial"}, "mappings": %s}""".formatted(Corpus.MAPPING));
+    {"settings": {"number_of_shards": 2, "remote_store.idle_after": "500ms", "store.data_locality": "partial"}, \
+    "mappings": %s}""".formatted(Corpus.MAPPING));
             rest.bulk("/logs/_bulk", new Corpus(1).bulk(0, 5000));
             rest.ok("DELETE", "/logs/_doc/0", "");
             awaitCopies(rest, "p STARTED", "p STARTED");

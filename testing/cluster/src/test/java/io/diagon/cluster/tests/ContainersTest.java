@@ -43,7 +43,8 @@ class ContainersTest {
     void aNetworkOutageOfANodeLosesNoAcknowledgedWrite() throws InterruptedException {
         RestClient rest = cluster.rest();
         rest.put("/books", """
-                {"settings": {"number_of_shards": 3, "number_of_replicas": 1, "index.unassigned.node_left.delayed_timeout": "0s", "index.max_result_window": 200000},
+                {"settings": {"number_of_shards": 3, "number_of_replicas": 1, \
+                "index.unassigned.node_left.delayed_timeout": "0s", "index.max_result_window": 200000},
                  "mappings": {"properties": {"text": {"type": "text"}, "value": {"type": "long"}}}}""");
         health("wait_for_nodes=5&wait_for_status=green");
 
@@ -83,7 +84,8 @@ class ContainersTest {
     private static void assertWholeAnswer(RestClient rest) {
         rest.post("/books/_refresh", "");
         JsonNode response = rest.search("books", """
-                {"query": {"match": {"text": "number"}}, "track_total_hits": true, "aggs": {"most": {"max": {"field": "value"}}}}""");
+                {"query": {"match": {"text": "number"}}, \
+                "track_total_hits": true, "aggs": {"most": {"max": {"field": "value"}}}}""");
         assertThat(response.at("/_shards/failed").asInt(-1))
                 .as(response.toString())
                 .isZero();

@@ -38,7 +38,8 @@ class CorruptionTest {
         long seed = Suite.seed();
         Random random = new Random(seed);
         rest.put("/copies", """
-                {"settings": {"number_of_shards": 3, "number_of_replicas": 1, "refresh_interval": "-1", "max_result_window": 200000,
+                {"settings": {"number_of_shards": 3, "number_of_replicas": 1, "refresh_interval": "-1", \
+                "max_result_window": 200000,
                   "unassigned.node_left.delayed_timeout": "2m"}}""");
         green("copies");
         for (boolean primaries : List.of(false, true)) {

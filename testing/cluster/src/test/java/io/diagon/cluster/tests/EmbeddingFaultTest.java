@@ -85,7 +85,8 @@ class EmbeddingFaultTest {
     /** The score of each document, with all of its digits. */
     private static Map<String, String> scores(RestClient rest, String node) {
         return rest.post(
-                        "/notes/_search?size=10000&_source=false&allow_partial_search_results=false&preference=_only_nodes:"
+                        "/notes/_search?size=10000&_source=false&allow_partial_search_results=false&"
+                                + "preference=_only_nodes:"
                                 + node,
                         """
                 {"query": {"neural": {"text": {"query_text": "rain", "k": 10000}}}}""")

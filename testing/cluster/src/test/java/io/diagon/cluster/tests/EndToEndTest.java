@@ -25,7 +25,8 @@ class EndToEndTest {
     @Test
     void matchFindsDocumentsOnBothNodes() {
         rest.put("/books", """
-                {"settings": {"number_of_shards": 2}, "mappings": {"properties": {"title": {"type": "text"}, "year": {"type": "integer"}}}}""");
+                {"settings": {"number_of_shards": 2}, "mappings": {"properties": {"title": {"type": "text"}, \
+                "year": {"type": "integer"}}}}""");
         StringBuilder bulk = new StringBuilder();
         for (int i = 0; i < 100; i++) {
             bulk.append("{\"index\":{\"_id\":\"").append(i).append("\"}}\n");

@@ -83,7 +83,8 @@ class FullDiskTest {
         rest.put("/_snapshot/bucket", "{\"type\": \"fs\", \"settings\": {\"location\": \"full-disk\"}}");
         rest.put("/cold", """
                 {"settings": {"remote_store.repository": "bucket", "store.data_locality": "partial",
-                 "number_of_replicas": 0, "routing.allocation.require._name": "%s"}, "mappings": %s}""".formatted(SMALL, Corpus.MAPPING));
+                 "number_of_replicas": 0, "routing.allocation.require._name": "%s"}, \
+                "mappings": %s}""".formatted(SMALL, Corpus.MAPPING));
         rest.bulk("/cold/_bulk", new Corpus(1).bulk(0, 3000));
         rest.ok("DELETE", "/cold/_doc/0?refresh=true", "");
         String search = "{\"size\": 100, \"sort\": [\"sold\", \"serial\"]}";

@@ -82,7 +82,8 @@ class IndexDefinitionTest {
                   "tokenizer": {"grams": {"type": "ngram", "min_gram": 1, "max_gram": 4}},
                   "analyzer": {"mine": {"tokenizer": "grams", "filter": "lowercase, trim"}}}},
                  "mappings": {"properties": {"f": {"type": "text", "analyzer": "mine"}},
-                  "dynamic_templates": [{"t": {"match": ["xyz", "simple"], "mapping": {"type": "text", "analyzer": "{name}"}}}]}}""");
+                  "dynamic_templates": [{"t": {"match": ["xyz", "simple"], \
+                "mapping": {"type": "text", "analyzer": "{name}"}}}]}}""");
         refused(
                 "PUT",
                 "/own/_settings",

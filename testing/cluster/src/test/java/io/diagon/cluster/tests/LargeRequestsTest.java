@@ -77,7 +77,8 @@ class LargeRequestsTest {
                 "\"indices:data/read/*\", \"indices:admin/analyze\", \"indices:admin/validate/*\"");
         writer = user(
                 "writer",
-                "\"indices:*\", \"cluster:admin/ingest/pipeline/simulate\", \"cluster:monitor/*\", \"cluster:admin/opensearch/sql\", \"cluster:admin/opensearch/ppl\"",
+                "\"indices:*\", \"cluster:admin/ingest/pipeline/simulate\", \"cluster:monitor/*\", "
+                        + "\"cluster:admin/opensearch/sql\", \"cluster:admin/opensearch/ppl\"",
                 "books*",
                 "\"*\"");
         other = user("other", "", "small", "\"read\", \"write\"");
@@ -92,7 +93,8 @@ class LargeRequestsTest {
 
     private static RestClient user(String name, String onCluster, String indices, String onIndices) {
         admin.put(API + "roles/" + name, """
-            {"cluster_permissions": [%s], "index_permissions": [{"index_patterns": ["%s"], "allowed_actions": [%s]}]}""".formatted(onCluster, indices, onIndices));
+            {"cluster_permissions": [%s], "index_permissions": [{"index_patterns": ["%s"], \
+            "allowed_actions": [%s]}]}""".formatted(onCluster, indices, onIndices));
         admin.put(API + "internalusers/" + name, "{\"password\": \"" + PASSWORD + "\"}");
         admin.put(API + "rolesmapping/" + name, "{\"users\": [\"" + name + "\"]}");
         return new RestClient(admin.base(), new RestClient.Login(cluster.admin().tls(), name, PASSWORD));
@@ -253,10 +255,13 @@ class LargeRequestsTest {
         String pipeline = "{\"pipeline\": {\"processors\": [%s]}, \"docs\": [{\"_source\": {\"a\": %s}}]}";
         return Stream.of(
                 arguments(search, """
-                    {"script_fields": {"a": {"script": "String s='a';for(int i=0;i<20;i++){s+=s} def b=new DateTimeFormatterBuilder();\
+                    {"script_fields": {"a": {"script": "String s='a';for(int i=0;i<20;i++){s+=s} def b=new \
+                    DateTimeFormatterBuilder();\
                     for(int i=0;i<1000;i++){b.appendLiteral(s)} b.toFormatter().format(Instant.EPOCH).length()"}}}"""),
                 arguments(search, """
-                    {"aggs": {"h": {"histogram": {"field": "n", "interval": 1, "extended_bounds": {"min": 0, "max": 60000}}, "aggs": {%s}}}}""".formatted(repeated(300, "\"m%d\": {\"max\": {\"field\": \"n\"}}"))),
+                    {"aggs": {"h": {"histogram": {"field": "n", "interval": 1, "extended_bounds": {"min": 0, \
+                    "max": 60000}}, "aggs": {%s}}}}\
+                    """.formatted(repeated(300, "\"m%d\": {\"max\": {\"field\": \"n\"}}"))),
                 arguments(
                         search,
                         "{\"query\": {\"simple_query_string\": {\"query\": \"%s\", \"fields\": [%s]}}}"
@@ -277,7 +282,8 @@ class LargeRequestsTest {
                 arguments(
                         simulate,
                         pipeline.formatted(
-                                "{\"grok\": {\"field\": \"a\", \"patterns\": [\"%{P30}\"], \"pattern_definitions\": {\"P0\": \"a\", "
+                                "{\"grok\": {\"field\": \"a\", \"patterns\": [\"%{P30}\"], "
+                                        + "\"pattern_definitions\": {\"P0\": \"a\", "
                                         + IntStream.range(0, 30)
                                                 .mapToObj(i ->
                                                         "\"P" + (i + 1) + "\": \"" + ("%{P" + i + "}").repeat(2) + '"')
@@ -325,7 +331,8 @@ class LargeRequestsTest {
     @ParameterizedTest(name = "{0} clients: {1} {2}")
     @CsvSource(delimiter = '|', textBlock = """
         60  | /books-large/_search  | {"size": 20}
-        600 | /books-large/_search  | {"_source": false, "script_fields": {"a": {"script": "int n; for (int i = 0; i < 900000; i++) n += i; n"}}}
+        600 | /books-large/_search  | {"_source": false, \
+        "script_fields": {"a": {"script": "int n; for (int i = 0; i < 900000; i++) n += i; n"}}}
         600 | /books-large/_update/1 | {"script": "ctx._source.n = 1"}
         """)
     void clientsThatNeverReadLeaveAShareToAnotherUser(int clients, String path, String body) throws IOException {
@@ -336,9 +343,9 @@ class LargeRequestsTest {
                         "/books-large/_doc/" + id + "?refresh=true", "{\"a\": \"" + "x".repeat(1 << 19) + "\"}"));
         RestClient.Login login = new RestClient.Login(cluster.admin().tls(), "writer", PASSWORD);
         URI address = URI.create(admin.base());
-        String request =
-                "POST %s HTTP/1.1\r\nHost: a\r\nAuthorization: %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
-                        .formatted(path, login.header(), body.length(), body);
+        String request = ("POST %s HTTP/1.1\r\nHost: a\r\nAuthorization: %s\r\nContent-Type: application/json\r\n"
+                        + "Content-Length: %d\r\n\r\n%s")
+                .formatted(path, login.header(), body.length(), body);
         List<Socket> sockets = new ArrayList<>();
         try {
             while (sockets.size() < clients) {
@@ -353,7 +360,8 @@ class LargeRequestsTest {
             for (int round = 0; round < 20; round++) {
                 assertThat(other.search(
                                         "small",
-                                        "{\"size\": 1000, \"script_fields\": {\"a\": {\"script\": \"1\"}}, \"_source\": true}")
+                                        "{\"size\": 1000, \"script_fields\": {\"a\": {\"script\": "
+                                                + "\"1\"}}, \"_source\": true}")
                                 .at("/hits/hits"))
                         .hasSize(1000);
                 other.post("/small/_update/1", "{\"script\": \"ctx._source.round = 1\"}");
@@ -388,7 +396,8 @@ class LargeRequestsTest {
         writer.put("/books-large", "{\"settings\": {\"number_of_replicas\": 0}, \"mappings\": {\"dynamic\": false}}");
         writer.put("/books-large/_doc/zeros", "{\"a\": [" + zeros + "]}");
         assertThat(reader.send("POST", "/books/_search", """
-            {"query": {"terms": {"tag": {"index": "books-large", "id": "zeros", "path": "a"}}}}""").status()).isEqualTo(429);
+            {"query": {"terms": {"tag": {"index": "books-large", "id": "zeros", \
+            "path": "a"}}}}""").status()).isEqualTo(429);
         writer.put("/books-large/_doc/names", "{" + repeated(1000, "\"" + "a".repeat(1000) + "%d\": 1") + "}");
         assertThat(writer.send(
                                 "POST",

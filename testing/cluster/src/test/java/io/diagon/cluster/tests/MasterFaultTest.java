@@ -106,7 +106,8 @@ class MasterFaultTest {
         private void run() {
             while (!stopped) {
                 RestClient.Response response = rest.send("POST", "/steady/_search", """
-                        {"query": {"match": {"text": "w1"}}, "aggs": {"category": {"terms": {"field": "category.keyword"}}}}""");
+                        {"query": {"match": {"text": "w1"}}, \
+                        "aggs": {"category": {"terms": {"field": "category.keyword"}}}}""");
                 boolean whole = response.status() == 200 && complete(response.json());
                 (whole ? answered : failed).incrementAndGet();
                 if (!whole) {

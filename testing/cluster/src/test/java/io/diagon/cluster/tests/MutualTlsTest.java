@@ -57,7 +57,8 @@ import tools.jackson.databind.JsonNode;
 @TestMethodOrder(OrderAnnotation.class)
 class MutualTlsTest {
     private static final String INDEX = """
-        {"settings": {"number_of_shards": 2, "auto_expand_replicas": "0-1"}, "mappings": {"properties": {"parity": {"type": "keyword"}, "value": {"type": "long"}}}}""";
+        {"settings": {"number_of_shards": 2, "auto_expand_replicas": "0-1"}, \
+        "mappings": {"properties": {"parity": {"type": "keyword"}, "value": {"type": "long"}}}}""";
     private static final List<String> ROLES = List.of("master", "coordinator", "data-node");
     private static final List<String> NODES =
             List.of("master-0", "master-1", "master-2", "data-node-0", "data-node-1", "coordinator-0", "coordinator-1");

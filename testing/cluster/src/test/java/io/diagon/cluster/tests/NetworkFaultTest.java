@@ -134,7 +134,8 @@ class NetworkFaultTest {
         limited.sort(null);
         patient.sort(null);
         System.out.printf(
-                "a node 500 ms slower: with timeout=100ms answered after %d to %d ms, median %d; without after %d to %d ms%n",
+                "a node 500 ms slower: with timeout=100ms answered after %d to %d ms, "
+                        + "median %d; without after %d to %d ms%n",
                 limited.getFirst(), limited.getLast(), limited.get(5), patient.getFirst(), patient.getLast());
         System.out.printf(
                 "searches of the other node, median and 99th percentile in ms: %s before, %s meanwhile%n",

@@ -103,8 +103,10 @@ class NodeShutdownTest {
 
     private static void create(String index, int shards, int replicas) {
         rest.put("/" + index, """
-                {"settings": {"number_of_shards": %d, "number_of_replicas": %d, "refresh_interval": "500ms", "max_result_window": 200000},
-                 "mappings": {"properties": {"value": {"type": "long"}, "text": {"type": "text"}, "parity": {"type": "keyword"}}}}""".formatted(shards, replicas));
+                {"settings": {"number_of_shards": %d, "number_of_replicas": %d, "refresh_interval": "500ms", \
+                "max_result_window": 200000},
+                 "mappings": {"properties": {"value": {"type": "long"}, "text": {"type": "text"}, \
+                "parity": {"type": "keyword"}}}}""".formatted(shards, replicas));
         rest.get("/_cluster/health/" + index + "?wait_for_status=green&timeout=120s");
     }
 

@@ -45,7 +45,8 @@ class PartitionTest {
                 network.hosts(), Map.of(), List.of(), "--diagon.failure-detector.timeout=3s");
         rest = cluster.rest();
         rest.put("/" + INDEX, """
-            {"settings": {"number_of_shards": 2, "number_of_replicas": 1, "max_result_window": 200000, "unassigned.node_left.delayed_timeout": "1s"},
+            {"settings": {"number_of_shards": 2, "number_of_replicas": 1, "max_result_window": 200000, \
+            "unassigned.node_left.delayed_timeout": "1s"},
              "mappings": {"properties": {"value": {"type": "long"}}}}""");
         rest.bulk("/" + INDEX + "/_bulk", "{\"index\": {}}\n{}\n".repeat(50)); // no shard is ever empty
     }
@@ -130,7 +131,8 @@ class PartitionTest {
         cluster.awaitNodes(1);
         cluster.startNodes(copies.getLast());
         rest.post("/_cluster/reroute", """
-            {"commands": [{"allocate_stale_primary": {"index": "stale", "shard": 0, "node": "%s", "accept_data_loss": true}}]}""".formatted(copies.getLast()));
+            {"commands": [{"allocate_stale_primary": {"index": "stale", "shard": 0, "node": "%s", \
+            "accept_data_loss": true}}]}""".formatted(copies.getLast()));
         rest.get("/_cluster/health/stale?wait_for_status=yellow&timeout=60s");
         clients.readAll();
 

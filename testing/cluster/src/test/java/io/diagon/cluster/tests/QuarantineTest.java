@@ -62,7 +62,8 @@ class QuarantineTest {
         cluster.startNodes("data-node-1");
         cluster.awaitNodes(2);
         rest.put("/poison", """
-            {"settings": {"number_of_shards": 1, "number_of_replicas": 1, "unassigned.node_left.delayed_timeout": "10m"}}\
+            {"settings": {"number_of_shards": 1, "number_of_replicas": 1, \
+            "unassigned.node_left.delayed_timeout": "10m"}}\
             """);
         green();
         rest.put("/poison/_doc/1?refresh=true", "{\"a\": 1}");

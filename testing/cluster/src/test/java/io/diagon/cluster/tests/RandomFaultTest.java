@@ -36,7 +36,8 @@ class RandomFaultTest {
         cluster = new FaultyCluster();
         rest = cluster.rest();
         rest.put("/" + INDEX, """
-                {"settings": {"number_of_shards": 4, "number_of_replicas": 1, "refresh_interval": "500ms", "max_result_window": 200000,
+                {"settings": {"number_of_shards": 4, "number_of_replicas": 1, "refresh_interval": "500ms", \
+                "max_result_window": 200000,
                               "unassigned.node_left.delayed_timeout": "1s"},
                  "mappings": {"properties": {"value": {"type": "long"}}}}""");
         green();
@@ -76,7 +77,8 @@ class RandomFaultTest {
             failedSearches += load.failed();
         }
         System.out.printf(
-                "seed %d, %d rounds, faults %s: %d operations acknowledged, lost 0, %d failed; %d searches, %d failed or partial%n",
+                "seed %d, %d rounds, faults %s: %d operations acknowledged, lost 0, "
+                        + "%d failed; %d searches, %d failed or partial%n",
                 seed, ROUNDS, nemesis.done(), acknowledged, failed, searches, failedSearches);
         assertThat(acknowledged).isPositive();
     }
@@ -92,12 +94,15 @@ class RandomFaultTest {
         Nemesis nemesis = new Nemesis(cluster, random);
         try (UnreliableS3 s3 = new UnreliableS3(disk)) {
             rest.put("/_snapshot/s3", """
-    {"type": "s3", "settings": {"bucket": "%s", "endpoint": "%s", "path_style_access": true}}""".formatted(UnreliableS3.BUCKET, s3.endpoint()));
+    {"type": "s3", "settings": {"bucket": "%s", "endpoint": "%s", \
+    "path_style_access": true}}""".formatted(UnreliableS3.BUCKET, s3.endpoint()));
             rest.put(
                     "/_cluster/settings",
-                    "{\"persistent\": {\"cluster.remote_store.sweep_interval\": \"5s\", \"cluster.remote_store.sweep_grace_period\": \"0s\"}}");
+                    "{\"persistent\": {\"cluster.remote_store.sweep_interval\": \"5s\", "
+                            + "\"cluster.remote_store.sweep_grace_period\": \"0s\"}}");
             rest.put("/" + INDEX + "/_settings", """
-    {"remote_store": {"repository": "s3", "upload_interval": "1s", "idle_after": "500ms"}, "store.data_locality": "partial"}""");
+    {"remote_store": {"repository": "s3", "upload_interval": "1s", "idle_after": "500ms"}, \
+    "store.data_locality": "partial"}""");
             for (int round = 0; round < BUCKET_ROUNDS; round++) {
                 DocumentClients clients = new DocumentClients(rest, INDEX, "b" + round + "-", 50, random.nextLong());
                 try (clients) {
@@ -131,7 +136,8 @@ class RandomFaultTest {
                 () -> rest.send(
                                         "GET",
                                         "/_cluster/health/" + INDEX
-                                                + "?wait_for_status=green&wait_for_no_relocating_shards=true&timeout=30s",
+                                                + "?wait_for_status=green&wait_for_no_relocating_shards=true&"
+                                                + "timeout=30s",
                                         "")
                                 .status()
                         == 200);

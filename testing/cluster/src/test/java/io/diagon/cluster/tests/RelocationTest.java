@@ -72,8 +72,10 @@ class RelocationTest {
 
     private static void create(String index, int shards, int replicas) {
         rest.put("/" + index, """
-                {"settings": {"number_of_shards": %d, "number_of_replicas": %d, "refresh_interval": "500ms", "max_result_window": 200000},
-                 "mappings": {"properties": {"value": {"type": "long"}, "text": {"type": "text"}, "parity": {"type": "keyword"}}}}""".formatted(shards, replicas));
+                {"settings": {"number_of_shards": %d, "number_of_replicas": %d, "refresh_interval": "500ms", \
+                "max_result_window": 200000},
+                 "mappings": {"properties": {"value": {"type": "long"}, "text": {"type": "text"}, \
+                "parity": {"type": "keyword"}}}}""".formatted(shards, replicas));
         settled(index);
     }
 
@@ -101,7 +103,8 @@ class RelocationTest {
                 String target = targets.get(random.nextInt(targets.size()));
                 long start = System.nanoTime();
                 rest.post("/_cluster/reroute", """
-                        {"commands": [{"move": {"index": "%s", "shard": %d, "from_node": "%s", "to_node": "%s"}}]}""".formatted(index, chosen.shard(), chosen.node(), target));
+                        {"commands": [{"move": {"index": "%s", "shard": %d, "from_node": "%s", \
+                        "to_node": "%s"}}]}""".formatted(index, chosen.shard(), chosen.node(), target));
                 settled(index);
                 System.out.printf(
                         "%s moved to %s within %d ms%n",

@@ -48,7 +48,8 @@ final class ReplicaComparison {
     private static Map<String, List<Long>> documents(RestClient rest, String index, int shard, String node) {
         JsonNode response =
                 rest.post("/" + index + "/_search?preference=_shards:" + shard + "%7C_only_nodes:" + node, """
-                {"size": 200000, "seq_no_primary_term": true, "version": true, "_source": false, "track_total_hits": true}""");
+                {"size": 200000, "seq_no_primary_term": true, "version": true, "_source": false, \
+                "track_total_hits": true}""");
         assertThat(response.at("/_shards/failed").asInt()).isZero();
         assertThat(response.at("/hits/total/value").asInt()).isLessThanOrEqualTo(200_000);
         Map<String, List<Long>> documents = new HashMap<>();

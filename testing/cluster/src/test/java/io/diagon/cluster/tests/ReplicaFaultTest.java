@@ -32,7 +32,8 @@ class ReplicaFaultTest {
         long seed = Suite.seed();
         Random random = new Random(seed);
         rest.put("/copies", """
-                {"settings": {"number_of_shards": 3, "number_of_replicas": 1, "refresh_interval": "-1", "max_result_window": 200000}}""");
+                {"settings": {"number_of_shards": 3, "number_of_replicas": 1, "refresh_interval": "-1", \
+                "max_result_window": 200000}}""");
         green();
         long operations = 0;
         for (int round = 0; round < ROUNDS; round++) {

@@ -40,7 +40,8 @@ class ReplicaSearchFaultTest {
         long seed = Suite.seed();
         Random random = new Random(seed);
         rest.put("/steady", """
-                {"settings": {"number_of_shards": %d, "number_of_replicas": 1, "max_result_window": 200000}}""".formatted(SHARDS));
+                {"settings": {"number_of_shards": %d, "number_of_replicas": 1, \
+                "max_result_window": 200000}}""".formatted(SHARDS));
         green();
         AcknowledgedWrites writes = new AcknowledgedWrites(rest, "steady", "w", random.nextLong());
         try (writes;
@@ -76,7 +77,8 @@ class ReplicaSearchFaultTest {
                 .max()
                 .orElse(-1);
         System.out.printf(
-                "without %s: %d searches, %d failed or partial, the last %s; p99 %d ms, before %d ms; the slowest %d ms;"
+                "without %s: %d searches, %d failed or partial, the last %s; p99 %d ms, "
+                        + "before %d ms; the slowest %d ms;"
                         + " writes of every shard resumed after %d ms; green %d ms after the restart%n",
                 victim,
                 without.size(),

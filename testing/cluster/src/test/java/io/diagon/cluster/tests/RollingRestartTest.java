@@ -40,8 +40,10 @@ class RollingRestartTest {
     private static void restart(String index, List<String> nodes) {
         long seed = Suite.seed();
         rest.put("/" + index, """
-                {"settings": {"number_of_shards": 3, "number_of_replicas": 1, "refresh_interval": "500ms", "max_result_window": 200000},
-                 "mappings": {"properties": {"value": {"type": "long"}, "text": {"type": "text"}, "parity": {"type": "keyword"}}}}""");
+                {"settings": {"number_of_shards": 3, "number_of_replicas": 1, "refresh_interval": "500ms", \
+                "max_result_window": 200000},
+                 "mappings": {"properties": {"value": {"type": "long"}, "text": {"type": "text"}, \
+                "parity": {"type": "keyword"}}}}""");
         green(index);
         VerifiedLoad load = new VerifiedLoad(rest, index, "", seed);
         try (load) {

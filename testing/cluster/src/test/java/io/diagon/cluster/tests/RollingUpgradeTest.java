@@ -59,8 +59,10 @@ class RollingUpgradeTest {
             rest.put("/_snapshot/kept/old?wait_for_completion=true", "");
             rest.put("/_index_template/load", """
     {"index_patterns": ["load-*"], "template": {
-     "settings": {"number_of_shards": 3, "refresh_interval": "500ms", "max_result_window": 200000, "remote_store": {"repository": "kept", "upload_interval": "2s"}},
-     "mappings": {"properties": {"value": {"type": "long"}, "text": {"type": "text"}, "parity": {"type": "keyword"}}}}}""");
+     "settings": {"number_of_shards": 3, "refresh_interval": "500ms", "max_result_window": 200000, \
+    "remote_store": {"repository": "kept", "upload_interval": "2s"}},
+     "mappings": {"properties": {"value": {"type": "long"}, "text": {"type": "text"}, \
+    "parity": {"type": "keyword"}}}}}""");
 
             roll(next);
             assertThat(rest.send("PUT", "/_cluster/settings", RENAME).text()).contains("finish the upgrade first");

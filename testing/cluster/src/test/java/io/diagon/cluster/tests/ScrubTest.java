@@ -121,7 +121,8 @@ class ScrubTest {
         rest.put("/logs/_block/write", "");
         for (String holder : NODES) {
             rest.post("/logs/_clone/" + holder, """
-                    {"settings": {"number_of_replicas": 0, "routing.allocation.require._name": "%s"}}""".formatted(holder));
+                    {"settings": {"number_of_replicas": 0, \
+                    "routing.allocation.require._name": "%s"}}""".formatted(holder));
         }
         rest.ok("DELETE", "/logs", "");
         NODES.forEach(this::assertReadable);
@@ -355,7 +356,8 @@ class ScrubTest {
         rest.put("/_cluster/settings", "{\"transient\": {\"plugins.index_state_management.job_interval\": \"1s\"}}");
         rest.put("/_plugins/_ism/policies/archive", """
                 {"policy": {"default_state": "gone", "states": [{"name": "gone", "actions": [
-                  {"read_only": {}}, {"snapshot": {"repository": "bucket", "snapshot": "last"}}, {"delete": {}}]}]}}""");
+                  {"read_only": {}}, {"snapshot": {"repository": "bucket", "snapshot": "last"}}, \
+                {"delete": {}}]}]}}""");
         rest.post("/_plugins/_ism/add/logs", "{\"policy_id\": \"archive\"}");
         Poll.until("the index is deleted", () -> rest.send("GET", "/logs", "").status() == 404);
 

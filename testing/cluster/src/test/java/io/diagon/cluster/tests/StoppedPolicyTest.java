@@ -28,7 +28,8 @@ class StoppedPolicyTest {
         try {
             rest.post(POLICY, """
                     {"creation": {"schedule": {"interval": {"period": 1, "unit": "Days"}}},
-                     "deletion": {"schedule": {"interval": {"period": 1, "unit": "Seconds"}}, "condition": {"max_count": 1}},
+                     "deletion": {"schedule": {"interval": {"period": 1, "unit": "Seconds"}}, \
+                    "condition": {"max_count": 1}},
                      "snapshot_config": {"repository": "kept"}}""");
             Poll.until("the deletion has begun", () -> deletionStatus(rest).equals("IN_PROGRESS"));
             rest.post(POLICY + "/_stop", "");

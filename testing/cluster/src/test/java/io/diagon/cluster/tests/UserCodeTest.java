@@ -70,7 +70,8 @@ class UserCodeTest {
                 Wat2Wasm.parse("(module (memory 1) (func $f (export \"f\") (param i32 i32 i32 f64) " + body + "))");
         return rest.put("/_udf/" + name, """
     {"wasm": "%s", "function": "f", "returns": "double",
-     "parameters": [{"name": "n", "type": "double", "field": "n"}, {"name": "divisor", "type": "double", "default": 300}]}""".formatted(Base64.getEncoder().encodeToString(module)));
+     "parameters": [{"name": "n", "type": "double", "field": "n"}, \
+    {"name": "divisor", "type": "double", "default": 300}]}""".formatted(Base64.getEncoder().encodeToString(module)));
     }
 
     private static JsonNode hits(String index, String query) {
@@ -102,7 +103,8 @@ class UserCodeTest {
     private static String expr(String operator, int value, int score) {
         return """
   {"constant_score": {"boost": %d, "filter": {"expr": {"op": "%s", "right": {"const": %d},
-    "left": {"op": "floor", "args": [{"op": "/", "left": {"field": "n"}, "right": {"const": 300}}]}}}}}""".formatted(score, operator, value);
+    "left": {"op": "floor", "args": [{"op": "/", "left": {"field": "n"}, \
+  "right": {"const": 300}}]}}}}}""".formatted(score, operator, value);
     }
 
     @Test
@@ -148,7 +150,8 @@ class UserCodeTest {
         store("grow", "(loop (drop (memory.grow (i32.const 1))) br 0)");
         store(
                 "fill",
-                "(drop (memory.grow (i32.const 200))) (loop (memory.fill (i32.const 0) (i32.const 1) (i32.const 13000000)) br 0)");
+                "(drop (memory.grow (i32.const 200))) (loop (memory.fill (i32.const 0) (i32.const 1) "
+                        + "(i32.const 13000000)) br 0)");
         store("recurse", "(call $f (local.get 0) (local.get 1) (local.get 2) (local.get 3))");
         List<String> searches = new ArrayList<>();
         Stream.of("spin", "grow", "fill", "recurse")
@@ -160,7 +163,8 @@ class UserCodeTest {
                         "'no boolean'")
                 .forEach(source -> searches.add("{\"query\": {\"script\": {\"script\": \"" + source + "\"}}}"));
         searches.add("""
-    {"aggs": {"a": {"scripted_metric": {"map_script": "state[doc['id'].value] = new long[100000]", "combine_script": "1", "reduce_script": "1"}}}}""");
+    {"aggs": {"a": {"scripted_metric": {"map_script": "state[doc['id'].value] = new long[100000]", \
+    "combine_script": "1", "reduce_script": "1"}}}}""");
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<RestClient.Response>> responses = IntStream.range(0, Suite.volume(2 * searches.size(), 100))
                     .mapToObj(i ->

@@ -33,7 +33,8 @@ final class VerifiedLoad implements AutoCloseable {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(Suite.volume(80, 25));
 
     private static final List<String> SEARCHES = List.of("""
-            {"query": {"match": {"text": "number"}}, "sort": [{"value": "desc"}], "size": 20, "track_total_hits": true}""", """
+            {"query": {"match": {"text": "number"}}, "sort": [{"value": "desc"}], \
+            "size": 20, "track_total_hits": true}""", """
             {"size": 0, "aggs": {"parity": {"terms": {"field": "parity"}}, "sum": {"sum": {"field": "value"}}}}""", """
             {"query": {"term": {"parity": "odd"}}, "size": 5}""");
 

@@ -45,8 +45,10 @@ class ZoneRestartTest {
     void noRequestFailsWhenTheNodesOfBothZonesStopAtOnce() {
         long seed = Suite.seed();
         rest.put("/zones", """
-                {"settings": {"number_of_shards": 2, "number_of_replicas": 1, "refresh_interval": "500ms", "max_result_window": 200000},
-                 "mappings": {"properties": {"value": {"type": "long"}, "text": {"type": "text"}, "parity": {"type": "keyword"}}}}""");
+                {"settings": {"number_of_shards": 2, "number_of_replicas": 1, "refresh_interval": "500ms", \
+                "max_result_window": 200000},
+                 "mappings": {"properties": {"value": {"type": "long"}, "text": {"type": "text"}, \
+                "parity": {"type": "keyword"}}}}""");
         rest.get("/_cluster/health/zones?wait_for_status=green&timeout=120s");
         VerifiedLoad load = new VerifiedLoad(rest, "zones", "", seed);
         try (load) {

@@ -11,7 +11,8 @@ final class HostileParameters extends HostileValues {
      * The names of objects, and their parameters. Each has the kind of its values in {@link #draw}, or else any value.
      */
     private static final String PARAMETERS = """
-            search: size=number from=number terminate_after=number timeout=time min_score track_total_hits=number search_after=values \
+            search: size=number from=number terminate_after=number timeout=time min_score track_total_hits=number \
+            search_after=values \
             sort=sorts docvalue_fields=formatted stored_fields=fields _source=source highlight=highlight
             term: value case_insensitive=flag boost=number
             range: from gt lte format=format time_zone=zone relation=relation
@@ -21,7 +22,8 @@ final class HostileParameters extends HostileValues {
             prefix wildcard: value=wildcard rewrite=rewrite
             regexp: value=regexp max_determinized_states=number
             fuzzy: value fuzziness max_expansions=number
-            query_string simple_query_string: query=syntax fields=fields lenient=flag analyze_wildcard=flag minimum_should_match
+            query_string simple_query_string: query=syntax fields=fields lenient=flag analyze_wildcard=flag \
+            minimum_should_match
             bool: minimum_should_match boost=number
             match_all match_none constant_score: boost=number
             function_score: max_boost min_score

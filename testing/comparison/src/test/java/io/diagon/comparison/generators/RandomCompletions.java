@@ -12,8 +12,10 @@ public final class RandomCompletions extends RandomParts {
 
     public static final String INDEX = """
         {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, "mappings": {"properties": {
-          "whole": {"type": "completion"}, "exact": {"type": "completion", "analyzer": "keyword", "preserve_separators": false},
-          "within": {"type": "completion", "contexts": [{"name": "kind", "type": "category"}, {"name": "place", "type": "geo", "precision": 4}]}}}}""";
+          "whole": {"type": "completion"}, "exact": {"type": "completion", "analyzer": "keyword", \
+        "preserve_separators": false},
+          "within": {"type": "completion", "contexts": [{"name": "kind", "type": "category"}, \
+        {"name": "place", "type": "geo", "precision": 4}]}}}}""";
 
     public RandomCompletions(RandomSource random) {
         super(random);

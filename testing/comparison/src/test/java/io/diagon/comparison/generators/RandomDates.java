@@ -10,16 +10,22 @@ import java.util.Map;
 
 /** Date fields with all named formats and random patterns, and values that have their format, or nearly. */
 public final class RandomDates extends RandomParts {
-    private static final List<String> STRICT_TOO = List.of(
-            ("date_optional_time date date_hour date_hour_minute date_hour_minute_second date_hour_minute_second_fraction date_hour_minute_second_millis "
-                            + "date_time date_time_no_millis hour hour_minute hour_minute_second hour_minute_second_fraction hour_minute_second_millis "
-                            + "ordinal_date ordinal_date_time ordinal_date_time_no_millis time time_no_millis t_time t_time_no_millis week_date "
-                            + "week_date_time week_date_time_no_millis weekyear weekyear_week weekyear_week_day year year_month year_month_day "
+    private static final List<String> STRICT_TOO =
+            List.of(("date_optional_time date date_hour date_hour_minute date_hour_minute_second "
+                            + "date_hour_minute_second_fraction date_hour_minute_second_millis "
+                            + "date_time date_time_no_millis hour hour_minute hour_minute_second "
+                            + "hour_minute_second_fraction hour_minute_second_millis "
+                            + "ordinal_date ordinal_date_time ordinal_date_time_no_millis time time_no_millis "
+                            + "t_time t_time_no_millis week_date "
+                            + "week_date_time week_date_time_no_millis weekyear weekyear_week weekyear_week_day "
+                            + "year year_month year_month_day "
                             + "basic_week_date basic_week_date_time basic_week_date_time_no_millis")
                     .split(" "));
-    private static final List<String> OTHERS = List.of(
-            ("epoch_millis epoch_second epoch_micros iso8601 rfc3339_lenient strict_date_optional_time_nanos basic_date basic_date_time "
-                            + "basic_date_time_no_millis basic_ordinal_date basic_ordinal_date_time basic_time basic_time_no_millis basic_t_time")
+    private static final List<String> OTHERS =
+            List.of(("epoch_millis epoch_second epoch_micros iso8601 rfc3339_lenient "
+                            + "strict_date_optional_time_nanos basic_date basic_date_time "
+                            + "basic_date_time_no_millis basic_ordinal_date basic_ordinal_date_time basic_time "
+                            + "basic_time_no_millis basic_t_time")
                     .split(" "));
     private static final List<String> DAYS = List.of(
             "yyyy-MM-dd",

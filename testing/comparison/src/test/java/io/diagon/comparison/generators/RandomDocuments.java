@@ -22,17 +22,23 @@ public final class RandomDocuments extends RandomParts {
     private static final int FAMILY = 6;
 
     public static final String MAPPING = """
-        {"properties": {"title": {"type": "text"}, "body": {"type": "text", "analyzer": "english"}, "tag": {"type": "keyword"},
-          "number": {"type": "integer"}, "price": {"type": "double"}, "at": {"type": "date"}, "flag": {"type": "boolean"},
+        {"properties": {"title": {"type": "text"}, "body": {"type": "text", "analyzer": "english"}, \
+        "tag": {"type": "keyword"},
+          "number": {"type": "integer"}, "price": {"type": "double"}, "at": {"type": "date"}, \
+        "flag": {"type": "boolean"},
           "join": {"type": "join", "relations": {"question": "answer", "answer": "vote"}},
-          "address": {"type": "ip"}, "place": {"type": "geo_point"}, "area": {"type": "geo_shape"}, "span": {"type": "integer_range"},
+          "address": {"type": "ip"}, "place": {"type": "geo_point"}, "area": {"type": "geo_shape"}, \
+        "span": {"type": "integer_range"},
           "rank": {"type": "rank_feature"}, "length": {"type": "rank_feature", "positive_score_impact": false},
-          "topics": {"type": "rank_features"}, "precise": {"type": "date_nanos"}, "review": {"type": "nested", "properties": {
-            "by": {"type": "keyword"}, "stars": {"type": "integer"}, "words": {"type": "text"}}}, "name": {"type": "text", "fields": {"raw": {"type": "keyword", "ignore_above": 13}}}}}""";
+          "topics": {"type": "rank_features"}, "precise": {"type": "date_nanos"}, \
+        "review": {"type": "nested", "properties": {
+            "by": {"type": "keyword"}, "stars": {"type": "integer"}, "words": {"type": "text"}}}, \
+        "name": {"type": "text", "fields": {"raw": {"type": "keyword", "ignore_above": 13}}}}}""";
 
     /** Some fields have another type, and others are not mapped, such as the nested ones. */
     public static final String OTHER_MAPPING = """
-        {"dynamic": false, "properties": {"title": {"type": "text"}, "body": {"type": "text", "analyzer": "english"}, "tag": {"type": "keyword"},
+        {"dynamic": false, "properties": {"title": {"type": "text"}, "body": {"type": "text", "analyzer": "english"}, \
+        "tag": {"type": "keyword"},
           "number": {"type": "long"}, "price": {"type": "double"}, "at": {"type": "date"}, "flag": {"type": "boolean"},
           "address": {"type": "ip"}, "place": {"type": "geo_point"}, "rank": {"type": "rank_feature"}}}""";
 

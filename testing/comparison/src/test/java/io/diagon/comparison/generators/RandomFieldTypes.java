@@ -12,12 +12,15 @@ import java.util.stream.Stream;
 public final class RandomFieldTypes extends RandomParts {
     public static final String MAPPING = """
         {"properties": {"id": {"type": "integer"},
-          "long": {"type": "long"}, "short": {"type": "short"}, "byte": {"type": "byte"}, "unsigned": {"type": "unsigned_long"},
-          "float": {"type": "float"}, "half": {"type": "half_float"}, "scaled": {"type": "scaled_float", "scaling_factor": 4},
+          "long": {"type": "long"}, "short": {"type": "short"}, "byte": {"type": "byte"}, \
+        "unsigned": {"type": "unsigned_long"},
+          "float": {"type": "float"}, "half": {"type": "half_float"}, \
+        "scaled": {"type": "scaled_float", "scaling_factor": 4},
           "alias": {"type": "alias", "path": "long"}, "count": {"type": "token_count", "analyzer": "standard"},
           "longs": {"type": "long_range"}, "floats": {"type": "float_range"}, "doubles": {"type": "double_range"},
           "dates": {"type": "date_range"}, "addresses": {"type": "ip_range"},
-          "wildcard": {"type": "wildcard"}, "lower": {"type": "keyword", "normalizer": "lowercase", "null_value": "none"},
+          "wildcard": {"type": "wildcard"}, "lower": {"type": "keyword", "normalizer": "lowercase", \
+        "null_value": "none"},
           "constant": {"type": "constant_keyword", "value": "same"}, "flat": {"type": "flat_object"},
           "only": {"type": "match_only_text"}, "typed": {"type": "search_as_you_type"},
           "phrases": {"type": "text", "index_phrases": true}, "bytes": {"type": "binary", "doc_values": true}}}""";

@@ -15,17 +15,22 @@ public final class RandomScoring extends RandomParts {
     public static final String INDEX = """
         {"settings": {"number_of_replicas": 0, "refresh_interval": -1,
           "similarity": {
-            "tuned": {"type": "BM25", "k1": 2.1, "b": 0.3}, "dfi": {"type": "DFI", "independence_measure": "chisquared"},
-            "dfr": {"type": "DFR", "basic_model": "g", "after_effect": "l", "normalization": "h2", "normalization.h2.c": 3},
+            "tuned": {"type": "BM25", "k1": 2.1, "b": 0.3}, \
+        "dfi": {"type": "DFI", "independence_measure": "chisquared"},
+            "dfr": {"type": "DFR", "basic_model": "g", "after_effect": "l", "normalization": "h2", \
+        "normalization.h2.c": 3},
             "ine": {"type": "DFR", "basic_model": "ine", "after_effect": "b", "normalization": "z"},
             "ib": {"type": "IB", "distribution": "spl", "lambda": "ttf", "normalization": "h3"},
             "dirichlet": {"type": "LMDirichlet", "mu": 10}, "mercer": {"type": "LMJelinekMercer", "lambda": 0.7}},
           "analysis": {"filter": {"same": {"type": "synonym_graph", "synonyms": ["fox, dog", "lazy, river bank"]}},
             "analyzer": {"same": {"tokenizer": "standard", "filter": ["lowercase", "same"]}}}},
          "mappings": {"properties": {"text": {"type": "text", "copy_to": "typed", "fields": {
-           "tuned": {"type": "text", "similarity": "tuned"}, "dfi": {"type": "text", "similarity": "dfi"}, "dfr": {"type": "text", "similarity": "dfr"},
-           "ine": {"type": "text", "similarity": "ine"}, "ib": {"type": "text", "similarity": "ib"}, "dirichlet": {"type": "text", "similarity": "dirichlet"},
-           "mercer": {"type": "text", "similarity": "mercer"}, "boolean": {"type": "text", "similarity": "boolean"}, "boosted": {"type": "text", "boost": 3},
+           "tuned": {"type": "text", "similarity": "tuned"}, "dfi": {"type": "text", "similarity": "dfi"}, \
+        "dfr": {"type": "text", "similarity": "dfr"},
+           "ine": {"type": "text", "similarity": "ine"}, "ib": {"type": "text", "similarity": "ib"}, \
+        "dirichlet": {"type": "text", "similarity": "dirichlet"},
+           "mercer": {"type": "text", "similarity": "mercer"}, "boolean": {"type": "text", "similarity": "boolean"}, \
+        "boosted": {"type": "text", "boost": 3},
            "phrases": {"type": "text", "index_phrases": true}, "prefixes": {"type": "text", "index_prefixes": {}},
            "synonyms": {"type": "text", "analyzer": "standard", "search_analyzer": "same"},
            "whole": {"type": "keyword", "boost": 2}, "scored": {"type": "keyword", "use_similarity": true}}},

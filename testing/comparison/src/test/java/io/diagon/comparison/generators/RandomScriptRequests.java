@@ -162,16 +162,14 @@ public final class RandomScriptRequests extends RandomParts {
     }
 
     private Request searchPipeline() {
-        List<Object> request = several(
-                List.of(
+        List<Object> request = several(List.of(
+                Map.of("filter_query", Map.of("query", Map.of("match", Map.of("title", one(RandomDocuments.WORDS))))),
+                Map.of(
+                        "script",
                         Map.of(
-                                "filter_query",
-                                Map.of("query", Map.of("match", Map.of("title", one(RandomDocuments.WORDS))))),
-                        Map.of(
-                                "script",
-                                Map.of(
-                                        "source",
-                                        "ctx._source['size'] += 2; ctx._source.version = ctx.request_context.original_size > 5"))));
+                                "source",
+                                "ctx._source['size'] += 2; ctx._source.version = "
+                                        + "ctx.request_context.original_size > 5"))));
         request.addFirst(Map.of("oversample", Map.of("sample_factor", 1 + random.nextInt(4) / 2.0)));
         List<Object> response = several(List.of(
                 Map.of("collapse", Map.of("field", one(List.of("flag", "name")))),

@@ -241,7 +241,8 @@ public final class RandomScriptSearches extends RandomParts {
                                 "combine_script",
                                 "state.sums",
                                 "reduce_script",
-                                "def all = [:]; for (s in states) { s?.forEach((k, v) -> all.merge(k, v, (a, b) -> a + b)) } return all"));
+                                "def all = [:]; for (s in states) { s?.forEach((k, v) -> all.merge(k, v, "
+                                        + "(a, b) -> a + b)) } return all"));
         };
     }
 

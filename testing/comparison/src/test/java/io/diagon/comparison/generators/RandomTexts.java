@@ -27,11 +27,13 @@ public final class RandomTexts extends RandomParts {
     public static final String INDEX = """
         {"settings": {"number_of_shards": 1, "number_of_replicas": 0, "analysis": {
             "filter": {"grams": {"type": "shingle", "max_shingle_size": 3},
-                "synonyms": {"type": "synonym_graph", "synonyms": ["fox, lazy dog", "letter, better sentence, a correction of"]}},
+                "synonyms": {"type": "synonym_graph", "synonyms": ["fox, lazy dog", "letter, better sentence, \
+        a correction of"]}},
             "analyzer": {"grams": {"tokenizer": "standard", "filter": ["lowercase", "grams"]},
                 "synonyms": {"tokenizer": "standard", "filter": ["lowercase", "synonyms"]}}}},
          "mappings": {"properties": {"number": {"type": "integer"}, "text": {"type": "text", "fields": {
-            "vectors": {"type": "text", "term_vector": "with_positions_offsets"}, "english": {"type": "text", "analyzer": "english"},
+            "vectors": {"type": "text", "term_vector": "with_positions_offsets"}, \
+        "english": {"type": "text", "analyzer": "english"},
             "stems": {"type": "text", "analyzer": "english", "term_vector": "with_positions_offsets"},
             "grams": {"type": "text", "analyzer": "grams"}, "whole": {"type": "keyword"}}}}}}""";
 
@@ -201,11 +203,11 @@ public final class RandomTexts extends RandomParts {
     }
 
     private Map<String, Object> collate() {
-        String source = one(
-                List.of(
-                        "{\"match_phrase\": {\"text\": \"{{suggestion}}\"}}",
-                        "{\"match\": {\"{{field}}\": {\"query\": \"{{suggestion}}\", \"operator\": \"and\"}}}",
-                        "{\"bool\": {\"must\": {\"match\": {\"text\": \"{{suggestion}}\"}}, \"filter\": {\"term\": {\"number\": {{number}} }}}}"));
+        String source = one(List.of(
+                "{\"match_phrase\": {\"text\": \"{{suggestion}}\"}}",
+                "{\"match\": {\"{{field}}\": {\"query\": \"{{suggestion}}\", \"operator\": \"and\"}}}",
+                "{\"bool\": {\"must\": {\"match\": {\"text\": \"{{suggestion}}\"}}, "
+                        + "\"filter\": {\"term\": {\"number\": {{number}} }}}}"));
         return some(
                 2,
                 Map.of(

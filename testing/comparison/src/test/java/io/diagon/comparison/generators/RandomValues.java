@@ -34,11 +34,16 @@ public final class RandomValues extends RandomParts {
             "nested");
 
     private static final List<String> SCALARS = List.of("""
-            null true false 0 -0 -0.0 1 -1 1.0 1.50 -1.5 0.1 1e2 1E-2 127 128 32768 70000 2147483648 9007199254740993 9223372036854775807 9223372036854775808
-            18446744073709551616 123456789012345678901234567890 1e39 1e400 1e-400 1577836800000 "" "_" "1" "_1" "1_" "+1" "-1" "01" "1.0" "1.50" "1e2" "1f" "0x10" "1,5"
-            "NaN" "Infinity" "true" "false" "TRUE" "null" "x" "Two_words" "é😀" "a\\ud83db" "\\u0000" "2020-01-01" "2020-01-01T10:00:00.123456789Z" "2020-13-01" "1969-12-31"
-            "10.0.0.1" "::1" "10.0.0.0/8" "10,20" "91,0" "u0j" "POINT_(1_2)" "YQ==" "1.2.3" "1.2.3-rc.1" {} [] {"a":1} {"lat":1,"lon":2} {"lat":"1","lon":"2"} {"lat":1}
-            {"gte":1,"lt":3} {"gte":"1.5"} {"gte":3,"lte":1} {"type":"Point","coordinates":[1,2]} {"input":"x"}""".split("\\s+"));
+            null true false 0 -0 -0.0 1 -1 1.0 1.50 -1.5 0.1 1e2 1E-2 127 128 32768 70000 2147483648 9007199254740993 \
+            9223372036854775807 9223372036854775808
+            18446744073709551616 123456789012345678901234567890 1e39 1e400 1e-400 1577836800000 "" "_" "1" "_1" "1_" \
+            "+1" "-1" "01" "1.0" "1.50" "1e2" "1f" "0x10" "1,5"
+            "NaN" "Infinity" "true" "false" "TRUE" "null" "x" "Two_words" "é😀" "a\\ud83db" "\\u0000" "2020-01-01" \
+            "2020-01-01T10:00:00.123456789Z" "2020-13-01" "1969-12-31"
+            "10.0.0.1" "::1" "10.0.0.0/8" "10,20" "91,0" "u0j" "POINT_(1_2)" "YQ==" "1.2.3" "1.2.3-rc.1" {} [] {"a":1} \
+            {"lat":1,"lon":2} {"lat":"1","lon":"2"} {"lat":1}
+            {"gte":1,"lt":3} {"gte":"1.5"} {"gte":3,"lte":1} {"type":"Point","coordinates":[1,2]} \
+            {"input":"x"}""".split("\\s+"));
 
     /** The names of known differences, by a pattern of the documents that show them. */
     private static final Map<String, String> DIFFERENCES = Map.of(

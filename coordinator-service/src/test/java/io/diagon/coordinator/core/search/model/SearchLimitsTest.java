@@ -30,7 +30,8 @@ class SearchLimitsTest {
 
         assertRefused(
                 body,
-                "Result window is too large, from + size must be less than or equal to: [10000] but was [10001]. See the "
+                "Result window is too large, from + size must be less than or equal to: [10000] but was "
+                        + "[10001]. See the "
                         + "scroll api for a more efficient way to request large data sets. This limit can be set by "
                         + "changing the [index.max_result_window] index level setting.");
         assertAccepted(body, "index.max_result_window", "10001");
@@ -59,7 +60,8 @@ class SearchLimitsTest {
 
         assertRefused(
                 body,
-                "The number of terms [65537] used in the Terms Query request has exceeded the allowed maximum of [65536]. "
+                "The number of terms [65537] used in the Terms Query request has exceeded the allowed "
+                        + "maximum of [65536]. "
                         + "This maximum can be set by changing the [index.max_terms_count] index level setting.");
         assertAccepted(body, "index.max_terms_count", "65537");
     }
@@ -69,7 +71,8 @@ class SearchLimitsTest {
         String regex = "a".repeat(1001);
         String refusal =
                 "The length of regex [1001] used in the Regexp Query request has exceeded the allowed maximum of "
-                        + "[1000]. This maximum can be set by changing the [index.max_regex_length] index level setting.";
+                        + "[1000]. This maximum can be set by changing the [index.max_regex_length] index level "
+                        + "setting.";
         SearchBody query = search(Query.newBuilder()
                 .setRegexp(RegexpQuery.newBuilder().setValue(regex))
                 .build());
