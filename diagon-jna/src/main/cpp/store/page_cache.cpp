@@ -124,7 +124,8 @@ BlobRange PageCache::range_of(const Run& run) const {
 
 PageCache::Loads PageCache::start(std::vector<Run> runs) {
   const AllocationGuard::Pause pause;  // a chunk whose load is not sent would be awaited for ever
-  std::ranges::sort(runs, {}, [](const Run& run) { return std::tie(run.file, run.first); });
+  // By path and not by address, so that a simulation repeats the order of the loads.
+  std::ranges::sort(runs, {}, [](const Run& run) { return std::tie(run.file->path, run.first); });
   Loads started, awaited;
   bool is_full = false;
   std::unique_lock lock(mutex_);
