@@ -37,6 +37,7 @@ public final class PrimaryGroups {
     private final PrimaryGroup.Context context;
     private final PrimaryHandoff handoff;
     private final Map<ShardKey, PrimaryGroup> groups = new HashMap<>();
+    private boolean isClosed;
 
     /**
      * @param state the newest known cluster state
@@ -218,7 +219,9 @@ public final class PrimaryGroups {
                 if (known != null) {
                     known.stop("its term is over");
                 }
-                if (shard.state() != ShardState.STARTED || shard.assignment().primaryTerm() != term) {
+                if (isClosed
+                        || shard.state() != ShardState.STARTED
+                        || shard.assignment().primaryTerm() != term) {
                     groups.remove(shard.key(), known);
                     return null;
                 }
@@ -277,8 +280,12 @@ public final class PrimaryGroups {
         return followers;
     }
 
-    /** Stops all groups. No write is acknowledged afterwards. */
+    /**
+     * Stops all groups. No write is acknowledged afterwards. A second group of the same term would not know the copies
+     * that the first one has marked as in sync, and the masters may promote these.
+     */
     public synchronized void close() {
+        isClosed = true;
         groups.values().forEach(group -> group.stop("node is stopping"));
         groups.clear();
     }

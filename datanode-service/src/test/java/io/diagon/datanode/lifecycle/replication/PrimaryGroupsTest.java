@@ -27,7 +27,7 @@ class PrimaryGroupsTest {
     Path temporary;
 
     @Test
-    void newPrimaryRejectsWritesUntilItIsInTheInSyncSet() {
+    void aPrimaryHasAGroupOnlyFromItsEntryIntoTheInSyncSetUntilTheNodeStops() {
         IndexShard shard = OpenShards.open(temporary, OpenShards.id(0), new FakeEngine());
         ShardRegistry shards = new ShardRegistry();
         shards.put(shard);
@@ -38,13 +38,20 @@ class PrimaryGroupsTest {
         };
         PrimaryGroups groups = new PrimaryGroups(
                 "here", state::get, shards, connections, new FakeMasterGateway(), new WorkerPool("write", 1, 1));
+        assertNoGroup(groups, shard);
+        state.set(state(
+                before, InSyncCopies.newBuilder().addAllocationIds("allocation").build()));
+        assertThat(groups.of(shard, 0).term()).isEqualTo(1);
+
+        groups.close();
+        assertNoGroup(groups, shard);
+    }
+
+    private static void assertNoGroup(PrimaryGroups groups, IndexShard shard) {
         assertThatThrownBy(() -> groups.of(shard, 0))
                 .isInstanceOfSatisfying(
                         SearchException.class,
                         failure -> assertThat(failure.code()).isEqualTo(ErrorCode.SHARD_NOT_FOUND));
-        state.set(state(
-                before, InSyncCopies.newBuilder().addAllocationIds("allocation").build()));
-        assertThat(groups.of(shard, 0).term()).isEqualTo(1);
     }
 
     private static ClusterState state(ClusterState before, InSyncCopies inSync) {
