@@ -28,7 +28,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The groups of the primaries on this node, one for each primary and term. Thread-safe. */
+/**
+ * The groups of the primaries on this node. Thread-safe.
+ *
+ * <p>An open primary gets only one group in each term. A second one would not know the copies that the first has marked
+ * as in sync, and the masters may promote these. So a group is removed only when its shard and term can get no other.
+ */
 public final class PrimaryGroups {
     private static final long MAX_WAIT_MILLIS = 1_000;
 
@@ -105,8 +110,9 @@ public final class PrimaryGroups {
     /** Called with the changed shards after each new cluster state, and with all shards periodically. */
     public void reconcile(Set<ShardKey> keys) {
         for (ShardKey key : keys) {
-            IndexShard shard = shards.find(key);
+            IndexShard shard;
             synchronized (this) {
+                shard = shards.find(key); // under the lock, or the group of a later opening could be removed
                 PrimaryGroup group = groups.get(key);
                 if (group != null
                         && (!group.shard().equals(shard) || group.shard().state() != ShardState.STARTED)) {
@@ -216,14 +222,11 @@ public final class PrimaryGroups {
                 if (known != null && known.term() == term) {
                     return known;
                 }
+                if (!isCurrent(shard, term)) {
+                    return null;
+                }
                 if (known != null) {
                     known.stop("its term is over");
-                }
-                if (isClosed
-                        || shard.state() != ShardState.STARTED
-                        || shard.assignment().primaryTerm() != term) {
-                    groups.remove(shard.key(), known);
-                    return null;
                 }
                 PrimaryGroup group = new PrimaryGroup(shard, term, inSync, context);
                 PrimaryGroup replaced = groups.put(shard.key(), group);
@@ -235,6 +238,15 @@ public final class PrimaryGroups {
         } finally {
             shard.writeLock().unlock();
         }
+    }
+
+    /** A caller may have read the shard and its term long ago. Once false, it stays false. */
+    private boolean isCurrent(IndexShard shard, long term) {
+        assert Thread.holdsLock(this);
+        return !isClosed
+                && shard.equals(shards.find(shard.key()))
+                && shard.state() == ShardState.STARTED
+                && shard.assignment().primaryTerm() == term;
     }
 
     /** Waits one second at most: a write may hold the lock while it waits for the state that is being applied. */
@@ -280,10 +292,7 @@ public final class PrimaryGroups {
         return followers;
     }
 
-    /**
-     * Stops all groups. No write is acknowledged afterwards. A second group of the same term would not know the copies
-     * that the first one has marked as in sync, and the masters may promote these.
-     */
+    /** Stops all groups. No write is acknowledged afterwards. */
     public synchronized void close() {
         isClosed = true;
         groups.values().forEach(group -> group.stop("node is stopping"));
