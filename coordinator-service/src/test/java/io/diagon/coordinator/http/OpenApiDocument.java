@@ -42,6 +42,8 @@ final class OpenApiDocument {
               securitySchemes:
                 basic: {type: http, scheme: basic}
                 bearer: {type: http, scheme: bearer}
+              parameters:
+                FilterPath: {name: filter_path, in: query, schema: {type: string}}
               responses:
                 Answer: {description: As in OpenSearch, content: {application/json: {schema: {}}}}
               schemas:
@@ -117,6 +119,7 @@ final class OpenApiDocument {
                 parameters.addObject().put("name", name).put("in", "query").set("schema", type(parameter.type()));
             }
         });
+        parameters.addObject().put("$ref", "#/components/parameters/FilterPath");
         if (route.method() != RestMethod.GET
                 && route.method() != RestMethod.HEAD
                 && route.method() != RestMethod.DELETE) {

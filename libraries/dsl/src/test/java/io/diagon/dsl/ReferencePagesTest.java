@@ -10,6 +10,7 @@ import io.diagon.dsl.query.QueryParser;
 import io.diagon.index.FieldDeclaration;
 import io.diagon.index.FieldDeclaration.Trait;
 import io.diagon.index.FieldDeclarations;
+import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.testing.GeneratedFile;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -36,12 +37,21 @@ class ReferencePagesTest {
             page.append("\n## %s\n\n`%s`\n".formatted(type.name(), type.example()));
             Stream.concat(Metrics.ofShards().stream(), Metrics.pipelines().stream())
                     .filter(metric -> metric.type().equals(type))
-                    .map(Metric::valueNames)
-                    .filter(names -> names.size() > 1)
-                    .forEach(names -> page.append("\nA path can end in " + code(names) + ".\n"));
+                    .filter(metric -> metric.valueNames().size() > 1)
+                    .forEach(metric -> appendValues(metric, page));
             appendMembers(type.members(), page);
         }
         GeneratedFile.check(Path.of("docs/reference/aggregations.md"), page.toString());
+    }
+
+    private static void appendValues(Metric metric, StringBuilder page) {
+        page.append("\nA path can end in " + code(metric.valueNames()) + ".\n");
+        List<String> refused = metric.valueNames().stream()
+                .filter(name -> !metric.canOrderBy(Aggregation.getDefaultInstance(), name))
+                .toList();
+        if (!refused.isEmpty()) {
+            page.append("Buckets cannot be ordered by " + code(refused) + ".\n");
+        }
     }
 
     @Test
