@@ -6,6 +6,7 @@ import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.shard.CheckDefinitionRequest;
@@ -108,6 +109,10 @@ public final class IndexDefinitions {
                 && field.getNormalizer().isEmpty()
                 && field.getFormat().isEmpty()
                 && field.getOtherParametersCount() == 0
+                // The engine derives analyzers for these, and may have to load Lucene.
+                && field.getType() != FieldType.SEARCH_AS_YOU_TYPE
+                && !field.hasIndexPrefixes()
+                && !field.getIndexPhrases()
                 && Stream.concat(field.getPropertiesList().stream(), field.getFieldsList().stream())
                         .allMatch(IndexDefinitions::isPlain);
     }
