@@ -30,10 +30,12 @@ class RemoteStoreTest extends SharedClusterTest {
         rest.put("/" + index, "{\"settings\": {%s}, \"mappings\": %s}".formatted(settings, Corpus.MAPPING));
     }
 
+    /** A data node refuses an empty location until it hears that the indices of the last one are deleted. */
     private static void register(String repository) {
-        rest.put(
-                "/_snapshot/" + repository,
-                "{\"type\": \"fs\", \"settings\": {\"location\": \"%s\"}}".formatted(UUID.randomUUID()));
+        String body = "{\"type\": \"fs\", \"settings\": {\"location\": \"%s\"}}".formatted(UUID.randomUUID());
+        Poll.until(
+                "the repository is registered",
+                () -> rest.send("PUT", "/_snapshot/" + repository, body).status() == 200);
     }
 
     private void start(String locality) {

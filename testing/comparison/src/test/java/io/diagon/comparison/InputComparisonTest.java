@@ -258,7 +258,10 @@ class InputComparisonTest {
         String defaults = "?include_defaults=true&flat_settings=true";
         servers.ok("PUT", "/plain", "");
         JsonNode ofIndex = servers.openSearch().get("/plain/_settings" + defaults);
-        servers.ok("PUT", "/declared", declaredDefaults(IndexSettings.catalogue(), ofIndex, _ -> true));
+        // The default codec has no level.
+        String settings = declaredDefaults(
+                IndexSettings.catalogue(), ofIndex, setting -> !setting.name().endsWith("compression_level"));
+        servers.ok("PUT", "/declared", "{\"settings\": " + settings + "}");
 
         JsonNode ofCluster = servers.openSearch().get("/_cluster/settings" + defaults);
         String changes = declaredDefaults(ClusterSettings.catalogue(), ofCluster, Setting::dynamic);
