@@ -77,6 +77,7 @@ final class BlobDamage {
         if (damage == null) {
             return;
         }
+        cluster.awaitRestore();
         Path path = bucket.root.resolve(damage.blob());
         for (long end = time.millis() + REPAIR_MILLIS;
                 bucket.recordedFiles(cluster.masters.state()).anyMatch(damage.file::equals) && !isRepaired(path);

@@ -147,6 +147,13 @@ final class SimulatedCluster {
                 .putSettings(setting.name(), value.toString()));
     }
 
+    /** Restored masters wait for the data nodes, and decide nothing meanwhile. */
+    void awaitRestore() {
+        for (long end = time.millis() + HEALING_MILLIS; masters.isRestoring(); time.sleep(1000)) {
+            Invariant.require(time.millis() < end, "the restore does not end");
+        }
+    }
+
     /** Without faults, every shard takes writes and gets all its copies, and each copy has all acknowledged writes. */
     void requireRecovery() {
         long end = time.millis() + HEALING_MILLIS;

@@ -3,6 +3,7 @@ package io.diagon.cluster.simulation;
 import io.diagon.cluster.simulation.jvm.Scheduler;
 import io.diagon.cluster.simulation.jvm.SimulatedProcess;
 import io.diagon.datanode.storage.translog.LogFile;
+import io.diagon.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,12 @@ final class SimulatedDisk {
     void losePower() {
         synced.forEach((file, content) -> Unchecked.call(() -> Files.exists(file) ? Files.write(file, content) : file));
         synced.clear();
+    }
+
+    /** Deletes a directory, and with it the writes to its files that a loss of power would undo. */
+    void delete(Path directory) throws IOException {
+        DurableFiles.deleteTree(Files.createDirectories(directory));
+        synced.keySet().removeIf(file -> file.startsWith(directory));
     }
 
     LogFile open(Path path) throws IOException {

@@ -9,7 +9,6 @@ import io.diagon.datanode.lifecycle.shutdown.ShutdownReason;
 import io.diagon.datanode.storage.Storage;
 import io.diagon.datanode.storage.shard.NativeEngines;
 import io.diagon.datanode.storage.shard.ShardStore;
-import io.diagon.files.DurableFiles;
 import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Server;
@@ -127,7 +126,7 @@ final class SimulatedNode {
                             () -> Unchecked.call(() -> {
                                 if (new ShardStore(disk.root).record(key) == null) {
                                     kill();
-                                    DurableFiles.deleteTree(Files.createDirectories(copy));
+                                    disk.delete(copy);
                                     Files.move(hidden, copy);
                                     start();
                                 }
