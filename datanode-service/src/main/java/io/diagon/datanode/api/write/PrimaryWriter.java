@@ -151,9 +151,7 @@ public final class PrimaryWriter {
             observer.acknowledged(batch.applied().size());
         } while (!batch.isDone());
         // The state may have removed a replica that lacks these operations. Restored masters must hear of that.
-        if (!state.isStored()) {
-            state.awaitStored(Duration.ofMillis(timeoutMillis));
-        }
+        state.awaitStored(Duration.ofMillis(timeoutMillis));
         int failed = Math.max(0, started - copies);
         boolean forced = false;
         try {

@@ -37,9 +37,11 @@ public final class AppliedState {
     }
 
     /** @throws SearchException IO if the disk still lacks the state after the timeout */
-    public synchronized void awaitStored(Duration timeout) {
+    public void awaitStored(Duration timeout) {
         try {
-            await(_ -> isStored, timeout);
+            if (!isStored) { // each write calls this, so the common case takes no lock
+                await(_ -> isStored, timeout);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
