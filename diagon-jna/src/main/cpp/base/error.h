@@ -4,7 +4,6 @@
 #include <memory>
 #include <stdexcept>
 #include <string>
-#include <string_view>
 
 namespace diagon {
 
@@ -78,11 +77,9 @@ struct RemoteFailure final : std::runtime_error {
   throw Error(ErrorCode::kUnsupportedOperation, reason);
 }
 
-// How the reason of an invalid argument of a query begins.
-inline constexpr std::string_view kQueryFailed = "failed to create query: ";
-
+// Fails a query for an invalid argument, which becomes the cause.
 [[noreturn]] inline void reject_query(const std::string& reason) {
-  throw Error(ErrorCode::kQueryShard, std::string(kQueryFailed) + reason);
+  throw Error(ErrorCode::kQueryShard, "failed to create query: " + reason, Error(ErrorCode::kIllegalArgument, reason));
 }
 
 }  // namespace diagon

@@ -24,9 +24,8 @@ WeightPtr compile_aggregation_filter(const v1::Query& query, const QueryContext&
   try {
     return Compiler(context, false).compile_filter(query, Compiler::Boosts::kKeep);
   } catch (const Error& error) {
-    const std::string_view reason = error.what();
-    if (error.code() != ErrorCode::kQueryShard || !reason.starts_with(kQueryFailed)) throw;
-    reject_argument(std::string(reason.substr(kQueryFailed.size())));
+    if (error.code() != ErrorCode::kQueryShard || error.cause() == nullptr) throw;
+    throw *error.cause();  // OpenSearch reports the invalid argument itself here
   }
 }
 

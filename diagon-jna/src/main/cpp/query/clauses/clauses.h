@@ -194,8 +194,8 @@ WeightPtr term_scan_weight(Compiler& compiler, const FieldDef& field, std::strin
                            std::function<bool(std::string_view)> more, std::function<bool(std::string_view)> accept,
                            float boost);
 
-// Regexp states are created while terms are matched, but OpenSearch creates them with the query. So their errors are
-// reported in the same way.
+// Reports an invalid argument of f as a failure to create the query. That includes regexp states: they are created
+// while terms are matched, but OpenSearch creates them with the query.
 template <typename F>
 auto as_part_of_query(F&& f) {
   try {

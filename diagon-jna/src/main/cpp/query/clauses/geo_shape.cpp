@@ -156,15 +156,12 @@ WeightPtr compile_geo_shape(Compiler& compiler, const ShapeQuery& query, float b
                                                     : query.relation() == ShapeQuery::WITHIN ? "WITHIN"
                                                                                              : "CONTAINS") +
                                             " query relation not supported for Field [" + query.field() + "].");
-  try {
+  return as_part_of_query([&] {
     return constant_score_weight(field->type == v1::GEO_POINT
                                      ? points_in_shape_weight(compiler, *field, query.shape())
                                      : shape_weight(compiler, *field, parts_of_query(query.shape()), query.relation()),
                                  boost);
-  } catch (const Error& error) {
-    if (error.code() != ErrorCode::kIllegalArgument) throw;
-    throw Error(ErrorCode::kQueryShard, std::string(kQueryFailed) + error.what(), error);
-  }
+  });
 }
 
 }  // namespace diagon
