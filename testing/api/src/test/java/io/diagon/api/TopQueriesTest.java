@@ -17,6 +17,18 @@ class TopQueriesTest extends SharedClusterTest {
     }
 
     @Test
+    void theSlowLogShowsTheJsonOfTheClient() {
+        rest.put("/slow", "{\"settings\": {\"search.slowlog.threshold.query.warn\": \"0ms\"}}");
+        String body = "{\"query\": {\"prefix\": {\"genre\": \"dra\"}}}";
+        rest.search("slow", body);
+        rest.get("/slow/_search?q=genre:western");
+
+        assertThat(rest.get("/_console/slow_log").findValuesAsString("details"))
+                .contains("source[" + body + "]")
+                .anyMatch(details -> details.contains("western"));
+    }
+
+    @Test
     void searchesAreRankedByEachMetricAndGroupedByShape() throws Exception {
         fill("ranked", 0, 3000);
         fill("quiet", 0, 1);

@@ -387,7 +387,7 @@ public final class QueryPhase {
 
         private void count(IndexShard shard, long nanos) {
             counter(shard).record(nanos);
-            SlowLog.onQuery(shard, trace, nanos, shared.request.getShardSearchRequest());
+            SlowLog.onQuery(shard, trace, nanos, shared.request);
             for (String group : shared.request.getStatsGroupsList()) {
                 shard.counters().queryOf(group).record(nanos);
             }

@@ -3,6 +3,7 @@ package io.diagon.datanode.storage.shard;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.TextFormat;
+import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.SlowLogEntries;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.write.WriteOperation;
@@ -44,8 +45,8 @@ public final class SlowLog {
 
     private SlowLog() {}
 
-    /** @param request a {@link ShardSearchRequest} */
-    public static void onQuery(IndexShard shard, Trace trace, long nanos, ByteString request) {
+    /** Logs the JSON of the client. If it has sent none, the log shows the search that the shard ran. */
+    public static void onQuery(IndexShard shard, Trace trace, long nanos, NodeQueryRequest request) {
         shard.settings()
                 .slowLog()
                 .query()
@@ -82,7 +83,11 @@ public final class SlowLog {
         });
     }
 
-    private static String describe(ByteString request) {
+    private static String describe(NodeQueryRequest query) {
+        if (!query.getSource().isEmpty()) {
+            return query.getSource().toStringUtf8();
+        }
+        ByteString request = query.getShardSearchRequest();
         if (request.size() > MAX_REQUEST_BYTES) {
             return request.size() + " bytes";
         }

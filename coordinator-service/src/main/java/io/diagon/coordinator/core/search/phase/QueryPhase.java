@@ -29,6 +29,9 @@ import java.util.TreeMap;
 
 /** Runs the query phase: sends the query to every shard of the plan and collects their top hits and aggregations. */
 public final class QueryPhase {
+    /** Every call carries this much of the body for the slow log. More would cost each search with a vector. */
+    private static final int LOGGED_SOURCE_BYTES = 4096;
+
     private final NodeClient client;
     private final SearchPlanner planner;
     private final Hedging hedging;
@@ -94,7 +97,9 @@ public final class QueryPhase {
 
     private static NodeQueryRequest.Builder request(
             SearchPlan plan, NodeGroup group, List<ByteString> requests, Deadline deadline) {
+        ByteString source = plan.request().caller().source();
         NodeQueryRequest.Builder request = NodeQueryRequest.newBuilder()
+                .setSource(source.substring(0, Math.min(source.size(), LOGGED_SOURCE_BYTES)))
                 .setShardSearchRequest(requests.get(group.variant()))
                 .setUser(plan.request().caller().memory().user())
                 .setTimeoutMillis(deadline.shardMillis())
