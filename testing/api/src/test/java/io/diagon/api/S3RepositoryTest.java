@@ -6,12 +6,10 @@ import io.diagon.testing.ClusterContents;
 import io.diagon.testing.Directories;
 import io.diagon.testing.Tools;
 import io.diagon.testing.UnreliableS3;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,12 +60,10 @@ class S3RepositoryTest extends SharedClusterTest {
                             .get("unused_blobs")
                             .asInt())
                     .isZero();
-            try (Stream<Path> files = Files.walk(disk.resolve(UnreliableS3.BUCKET))) {
-                assertThat(files.filter(Files::isRegularFile))
-                        .singleElement()
-                        .asString()
-                        .contains("/owners/");
-            }
+            assertThat(Directories.files(disk.resolve(UnreliableS3.BUCKET)))
+                    .singleElement()
+                    .asString()
+                    .contains("/owners/");
             assertThat(s3.seen()).contains("throttled", "lost response", "broken download", "multipart", "AES256");
         }
     }

@@ -49,10 +49,8 @@ class SweepTest extends SharedClusterTest {
         ClusterContents.delete(rest);
     }
 
-    private List<Path> blobs(String directory) throws IOException {
-        try (Stream<Path> files = Files.walk(bucket.resolve(directory))) {
-            return files.filter(Files::isRegularFile).toList();
-        }
+    private List<Path> blobs(String directory) {
+        return Directories.files(bucket.resolve(directory));
     }
 
     private static RestClient.Response sweepAtOnce() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.storage.BlobStore;
 import io.diagon.storage.S3BlobStore;
+import io.diagon.testing.Directories;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.Relay;
@@ -197,7 +198,7 @@ class MigrationTest extends MigrationCases {
     void aSnapshotIsReadFromAFaultyBucketAndADamagedOneIsRefused() throws Exception {
         Tools.requirePrograms("minio");
         Path repository = Path.of(snapshot("bucket"));
-        List<Path> files = Files.walk(repository).filter(Files::isRegularFile).toList();
+        List<Path> files = Directories.files(repository);
         try (UnreliableS3 s3 = new UnreliableS3(home.resolve("minio"))) {
             Map<String, String> settings =
                     Map.of("bucket", UnreliableS3.BUCKET, "endpoint", s3.endpoint(), "path_style_access", "true");

@@ -8,11 +8,9 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -99,12 +97,9 @@ class BucketTest {
     }
 
     private static List<Path> blobs(LocalCluster cluster) {
-        try (Stream<Path> files = Files.walk(cluster.repositories())) {
-            return files.filter(file -> file.toString().matches(".*-manifest-\\w+"))
-                    .toList();
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
+        return Directories.files(cluster.repositories()).stream()
+                .filter(file -> file.toString().matches(".*-manifest-\\w+"))
+                .toList();
     }
 
     private static void anotherClusterImports(Path repositories) {

@@ -2,6 +2,7 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Directories;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -162,11 +162,9 @@ class CorruptionTest {
         return files(cluster.data(node), ending);
     }
 
-    private static List<Path> files(Path directory, String ending) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(file -> file.toString().endsWith(ending))
-                    .sorted()
-                    .toList();
-        }
+    private static List<Path> files(Path directory, String ending) {
+        return Directories.files(directory).stream()
+                .filter(file -> file.toString().endsWith(ending))
+                .toList();
     }
 }

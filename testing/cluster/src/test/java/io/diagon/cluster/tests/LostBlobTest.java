@@ -10,11 +10,9 @@ import io.diagon.testing.Repository;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.UsesCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,9 +39,7 @@ class LostBlobTest {
         logs.write(0, 30).awaitIdle();
         logs.write(30, 50).awaitIdle();
         awaitNoSegments(node());
-        try (Stream<Path> files = Files.walk(bucket.resolve("diagon/indices"))) {
-            blobs = files.filter(Files::isRegularFile).sorted().toList();
-        }
+        blobs = Directories.files(bucket.resolve("diagon/indices"));
     }
 
     @AfterEach

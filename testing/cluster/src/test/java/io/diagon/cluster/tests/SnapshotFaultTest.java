@@ -3,15 +3,14 @@ package io.diagon.cluster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.Corpus;
+import io.diagon.testing.Directories;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.UsesCluster;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -47,10 +46,8 @@ class SnapshotFaultTest {
 
                 empty.rest().ok("DELETE", "/writes", "");
                 rest.ok("DELETE", SNAPSHOT, "");
-                try (Stream<Path> files = Files.walk(repository)) {
-                    assertThat(files.filter(Files::isRegularFile))
-                            .allMatch(file -> file.getParent().endsWith("owners"));
-                }
+                assertThat(Directories.files(repository))
+                        .allMatch(file -> file.getParent().endsWith("owners"));
             }
         }
     }
