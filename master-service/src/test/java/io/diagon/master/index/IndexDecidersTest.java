@@ -19,7 +19,6 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.PutMappingCommand;
 import io.diagon.protocol.cluster.UpdateAliasesCommand;
-import io.diagon.protocol.cluster.UpdateClusterSettingsCommand;
 import io.diagon.protocol.cluster.UpdateIndexSettingsCommand;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
@@ -250,42 +249,6 @@ class IndexDecidersTest {
                 .build();
         assertThatThrownBy(() -> IndexChanges.updateSettings(state, command, 1))
                 .hasMessage("Can't update non dynamic settings [[" + name + "]] for open indices [[films/uuid-films]]");
-    }
-
-    @Test
-    void rejectsUnknownClusterSettings() {
-        assertThatThrownBy(() -> ClusterSettingsChange.update(
-                        state,
-                        UpdateClusterSettingsCommand.newBuilder()
-                                .putTransient("no.such", "1")
-                                .build()))
-                .hasMessage("transient setting [no.such], not recognized");
-        assertThatThrownBy(() -> ClusterSettingsChange.update(
-                        state,
-                        UpdateClusterSettingsCommand.newBuilder()
-                                .putPersistent("no.such", "1")
-                                .build()))
-                .hasMessage("persistent setting [no.such], not recognized");
-    }
-
-    @Test
-    void rejectsDiskWatermarksInTheWrongOrder() {
-        assertThatThrownBy(() -> watermarks("96%", "90%", "95%"))
-                .hasMessage("low disk watermark [96%] more than high disk watermark [90%]");
-        assertThatThrownBy(() -> watermarks("10gb", "90%", "95%"))
-                .hasMessageStartingWith("unable to consistently parse");
-        assertThat(watermarks("10gb", "5gb", "1gb").records()).hasSize(1);
-    }
-
-    private Decision watermarks(String low, String high, String flood) {
-        String prefix = "cluster.routing.allocation.disk.watermark.";
-        return ClusterSettingsChange.update(
-                state,
-                UpdateClusterSettingsCommand.newBuilder()
-                        .putTransient(prefix + "low", low)
-                        .putTransient(prefix + "high", high)
-                        .putTransient(prefix + "flood_stage", flood)
-                        .build());
     }
 
     @Test

@@ -1,0 +1,49 @@
+package io.diagon.master.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.master.state.Decision;
+import io.diagon.protocol.cluster.UpdateClusterSettingsCommand;
+import org.junit.jupiter.api.Test;
+
+class ClusterSettingsChangeTest {
+    private final ClusterState state = ClusterState.UNKNOWN;
+
+    @Test
+    void rejectsUnknownClusterSettings() {
+        assertThatThrownBy(() -> ClusterSettingsChange.update(
+                        state,
+                        UpdateClusterSettingsCommand.newBuilder()
+                                .putTransient("no.such", "1")
+                                .build()))
+                .hasMessage("transient setting [no.such], not recognized");
+        assertThatThrownBy(() -> ClusterSettingsChange.update(
+                        state,
+                        UpdateClusterSettingsCommand.newBuilder()
+                                .putPersistent("no.such", "1")
+                                .build()))
+                .hasMessage("persistent setting [no.such], not recognized");
+    }
+
+    @Test
+    void rejectsDiskWatermarksInTheWrongOrder() {
+        assertThatThrownBy(() -> watermarks("96%", "90%", "95%"))
+                .hasMessage("low disk watermark [96%] more than high disk watermark [90%]");
+        assertThatThrownBy(() -> watermarks("10gb", "90%", "95%"))
+                .hasMessageStartingWith("unable to consistently parse");
+        assertThat(watermarks("10gb", "5gb", "1gb").records()).hasSize(1);
+    }
+
+    private Decision watermarks(String low, String high, String flood) {
+        String prefix = "cluster.routing.allocation.disk.watermark.";
+        return ClusterSettingsChange.update(
+                state,
+                UpdateClusterSettingsCommand.newBuilder()
+                        .putTransient(prefix + "low", low)
+                        .putTransient(prefix + "high", high)
+                        .putTransient(prefix + "flood_stage", flood)
+                        .build());
+    }
+}
