@@ -3,6 +3,7 @@
 
 #include "inverted_fixture.h"
 #include "postings/position_finder.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -47,7 +48,7 @@ TEST_F(PositionsTest, DocumentsAreFoundInAnyOrderOfBatches) {
   for (const auto& [term, postings] : model_) {
     SCOPED_TRACE(term);
     PositionFinder finder(field_->list(*field_->find(term), InvertedField::Reads::kPositions));
-    for (int round = 0; round < 50; ++round) {
+    for (int round = 0; round < test_volume(10, 50); ++round) {
       std::vector<uint32_t> docs = some_docs(), held, places(docs.size());
       finder.locate(docs.data(), static_cast<uint32_t>(docs.size()), places.data());
       for (size_t i = 0; i < docs.size(); ++i) {

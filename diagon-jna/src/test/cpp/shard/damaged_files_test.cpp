@@ -109,7 +109,7 @@ TEST(DamagedFilesTest, AnyFlippedByteAndAnyTruncationIsRefused) {
   for (const auto& entry : std::filesystem::directory_iterator(directory.path())) files.push_back(entry.path());
   ASSERT_EQ(files.size(), 4u) << "commit, two segments and the live documents of one";
   int flips = 0, cuts = 0;
-  const size_t step = test_volume(5, 1);
+  const size_t step = test_volume(17, 1);
   for (const auto& path : files) {
     const std::string whole = contents(path);
     for (size_t at = test_seed() % step; at < whole.size(); at += step) {

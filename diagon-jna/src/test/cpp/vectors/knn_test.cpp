@@ -46,7 +46,7 @@ TEST(KnnTest, SmallSegmentsGiveTheExactNeighborsInEverySpace) {
 
 TEST(KnnTest, GraphsFindMostNeighborsWithFiltersAndDeletions) {
   const std::vector<v1::SpaceType> spaces{v1::COSINESIMIL, v1::HAMMING, v1::L2, v1::INNERPRODUCT};
-  for (v1::SpaceType space : std::span(spaces).first(test_volume(2, 4))) {
+  for (v1::SpaceType space : std::span(spaces).first(test_volume(1, 4))) {
     SCOPED_TRACE(space);
     VectorShard shard(space == v1::HAMMING ? 32 : 12, space, space == v1::HAMMING ? Type::BINARY : Type::FLOAT);
     shard.fill(0, 6000);

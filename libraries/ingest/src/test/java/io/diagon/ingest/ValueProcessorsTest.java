@@ -2,6 +2,7 @@ package io.diagon.ingest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +72,7 @@ class ValueProcessorsTest {
     }
 
     @Test
+    @Tag("full")
     void aQuadraticExpressionReadsALongLine() {
         assertThat(runner.run(
                         "{'gsub': {'field': 'a', 'pattern': '.*ERROR', 'replacement': ''}}",

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -128,6 +129,7 @@ class RemoteStoreTest extends SharedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void snapshotsRestoresAndSplitsNameTheSameBlobs() {
         start("partial");
         register("other");

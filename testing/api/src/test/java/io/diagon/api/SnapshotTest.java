@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.protocol.repository.SnapshotMetadata;
+import io.diagon.testing.Directories;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,10 +17,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -52,13 +53,12 @@ class SnapshotTest extends SharedClusterTest {
                 .get("snapshot");
     }
 
-    private static List<Path> blobs(String name) throws IOException {
-        try (Stream<Path> files =
-                Files.walk(SharedCluster.directory().resolve("repositories").resolve(name))) {
-            return files.filter(Files::isRegularFile)
-                    .filter(file -> !file.getParent().endsWith("owners")) // a claim stays for ever
-                    .toList();
-        }
+    private static List<Path> blobs(String name) {
+        return Directories.files(
+                        SharedCluster.directory().resolve("repositories").resolve(name))
+                .stream()
+                .filter(file -> !file.getParent().endsWith("owners")) // a claim stays for ever
+                .toList();
     }
 
     private static Path largestBlob(String name, int shard) throws IOException {
@@ -200,6 +200,7 @@ class SnapshotTest extends SharedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void aRenameThatTakesExponentialTimeIsRefused() throws Exception {
         String name = "a".repeat(60);
         create(name, 1, 1);

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -138,7 +139,6 @@ class SqlTest extends SharedClusterTest {
         SELECT repeat('ab', 9999999) => at most [1048576] characters
         SELECT age FROM staff WHERE match(name, 'lee') OR upper(team) = 'B' => a relevance function must be in WHERE
         SELECT repeat('a', 60) REGEXP '(.*a){30}b' => steps for one value
-        SELECT locate(concat(repeat('a', 1000), 'b'), repeat('a', 999999)) => steps for one value
         SELECT max(CAST(big AS int)) FROM staff => out of range
         SELECT sum(price) FROM odd => excludes a field from _source
         DELETE FROM staff => expected SELECT
@@ -149,6 +149,12 @@ class SqlTest extends SharedClusterTest {
                 .as(response.toString())
                 .contains(details);
         assertThat(response.path("status").asInt()).isEqualTo(400);
+    }
+
+    @Test
+    @Tag("full")
+    void aQuadraticSearchInALongTextIsStopped() {
+        aMistakeIsNamed("SELECT locate(concat(repeat('a', 1000), 'b'), repeat('a', 999999))", "steps for one value");
     }
 
     @Test

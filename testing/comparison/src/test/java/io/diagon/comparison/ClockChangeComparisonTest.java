@@ -37,7 +37,7 @@ class ClockChangeComparisonTest {
         servers.ok("PUT", "/clocks", """
                 {"settings": {"number_of_shards": 2, "number_of_replicas": 0},
                  "mappings": {"properties": {"at": {"type": "date"}, "change": {"type": "long"}}}}""");
-        for (String zone : ZONES) {
+        for (String zone : ZONES.subList(Suite.volume(3, 0), ZONES.size())) {
             Instant change = Instant.parse("2010-01-01T00:00:00Z");
             for (int season = 0; season < 2; season++) {
                 change = ZoneId.of(zone).getRules().nextTransition(change).getInstant();

@@ -133,6 +133,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeShowsItsRequestsToABucket() {
         rest.put("/_snapshot/bucket", "{\"type\": \"fs\", \"settings\": {\"location\": \"bucket\"}}");
         try (Browser browser = new Browser(rest.base())) {

@@ -7,6 +7,7 @@ import io.diagon.testing.RestClient;
 import io.diagon.testing.UsesCluster;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -76,6 +77,7 @@ class IndexDefinitionTest {
     }
 
     @Test
+    @Tag("full")
     void acceptedIndicesOpenAfterARestart() {
         rest.put("/own", """
                 {"settings": {"number_of_replicas": 0, "max_ngram_diff": 3, "analysis": {
