@@ -123,6 +123,10 @@ public final class ClusterStateBuilder {
                         .putAllAncestors(record.getClusterNamed().getAncestorsMap())
                         .build();
             }
+            case ADOPTION_BEGUN ->
+                lineage = lineage.toBuilder()
+                        .setAdopted(record.getAdoptionBegun())
+                        .build();
             case ELECTION_MILLIS -> lineage = Incarnations.withElection(lineage, version, record.getElectionMillis());
             case FEATURE_LEVEL_RAISED -> featureLevel = record.getFeatureLevelRaised();
             case NODE_PUT -> nodes.put(record.getNodePut().getId(), record.getNodePut());

@@ -37,6 +37,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             // Incarnations, and the owners of repositories.
             Map.entry("diagon.v1.ClusterStateMessage.lineage", 2),
             Map.entry("diagon.v1.ClusterRecord.election_millis", 2),
+            Map.entry("diagon.v1.ClusterRecord.adoption_begun", 2),
             Map.entry("diagon.v1.ClusterNamed.ancestors", 2),
             Map.entry("diagon.v1.ClusterCommand.advance_index", 2),
             Map.entry("diagon.v1.ClusterCommand.delete_uploads", 2),

@@ -18,6 +18,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.cluster.StatePosition;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.record.ClusterNamed;
 import io.diagon.protocol.record.ClusterRecord;
@@ -43,7 +44,7 @@ final class NewIncarnation {
     private static final int MAX_ATOMIC_BYTES = 24 << 20;
 
     private final ClusterState earlier;
-    private final long earlierVersion;
+    private final StatePosition position;
     private final boolean hasDisks;
     private final long skippedTerms;
     private final long nowMillis;
@@ -58,7 +59,7 @@ final class NewIncarnation {
             }
         }
 
-        this.earlierVersion = newest.version();
+        this.position = Incarnations.position(newest);
         this.hasDisks = heard.values().stream().anyMatch(NewIncarnation::hasDisk);
         this.earlier = hasDisks ? state : withoutRestores(state);
         this.skippedTerms = hasDisks && unheard(newest, heard).isEmpty() ? 0 : Incarnations.SKIPPED_TERMS;
@@ -95,8 +96,8 @@ final class NewIncarnation {
     }
 
     /**
-     * For rebuilt masters. It is one step if a Raft entry holds it: a second attempt may hear of a newer state, and
-     * would keep the older indices of the first.
+     * For rebuilt masters. It is one step if a Raft entry holds it. A second attempt may hear of a newer state. After
+     * some steps it keeps the older indices of the first attempt, and so must refuse the node with that newer state.
      */
     List<Decider> steps() {
         List<Decider> parts = parts().stream().map(this::unlessAdopted).toList();
@@ -112,8 +113,7 @@ final class NewIncarnation {
 
     /** Each part can be repeated. The last one admits the nodes of the earlier cluster. */
     private List<Decider> parts() {
-        List<Decider> steps = new ArrayList<>();
-        steps.add(this::global);
+        List<Decider> steps = new ArrayList<>(List.of(this::begin, this::global));
         List<IndexMetadata> indices = earlier.allIndices();
         int from = 0;
         long bytes = 0;
@@ -128,6 +128,21 @@ final class NewIncarnation {
         }
         steps.add(state -> named(state, state.clusterUuid(), state.secret()));
         return steps;
+    }
+
+    private Decision begin(ClusterState state) {
+        return Incarnations.isRecorded(state)
+                ? Decision.of(ClusterRecord.newBuilder()
+                        .setAdoptionBegun(oldestAdopted(state))
+                        .build())
+                : Decision.NOTHING;
+    }
+
+    private StatePosition oldestAdopted(ClusterState state) {
+        StatePosition before = state.lineage().getAdopted();
+        return before.getClusterUuid().equals(position.getClusterUuid()) && before.getVersion() < position.getVersion()
+                ? before
+                : position;
     }
 
     /** For restored masters. It is one step, because a changed state no longer counts as a backup. */
@@ -165,7 +180,7 @@ final class NewIncarnation {
                 .setAdoptedUuid(earlier.clusterUuid());
         if (Incarnations.isRecorded(state)) {
             named.putAllAncestors(earlier.lineage().getAncestorsMap())
-                    .putAncestors(earlier.clusterUuid(), earlierVersion);
+                    .putAncestors(earlier.clusterUuid(), oldestAdopted(state).getVersion());
         }
         return Decision.of(ClusterRecord.newBuilder().setClusterNamed(named).build());
     }
