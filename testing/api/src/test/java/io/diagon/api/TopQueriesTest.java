@@ -24,7 +24,7 @@ class TopQueriesTest extends SharedClusterTest {
         rest.get("/slow/_search?q=genre:western");
 
         assertThat(rest.get("/_console/slow_log").findValuesAsString("details"))
-                .contains("source[" + body + "]")
+                .anyMatch(details -> details.startsWith("source[" + body + "]"))
                 .anyMatch(details -> details.contains("western"));
     }
 

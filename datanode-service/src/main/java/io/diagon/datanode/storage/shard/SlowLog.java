@@ -45,13 +45,20 @@ public final class SlowLog {
 
     private SlowLog() {}
 
-    /** Logs the JSON of the client. If it has sent none, the log shows the search that the shard ran. */
+    /** Logs the body of the client, and the search that the shard ran. The body of a scroll's page has no query. */
     public static void onQuery(IndexShard shard, Trace trace, long nanos, NodeQueryRequest request) {
         shard.settings()
                 .slowLog()
                 .query()
                 .level(nanos)
-                .ifPresent(level -> log(QUERY, level, shard, trace, nanos, "source[" + describe(request) + "]"));
+                .ifPresent(level -> log(
+                        QUERY,
+                        level,
+                        shard,
+                        trace,
+                        nanos,
+                        "source[" + request.getSource().toStringUtf8() + "], shard_search["
+                                + describe(request.getShardSearchRequest()) + "]"));
     }
 
     /** Logs only if the duration passes a fetch threshold of the index. */
@@ -83,11 +90,7 @@ public final class SlowLog {
         });
     }
 
-    private static String describe(NodeQueryRequest query) {
-        if (!query.getSource().isEmpty()) {
-            return query.getSource().toStringUtf8();
-        }
-        ByteString request = query.getShardSearchRequest();
+    private static String describe(ByteString request) {
         if (request.size() > MAX_REQUEST_BYTES) {
             return request.size() + " bytes";
         }

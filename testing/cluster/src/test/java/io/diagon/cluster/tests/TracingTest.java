@@ -70,7 +70,7 @@ class TracingTest {
             assertThat(children(ByteString.fromHex("b7ad6b7169203331"))).isEqualTo(expected);
             assertThat(spans).extracting(Span::getTraceId).containsOnly(ByteString.fromHex(TRACE));
             assertThat(nodes).hasSize(1 + DATA_NODES).contains("coordinator-0", "data-node-0", "data-node-1");
-            assertThat(cluster.log("data-node-1")).contains("source[{}], opaque_id[shop], trace_id[" + TRACE + "]");
+            assertThat(cluster.log("data-node-1")).contains("opaque_id[shop], trace_id[" + TRACE + "]");
 
             cluster.startNodes("coordinator-1");
             assertThat(cluster.http("coordinator-1")
