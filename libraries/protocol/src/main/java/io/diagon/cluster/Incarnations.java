@@ -45,10 +45,12 @@ public final class Incarnations {
 
     /** Whether a node at the position knows changes of this cluster, or of an ancestor, that the state has lost. */
     public static boolean hasLost(ClusterState state, StatePosition position) {
-        return position.getClusterUuid().equals(state.clusterUuid())
+        String uuid = position.getClusterUuid();
+        StatePosition adopted = state.lineage().getAdopted();
+        long lastVersion = uuid.equals(adopted.getClusterUuid()) ? adopted.getVersion() : Long.MAX_VALUE;
+        return uuid.equals(state.clusterUuid())
                 ? !isOwn(state, position)
-                : position.getVersion()
-                        > state.lineage().getAncestorsOrDefault(position.getClusterUuid(), Long.MAX_VALUE);
+                : position.getVersion() > state.lineage().getAncestorsOrDefault(uuid, lastVersion);
     }
 
     private static Optional<Long> electionAt(ClusterState state, long version) {

@@ -45,6 +45,9 @@ public final class Adoption {
     private final Map<String, Node> heard = new HashMap<>();
 
     private ClusterState newest = ClusterState.UNKNOWN;
+    /** The state after the last step of an attempt that has not ended. */
+    private ClusterState unfinished = ClusterState.UNKNOWN;
+
     private long endMillis = Long.MAX_VALUE;
     private boolean isDone;
 
@@ -96,6 +99,10 @@ public final class Adoption {
         if (!isBackup && (state.admits(cluster) || !cluster.equals(uuid) || !state.known())) {
             requireAdmitted(state, request);
             return true;
+        }
+        if (!isBackup) {
+            // The caller may have read its state before an attempt that has failed meanwhile.
+            requireHistory(unfinished.version() > state.version() ? unfinished : state, request.getPosition());
         }
         if (!isDone) {
             if (isNews(state, request)) {
@@ -191,7 +198,8 @@ public final class Adoption {
         List<Decider> steps = isBackup
                 ? List.of(incarnation.replacing(state, UUID.randomUUID().toString()))
                 : incarnation.steps();
-        steps.forEach(step -> commands.execute("adopt_cluster", step, COMMAND_TIMEOUT));
+        steps.forEach(step -> unfinished = commands.execute("adopt_cluster", step, COMMAND_TIMEOUT));
+        unfinished = ClusterState.UNKNOWN;
         newest = ClusterState.UNKNOWN;
         isDone = true;
     }

@@ -96,8 +96,8 @@ final class NewIncarnation {
     }
 
     /**
-     * For rebuilt masters. It is one step if a Raft entry holds it. A second attempt may hear of a newer state. After
-     * some steps it keeps the older indices of the first attempt, and so must refuse the node with that newer state.
+     * For rebuilt masters. It is one step if a Raft entry holds it. Otherwise a second attempt keeps the indices of
+     * the first, so the first step already makes each node with a newer state late.
      */
     List<Decider> steps() {
         List<Decider> parts = parts().stream().map(this::unlessAdopted).toList();
@@ -132,17 +132,9 @@ final class NewIncarnation {
 
     private Decision begin(ClusterState state) {
         return Incarnations.isRecorded(state)
-                ? Decision.of(ClusterRecord.newBuilder()
-                        .setAdoptionBegun(oldestAdopted(state))
-                        .build())
+                ? Decision.of(
+                        ClusterRecord.newBuilder().setAdoptionBegun(position).build())
                 : Decision.NOTHING;
-    }
-
-    private StatePosition oldestAdopted(ClusterState state) {
-        StatePosition before = state.lineage().getAdopted();
-        return before.getClusterUuid().equals(position.getClusterUuid()) && before.getVersion() < position.getVersion()
-                ? before
-                : position;
     }
 
     /** For restored masters. It is one step, because a changed state no longer counts as a backup. */
@@ -180,7 +172,7 @@ final class NewIncarnation {
                 .setAdoptedUuid(earlier.clusterUuid());
         if (Incarnations.isRecorded(state)) {
             named.putAllAncestors(earlier.lineage().getAncestorsMap())
-                    .putAncestors(earlier.clusterUuid(), oldestAdopted(state).getVersion());
+                    .putAncestors(earlier.clusterUuid(), position.getVersion());
         }
         return Decision.of(ClusterRecord.newBuilder().setClusterNamed(named).build());
     }

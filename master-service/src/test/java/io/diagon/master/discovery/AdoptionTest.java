@@ -4,12 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ClusterStateBuilder;
+import io.diagon.cluster.FeatureLevels;
+import io.diagon.cluster.Incarnations;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.RegisterRequest;
+import io.diagon.protocol.record.RecordBatch;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** An operator tells the masters to adopt the cluster {@code third}, which has followed two restores. */
@@ -46,6 +53,48 @@ class AdoptionTest {
         assertThatThrownBy(() -> register(cluster("first").addIndices(books(1))))
                 .hasMessageContaining("older than the last restore");
         assertThat(commands).isZero();
+    }
+
+    private static RegisterRequest withLargeState(String node, long version) {
+        ClusterStateMessage.Builder state =
+                cluster("third").setVersion(version).addIndices(books(3).putSettings("large", "x".repeat(30 << 20)));
+        return RegisterRequest.newBuilder()
+                .setNode(Node.newBuilder().setId(node).addRoles(NodeRole.DATA))
+                .setClusterUuid("third")
+                .setVersion(version)
+                .setPosition(Incarnations.position(ClusterState.of(state.build())))
+                .setState(state)
+                .build();
+    }
+
+    @Test
+    void aNodeWithANewerStateIsLateAfterTheFirstOfSeveralSteps() {
+        ClusterState empty = ClusterState.of(
+                cluster("empty").setFeatureLevel(FeatureLevels.NEWEST).build());
+        AtomicReference<ClusterState> log = new AtomicReference<>(empty);
+        Adoption.Commands failingOnce = (_, step, _) -> {
+            if (++commands == 4) {
+                throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, "no majority");
+            }
+            return log.updateAndGet(state -> ClusterStateBuilder.apply(
+                    state,
+                    RecordBatch.newBuilder()
+                            .addAllRecords(step.decide(state).records())
+                            .build(),
+                    1));
+        };
+        Adoption leader = new Adoption("third", Duration.ZERO, failingOnce, () -> 1);
+        Adoption successor = new Adoption("third", Duration.ZERO, failingOnce, () -> 1);
+        RegisterRequest older = withLargeState("a", 10);
+        RegisterRequest newer = withLargeState("b", 11);
+        assertThatThrownBy(() -> leader.admit(empty, false, older)).hasMessage("no majority");
+        assertThat(log.get().allIndices()).hasSize(1);
+
+        assertThatThrownBy(() -> leader.admit(empty, false, newer)).hasMessageContaining("too late");
+        assertThatThrownBy(() -> successor.admit(log.get(), false, newer)).hasMessageContaining("too late");
+        assertThatThrownBy(() -> successor.admit(log.get(), false, older)).hasMessageContaining("new incarnation");
+        assertThat(successor.admit(log.get(), false, older)).isTrue();
+        assertThatThrownBy(() -> successor.admit(log.get(), false, newer)).hasMessageContaining("too late");
     }
 
     @Test

@@ -97,29 +97,6 @@ class NewIncarnationTest {
     }
 
     @Test
-    void anInterruptedAdoptionOfALargeStateAdmitsNoNewerNode() {
-        ClusterState state = ClusterState.of(ClusterStateMessage.newBuilder()
-                .setClusterUuid("new")
-                .setFeatureLevel(FeatureLevels.NEWEST)
-                .build());
-        ClusterStateMessage.Builder earlier = ClusterStateMessage.newBuilder()
-                .setClusterUuid("old")
-                .addIndices(index("books", "b", "a", "stale").putSettings("large", "x".repeat(30 << 20)));
-        ClusterState older = ClusterState.of(earlier.setVersion(10).build());
-        ClusterState newer = ClusterState.of(earlier.setVersion(11).build());
-        List<Decider> steps = new NewIncarnation(older, Map.of(), 1).steps();
-        state = Decision.inSequence(state, steps.subList(0, steps.size() - 1)).applyTo(state);
-        assertThat(state.allIndices()).hasSize(1);
-        assertThat(state.admits("old")).isFalse();
-
-        state = Decision.inSequence(state, new NewIncarnation(newer, Map.of(), 1).steps())
-                .applyTo(state);
-
-        assertThat(Incarnations.hasLost(state, Incarnations.position(older))).isFalse();
-        assertThat(Incarnations.hasLost(state, Incarnations.position(newer))).isTrue();
-    }
-
-    @Test
     void aSnapshotPolicyStaysStoppedIfOneClusterHasStoppedIt() {
         String stopped = "{\"enabled\": false}";
         assertThat(List.of(adopt(withPolicy(stopped), withPolicy("{}")), adopt(withPolicy("{}"), withPolicy(stopped))))
