@@ -86,7 +86,11 @@ class NativeChainsTest {
     void agreeOnEveryCodePoint() {
         for (int first = 0; first <= Character.MAX_CODE_POINT; first += 64) {
             int plane = first >> 16;
-            if (Suite.isFull() || plane < 2 || (plane <= 3 && first % 1024 == 0) || first >> 12 == 0xE0) {
+            if (Suite.isFull()
+                    || plane == 0
+                    || first >> 12 == 0x1F
+                    || (plane <= 3 && first % 1024 == 0)
+                    || first >> 12 == 0xE0) {
                 compare("standard", List.of(WorldTexts.codePoints(first, 64, "?? a?a 1?1 カ? 😀?")));
                 for (String chain : List.of("simple", "lower_keyword", "whitespace")) {
                     compare(chain, List.of(WorldTexts.codePoints(first, 64, "?")));

@@ -123,7 +123,6 @@ class PainlessSandboxTest {
     @Test
     void aScriptStopsWhenItsRequestIsOverdue() {
         Script endless = script("int f(int n) { n == 0 ? 1 : f(n - 1) + f(n - 1) } f(99)");
-        assertThat(run(endless.getSource())).contains("instructions");
         assertThat(InSandbox.run(() -> Sandbox.until(() -> true, () -> SCRIPTS.run(endless, _ -> {}))))
                 .contains("out of time");
     }

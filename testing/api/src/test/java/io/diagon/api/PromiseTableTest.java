@@ -27,9 +27,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Each promise holds in each state of an index, or gets an error that the guides name. */
 class PromiseTableTest extends SecureClusterTest {
-    /** Restarts run one after the other, so the short suite has only that of idle shards. */
+    /** Restarts run one after the other, so only the full suite has them. */
     private static final List<IndexState> STATES = select(IndexState.values(), "diagon.states").stream()
-            .filter(state -> Suite.isFull() || !state.restartsNodes() || state == IndexState.IDLE_IN_ROLLING_RESTART)
+            .filter(state -> Suite.isFull() || !state.restartsNodes())
             .toList();
 
     private static final List<Promise> PROMISES = select(Promise.values(), "diagon.promises");

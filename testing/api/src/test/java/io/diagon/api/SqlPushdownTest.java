@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class SqlPushdownTest extends SharedClusterTest {
     private static List<List<String>> answers(List<String> queries, boolean pushesDown) throws Exception {
@@ -50,8 +50,12 @@ class SqlPushdownTest extends SharedClusterTest {
      * A small limit of memory makes partitions and pages of these rows. The frequent values of {@code routed} are each
      * in one shard.
      */
+    static IntStream numbersOfShards() {
+        return IntStream.rangeClosed(Suite.volume(2, 1), 2);
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @MethodSource("numbersOfShards")
     void largeResultsAndTopGroupsAreExact(int shards) throws Exception {
         send(
                 "PUT",

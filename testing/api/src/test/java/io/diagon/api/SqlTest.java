@@ -138,7 +138,6 @@ class SqlTest extends SharedClusterTest {
         SELECT 9223372036854775807 + 1 => out of range
         SELECT repeat('ab', 9999999) => at most [1048576] characters
         SELECT age FROM staff WHERE match(name, 'lee') OR upper(team) = 'B' => a relevance function must be in WHERE
-        SELECT repeat('a', 60) REGEXP '(.*a){30}b' => steps for one value
         SELECT max(CAST(big AS int)) FROM staff => out of range
         SELECT sum(price) FROM odd => excludes a field from _source
         DELETE FROM staff => expected SELECT
@@ -153,7 +152,8 @@ class SqlTest extends SharedClusterTest {
 
     @Test
     @Tag("full")
-    void aQuadraticSearchInALongTextIsStopped() {
+    void slowSearchesInATextAreStopped() {
+        aMistakeIsNamed("SELECT repeat('a', 60) REGEXP '(.*a){30}b'", "steps for one value");
         aMistakeIsNamed("SELECT locate(concat(repeat('a', 1000), 'b'), repeat('a', 999999))", "steps for one value");
     }
 

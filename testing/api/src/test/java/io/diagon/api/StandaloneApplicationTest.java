@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.standalone.StandaloneApplication;
 import io.diagon.testing.RestClient;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StandaloneApplicationTest {
     @Test
+    @Tag("full")
     void keepsDocumentsAfterARestart(@TempDir Path directory) throws Exception {
         StandaloneCluster addresses = StandaloneCluster.in(directory);
         RestClient rest = new RestClient(addresses.coordinator());

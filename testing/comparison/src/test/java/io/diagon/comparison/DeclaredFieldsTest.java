@@ -9,6 +9,7 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.UsesCluster;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -34,6 +35,7 @@ class DeclaredFieldsTest {
     private final DifferenceReport report = new DifferenceReport();
 
     @Test
+    @Tag("full")
     void eachTypeHasTheUsesThatItDeclares(LocalCluster cluster) {
         BothServers servers = create(cluster, "/uses");
         for (FieldDeclaration type : FieldDeclarations.ALL) {

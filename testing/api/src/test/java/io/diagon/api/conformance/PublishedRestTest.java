@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs the REST tests that OpenSearch publishes: the full suite all of them on three data nodes, and the short suite
- * every 29th one. The file {@code failing.tsv} names those that fail, each with the reason. A test that fails and is
+ * every 47th one. The file {@code failing.tsv} names those that fail, each with the reason. A test that fails and is
  * not named there breaks the build, and so does one that is named there and passes. Reasons that begin with "unstable"
  * allow both. {@code -Ddiagon.rest-tests=regex} runs some tests and prints why they fail;
  * {@code -Ddiagon.rest-tests.write=true} writes the file anew.
@@ -86,7 +86,7 @@ class PublishedRestTest extends SharedClusterTest {
 
     private static List<PublishedTest> sample(List<PublishedTest> all) {
         return IntStream.range(0, all.size())
-                .filter(i -> i % 29 == 0)
+                .filter(i -> i % 47 == 0)
                 .mapToObj(all::get)
                 .toList();
     }

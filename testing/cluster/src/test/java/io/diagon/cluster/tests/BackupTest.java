@@ -58,6 +58,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("full")
     void restoredMastersTakeTheNewerStateOfTheDataNodes() {
         try (LocalCluster cluster = LocalCluster.start(1, 1, UploadedIndex.BUCKET)) {
             RestClient rest = cluster.rest();
