@@ -101,8 +101,13 @@ public final class Adoption {
             return true;
         }
         if (!isBackup) {
+            // A search node sends no position, but it offers its state too.
+            StatePosition offered = StatePosition.newBuilder()
+                    .setClusterUuid(cluster)
+                    .setVersion(request.getVersion())
+                    .build();
             // The caller may have read its state before an attempt that has failed meanwhile.
-            requireHistory(unfinished.version() > state.version() ? unfinished : state, request.getPosition());
+            requireHistory(unfinished.version() > state.version() ? unfinished : state, offered);
         }
         if (!isDone) {
             if (isNews(state, request)) {

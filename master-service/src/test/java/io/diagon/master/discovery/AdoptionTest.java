@@ -90,6 +90,8 @@ class AdoptionTest {
         assertThatThrownBy(() -> leader.admit(empty, false, older)).hasMessage("no majority");
         assertThat(log.get().allIndices()).hasSize(1);
 
+        RegisterRequest searchNode = newer.toBuilder().clearPosition().build();
+        assertThatThrownBy(() -> leader.admit(empty, false, searchNode)).hasMessageContaining("too late");
         assertThatThrownBy(() -> leader.admit(empty, false, newer)).hasMessageContaining("too late");
         assertThatThrownBy(() -> successor.admit(log.get(), false, newer)).hasMessageContaining("too late");
         assertThatThrownBy(() -> successor.admit(log.get(), false, older)).hasMessageContaining("new incarnation");
