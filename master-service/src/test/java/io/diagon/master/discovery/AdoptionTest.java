@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.ClusterStateBuilder;
 import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.Incarnations;
 import io.diagon.error.ErrorCode;
@@ -14,7 +13,6 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.RegisterRequest;
-import io.diagon.protocol.record.RecordBatch;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -76,12 +74,7 @@ class AdoptionTest {
             if (++commands == 4) {
                 throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, "no majority");
             }
-            return log.updateAndGet(state -> ClusterStateBuilder.apply(
-                    state,
-                    RecordBatch.newBuilder()
-                            .addAllRecords(step.decide(state).records())
-                            .build(),
-                    1));
+            return log.updateAndGet(state -> step.decide(state).applyTo(state));
         };
         Adoption leader = new Adoption("third", Duration.ZERO, failingOnce, () -> 1);
         Adoption successor = new Adoption("third", Duration.ZERO, failingOnce, () -> 1);

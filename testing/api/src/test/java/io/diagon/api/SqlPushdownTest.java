@@ -46,14 +46,14 @@ class SqlPushdownTest extends SharedClusterTest {
         assertSameRows(queries);
     }
 
-    /**
-     * A small limit of memory makes partitions and pages of these rows. The frequent values of {@code routed} are each
-     * in one shard.
-     */
     static IntStream numbersOfShards() {
         return IntStream.rangeClosed(Suite.volume(2, 1), 2);
     }
 
+    /**
+     * A small limit of memory makes partitions and pages of these rows. The frequent values of {@code routed} are each
+     * in one shard.
+     */
     @ParameterizedTest
     @MethodSource("numbersOfShards")
     void largeResultsAndTopGroupsAreExact(int shards) throws Exception {
