@@ -9,8 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.Map;
+import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -193,6 +197,23 @@ class DamagedCopyTest extends ReplicatedShardFixture {
 
     @Test
     void primaryCommitsBeforeAMissingLogFailsIt() throws Exception {
+        loseLogBefore(primary -> flush(primary));
+    }
+
+    @Test
+    @Tag("full")
+    void primaryCommitsBeforeAMissingLogGetsItsNextFile() throws Exception {
+        Random random = new Random(1);
+        byte[] noise = new byte[1 << 20];
+        loseLogBefore(primary -> {
+            for (int i = 0; i < 200; i++) {
+                random.nextBytes(noise);
+                bulk(primary, index("large", HexFormat.of().formatHex(noise)));
+            }
+        });
+    }
+
+    private void loseLogBefore(Consumer<Copy> roll) throws Exception {
         startMaster(Map.of());
         Copy primary = startPrimary("a", "p");
         Path log = shard("a").resolve("translog");
@@ -200,7 +221,7 @@ class DamagedCopyTest extends ReplicatedShardFixture {
         write(primary);
         Files.move(log, temporary.resolve("lost"));
 
-        assertThatThrownBy(() -> flush(primary)).hasMessageContaining("translog failed");
+        assertThatThrownBy(() -> roll.accept(primary)).hasMessageContaining("translog failed");
 
         master.awaitFailure("p");
         copy(temporary.resolve("empty"), log);

@@ -181,13 +181,13 @@ public final class PrimaryGroup {
             if (shard.settings().syncEveryRequest()) {
                 translog.sync(logged.position());
             }
-            maintenance.rollLogIfLarge();
         } catch (SearchException e) {
             ShardMaintenance.failIfFatal(shard, e);
             syncFailedBatch(batch);
             throw e;
         }
         synced(lastSeqNo(batch));
+        maintenance.rollLogIfLarge(); // after the checkpoint has moved, so that a broken log can end with a commit
         return await(logged.maxSeqNo(), () -> shard.settings().minInSync(), timeoutMillis);
     }
 

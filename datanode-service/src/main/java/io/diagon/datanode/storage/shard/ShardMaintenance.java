@@ -190,7 +190,7 @@ public final class ShardMaintenance {
         flushLock.lock();
         try {
             shard.observer().flushed(timed(shard.counters().flush, () -> {
-                rollBeforeCommit();
+                rollLog();
                 translog.trim(commit(), shard.retainedLogBytes());
                 return null;
             }));
@@ -200,16 +200,19 @@ public final class ShardMaintenance {
     }
 
     /** A broken log fails the shard. The engine commits first, because it may have the only intact operations. */
-    private void rollBeforeCommit() {
+    private void rollLog() {
         try {
             translog.roll();
         } catch (SearchException broken) {
+            flushLock.lock();
             try {
                 if (fatal(broken) && isAcknowledged()) {
                     commit();
                 }
             } catch (SearchException e) {
                 broken.addSuppressed(e);
+            } finally {
+                flushLock.unlock();
             }
             throw broken;
         }
@@ -371,7 +374,7 @@ public final class ShardMaintenance {
         if (translog.currentGenerationBytes() > ShardSettings.GENERATION_THRESHOLD_BYTES) {
             try {
                 guarded(() -> {
-                    translog.roll();
+                    rollLog();
                     return null;
                 });
             } catch (SearchException e) {
