@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,8 +47,6 @@ public final class Adoption {
     private final Map<String, Node> heard = new HashMap<>();
 
     private ClusterState newest = ClusterState.UNKNOWN;
-    /** The state after the last step of an attempt that has not ended. */
-    private ClusterState unfinished = ClusterState.UNKNOWN;
 
     private long endMillis = Long.MAX_VALUE;
     private boolean isDone;
@@ -91,10 +91,14 @@ public final class Adoption {
     /**
      * Returns true if the node may join, and false if it has to send its state.
      *
-     * @param isBackup whether the state comes from a backup
+     * @param current is read under the monitor, so it has the steps of an attempt that has just failed
+     * @param backups tests whether a state comes from a backup
      * @throws SearchException MASTER_NOT_DISCOVERED if the node may not join, or not yet
      */
-    public synchronized boolean admit(ClusterState state, boolean isBackup, RegisterRequest request) {
+    public synchronized boolean admit(
+            Supplier<ClusterState> current, Predicate<ClusterState> backups, RegisterRequest request) {
+        ClusterState state = current.get();
+        boolean isBackup = backups.test(state);
         String cluster = request.getClusterUuid();
         if (!isBackup && (state.admits(cluster) || !cluster.equals(uuid) || !state.known())) {
             requireAdmitted(state, request);
@@ -106,8 +110,7 @@ public final class Adoption {
                     .setClusterUuid(cluster)
                     .setVersion(request.getVersion())
                     .build();
-            // The caller may have read its state before an attempt that has failed meanwhile.
-            requireHistory(unfinished.version() > state.version() ? unfinished : state, offered);
+            requireHistory(state, offered);
         }
         if (!isDone) {
             if (isNews(state, request)) {
@@ -203,8 +206,7 @@ public final class Adoption {
         List<Decider> steps = isBackup
                 ? List.of(incarnation.replacing(state, UUID.randomUUID().toString()))
                 : incarnation.steps();
-        steps.forEach(step -> unfinished = commands.execute("adopt_cluster", step, COMMAND_TIMEOUT));
-        unfinished = ClusterState.UNKNOWN;
+        steps.forEach(step -> commands.execute("adopt_cluster", step, COMMAND_TIMEOUT));
         newest = ClusterState.UNKNOWN;
         isDone = true;
     }

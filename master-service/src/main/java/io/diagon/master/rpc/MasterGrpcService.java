@@ -136,8 +136,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     public void register(RegisterRequest request, StreamObserver<RegisterResponse> observer) {
         answer(observer, () -> {
             requireLeader();
-            ClusterState current = raft.stateMachine().current();
-            if (!adoption.admit(current, raft.stateMachine().isBackup(current), request)) {
+            if (!adoption.admit(raft.stateMachine()::current, raft.stateMachine()::isBackup, request)) {
                 return RegisterResponse.newBuilder().setNeedsState(true).build();
             }
             Node node = request.getNode();

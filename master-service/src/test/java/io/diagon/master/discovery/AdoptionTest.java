@@ -42,7 +42,7 @@ class AdoptionTest {
             commands++;
             return state;
         };
-        new Adoption("third", Duration.ZERO, counted, () -> 1).admit(state, false, DATA_NODE);
+        new Adoption("third", Duration.ZERO, counted, () -> 1).admit(() -> state, _ -> false, DATA_NODE);
     }
 
     @Test
@@ -80,16 +80,16 @@ class AdoptionTest {
         Adoption successor = new Adoption("third", Duration.ZERO, failingOnce, () -> 1);
         RegisterRequest older = withLargeState("a", 10);
         RegisterRequest newer = withLargeState("b", 11);
-        assertThatThrownBy(() -> leader.admit(empty, false, older)).hasMessage("no majority");
+        assertThatThrownBy(() -> leader.admit(log::get, _ -> false, older)).hasMessage("no majority");
         assertThat(log.get().allIndices()).hasSize(1);
 
         RegisterRequest searchNode = newer.toBuilder().clearPosition().build();
-        assertThatThrownBy(() -> leader.admit(empty, false, searchNode)).hasMessageContaining("too late");
-        assertThatThrownBy(() -> leader.admit(empty, false, newer)).hasMessageContaining("too late");
-        assertThatThrownBy(() -> successor.admit(log.get(), false, newer)).hasMessageContaining("too late");
-        assertThatThrownBy(() -> successor.admit(log.get(), false, older)).hasMessageContaining("new incarnation");
-        assertThat(successor.admit(log.get(), false, older)).isTrue();
-        assertThatThrownBy(() -> successor.admit(log.get(), false, newer)).hasMessageContaining("too late");
+        assertThatThrownBy(() -> leader.admit(log::get, _ -> false, searchNode)).hasMessageContaining("too late");
+        assertThatThrownBy(() -> leader.admit(log::get, _ -> false, newer)).hasMessageContaining("too late");
+        assertThatThrownBy(() -> successor.admit(log::get, _ -> false, newer)).hasMessageContaining("too late");
+        assertThatThrownBy(() -> successor.admit(log::get, _ -> false, older)).hasMessageContaining("new incarnation");
+        assertThat(successor.admit(log::get, _ -> false, older)).isTrue();
+        assertThatThrownBy(() -> successor.admit(log::get, _ -> false, newer)).hasMessageContaining("too late");
     }
 
     @Test
