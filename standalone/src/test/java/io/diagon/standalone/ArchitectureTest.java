@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import tools.jackson.databind.JsonNode;
 
 /** Checks the dependencies between the packages of the services and their libraries. */
 class ArchitectureTest {
@@ -52,6 +53,18 @@ class ArchitectureTest {
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.diagon.(**)").should().beFreeOfCycles().check(ALL);
+    }
+
+    /** The client library belongs to the command too, which has no other tree. */
+    @Test
+    void noServiceUsesTheTreeOfJackson() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.diagon.client..")
+                .should()
+                .dependOnClassesThat()
+                .areAssignableTo(JsonNode.class)
+                .check(ALL);
     }
 
     @Test

@@ -117,6 +117,11 @@ public record RemoteCluster(
         return call("GET", path, null);
     }
 
+    /** The number of shards that a GET of the path reads. */
+    public int countShards(String path) {
+        return get(path).at("/_shards/total").asInt(1);
+    }
+
     /** Fails unless the status is 2xx. */
     public JsonNode call(String method, String path, @Nullable Object body) {
         return send(method, path, body).requireOk().json();

@@ -216,10 +216,10 @@ final class NewIncarnation {
     private static boolean isStoppedPolicy(StoredObject object) {
         return object.value() instanceof Policy policy
                 && policy.getKind() == Policy.Kind.SNAPSHOT
-                && !JsonMapper.shared()
-                        .readTree(policy.getDefinition().newInput())
-                        .path("enabled")
-                        .asBoolean(true);
+                && String.valueOf(JsonMapper.shared()
+                                .readValue(policy.getDefinition().newInput(), Map.class)
+                                .get("enabled"))
+                        .equals("false");
     }
 
     /**

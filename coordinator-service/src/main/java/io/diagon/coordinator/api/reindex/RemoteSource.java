@@ -63,8 +63,7 @@ record RemoteSource(RemoteHost host, List<String> indices, Json body) implements
     @Override
     public int shards() {
         try (RemoteCluster cluster = host.connect(RemoteCluster.Listener.NONE)) {
-            return translated(
-                    () -> cluster.get(path("_count")).at("/_shards/total").asInt(1));
+            return translated(() -> cluster.countShards(path("_count")));
         }
     }
 

@@ -17,9 +17,11 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.tls.NetworkSettings;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.stereotype.Component;
 
@@ -58,24 +60,20 @@ final class AccountEndpoint implements RestEndpoint {
         if (tenants.mayHavePrivate()) {
             mayWrite.putIfAbsent(user.name(), true);
         }
-        return SecurityApi.json(
-                200,
-                ResourceKind.JSON
-                        .createObjectNode()
-                        .put("user", user.toString())
-                        .put("user_name", user.name())
-                        .put("is_reserved", false)
-                        .put("is_hidden", false)
-                        .put("is_internal_user", user.realm().equals(Identity.INTERNAL))
-                        .put(
-                                "user_requested_tenant",
-                                request.access().tenant().isEmpty()
-                                        ? null
-                                        : request.access().tenant())
-                        .putPOJO("backend_roles", user.backendRoles())
-                        .putPOJO("custom_attribute_names", user.attributes().keySet())
-                        .putPOJO("roles", user.roles())
-                        .putPOJO("tenants", mayWrite));
+        Map<String, @Nullable Object> body = new LinkedHashMap<>();
+        body.put("user", user.toString());
+        body.put("user_name", user.name());
+        body.put("is_reserved", false);
+        body.put("is_hidden", false);
+        body.put("is_internal_user", user.realm().equals(Identity.INTERNAL));
+        body.put(
+                "user_requested_tenant",
+                request.access().tenant().isEmpty() ? null : request.access().tenant());
+        body.put("backend_roles", user.backendRoles());
+        body.put("custom_attribute_names", user.attributes().keySet());
+        body.put("roles", user.roles());
+        body.put("tenants", mayWrite);
+        return SecurityApi.json(200, body);
     }
 
     private RestResponse changePassword(RestRequest request) {

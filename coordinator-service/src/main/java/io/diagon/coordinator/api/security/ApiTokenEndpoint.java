@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.stereotype.Component;
-import tools.jackson.databind.node.ObjectNode;
 
 /** {@code apitokens}: creates, lists and revokes API tokens. Only the response that creates a token contains it. */
 @Component
@@ -74,9 +73,8 @@ final class ApiTokenEndpoint implements RestEndpoint {
         return SecurityApi.json(
                 200,
                 store.current().all(ResourceKind.API_TOKENS).entrySet().stream()
-                        .map(token -> ResourceKind.JSON
-                                .<ObjectNode>valueToTree(token.getValue())
-                                .put("id", token.getKey()))
+                        .map(token ->
+                                ResourceKind.toJson(token.getValue()).with("id", ResourceKind.toJson(token.getKey())))
                         .toList());
     }
 

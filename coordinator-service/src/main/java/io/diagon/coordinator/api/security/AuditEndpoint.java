@@ -11,6 +11,7 @@ import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.tls.NetworkSettings;
@@ -19,8 +20,6 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.stereotype.Component;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * {@code api/audit}: which events the audit log leaves out. The other options of OpenSearch are read-only, and describe
@@ -29,7 +28,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Component
 @ConditionalOnBooleanProperty(NetworkSettings.SECURITY)
 final class AuditEndpoint implements RestEndpoint {
-    private static final JsonNode READ_ONLY = ResourceKind.JSON.readTree("""
+    private static final Json READ_ONLY = ResourceKind.parse("""
         {"audit": {"enable_transport": false, "disabled_transport_categories": [], "resolve_bulk_requests": false,
           "log_request_body": false,
                    "resolve_indices": true, "exclude_sensitive_headers": true, "ignore_headers": [],
@@ -76,47 +75,51 @@ final class AuditEndpoint implements RestEndpoint {
                 path,
                 Action.MANAGE_AUDIT,
                 request -> change(before -> ResourceEndpoint.apply(SecurityApi.body(request), before)
-                        .path("config")));
+                        .at("config")));
     }
 
     private static List<String> readOnlyPaths() {
-        return READ_ONLY
-                .propertyStream()
+        return READ_ONLY.members().entrySet().stream()
                 .flatMap(group ->
-                        group.getValue().propertyNames().stream().map(name -> "/" + group.getKey() + "/" + name))
+                        group.getValue().members().keySet().stream().map(name -> "/" + group.getKey() + "/" + name))
                 .toList();
     }
 
-    private static JsonNode show(AuditFilter filter) {
-        ObjectNode own = ResourceKind.JSON.valueToTree(filter);
-        ObjectNode config = (ObjectNode) READ_ONLY.deepCopy();
-        config.set("enabled", own.remove("enabled"));
-        config.withObjectProperty("audit").setAll(own);
-        return ResourceKind.JSON.valueToTree(Map.of("_readonly", readOnlyPaths(), "config", config));
+    private static Json show(AuditFilter filter) {
+        Json own = ResourceKind.toJson(filter);
+        Json config = READ_ONLY
+                .with("enabled", own.at("enabled"))
+                .with("audit", READ_ONLY.at("audit").withAll(own.with("enabled", null)));
+        return ResourceKind.toJson(Map.of("_readonly", readOnlyPaths(), "config", config));
     }
 
     /** @param edit gets the response of a GET, and returns the new configuration */
-    private RestResponse change(UnaryOperator<JsonNode> edit) {
+    private RestResponse change(UnaryOperator<Json> edit) {
         store.change(known -> List.of(
                 ResourceKind.AUDIT.change(SecuritySnapshot.CONFIG, parse(edit.apply(show(known.auditFilter()))))));
         return SecurityApi.status(200, "'config' updated.");
     }
 
-    private static AuditFilter parse(JsonNode config) {
+    private static AuditFilter parse(Json config) {
         for (String path : readOnlyPaths()) {
-            if (!config.at(path).isMissingNode() && !config.at(path).equals(READ_ONLY.at(path))) {
+            String[] names = path.substring(1).split("/");
+            if (!config.at(names).isNull() && !config.at(names).isSameAs(READ_ONLY.at(names))) {
                 throw new SearchException(
                         ErrorCode.VERSION_CONFLICT, "Attempted to update read-only property [" + path + "].");
             }
         }
-        if (!config.isObject() || !List.of("enabled", "audit", "compliance").containsAll(config.propertyNames())) {
+        if (!config.isObject()
+                || !List.of("enabled", "audit", "compliance")
+                        .containsAll(config.members().keySet())) {
             throw invalid("the configuration is an object with [enabled], [audit] and [compliance]");
         }
-        ObjectNode own = ResourceKind.JSON.valueToTree(AuditFilter.NONE);
-        config.path("audit").forEachEntry(own::set);
-        config.optional("enabled").ifPresent(enabled -> own.set("enabled", enabled));
-        AuditFilter filter =
-                ResourceKind.read(own.remove(READ_ONLY.path("audit").propertyNames()), AuditFilter.class);
+        Json own = ResourceKind.toJson(AuditFilter.NONE)
+                .withAll(config.at("audit"))
+                .withAll(config.at("enabled").under("enabled"));
+        for (String name : READ_ONLY.at("audit").members().keySet()) {
+            own = own.with(name, null);
+        }
+        AuditFilter filter = ResourceKind.read(own, AuditFilter.class);
         if (!CATEGORIES.containsAll(filter.disabledRestCategories())) {
             throw invalid("[disabled_rest_categories] takes " + CATEGORIES);
         }

@@ -15,15 +15,15 @@ import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
 import io.diagon.tls.NetworkSettings;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.stereotype.Component;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What the security plugin of OpenSearch Dashboards asks at its start, at each login and on its pages about tenants.
@@ -81,32 +81,31 @@ final class DashboardsEndpoint implements RestEndpoint {
         return SecurityApi.status(200, "Cache flushed successfully.");
     }
 
-    private ObjectNode tenancy() {
+    private Map<String, Object> tenancy() {
         SecuritySnapshot known = store.current();
         Tenancy tenancy = known.tenancy();
-        JsonNode options = known.config().dynamic().at("/kibana/sign_in_options");
-        return ResourceKind.JSON
-                .createObjectNode()
-                .put("multitenancy_enabled", tenancy.isEnabled())
-                .put("private_tenant_enabled", tenancy.hasPrivateTenants())
-                .put("default_tenant", tenancy.defaultTenant())
-                .putPOJO("sign_in_options", options.isArray() ? options : List.of("BASIC"));
+        Json options = known.config().dynamic().at("kibana", "sign_in_options");
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("multitenancy_enabled", tenancy.isEnabled());
+        body.put("private_tenant_enabled", tenancy.hasPrivateTenants());
+        body.put("default_tenant", tenancy.defaultTenant());
+        body.put("sign_in_options", options.isArray() ? options : List.of("BASIC"));
+        return body;
     }
 
     private RestResponse dashboardsInfo(RestRequest request) {
         Tenancy tenancy = store.current().tenancy();
-        return SecurityApi.json(
-                200,
-                tenancy()
-                        .put("user_name", request.access().user().name())
-                        .put("opensearch_dashboards_mt_enabled", tenancy.isEnabled())
-                        .put("opensearch_dashboards_index", tenancy.index())
-                        .put("opensearch_dashboards_server_user", tenancy.serverUser())
-                        .put("not_fail_on_forbidden_enabled", true) // patterns find only permitted indices
-                        .put("password_validation_regex", ".{8,}")
-                        .put("password_validation_error_message", "A password has at least 8 characters.")
-                        .put("resource_sharing_enabled", false)
-                        .put("api_tokens_enabled", true));
+        Map<String, Object> body = tenancy();
+        body.put("user_name", request.access().user().name());
+        body.put("opensearch_dashboards_mt_enabled", tenancy.isEnabled());
+        body.put("opensearch_dashboards_index", tenancy.index());
+        body.put("opensearch_dashboards_server_user", tenancy.serverUser());
+        body.put("not_fail_on_forbidden_enabled", true); // patterns find only permitted indices
+        body.put("password_validation_regex", ".{8,}");
+        body.put("password_validation_error_message", "A password has at least 8 characters.");
+        body.put("resource_sharing_enabled", false);
+        body.put("api_tokens_enabled", true);
+        return SecurityApi.json(200, body);
     }
 
     /** The server migrates these indices when it starts. */
@@ -148,12 +147,10 @@ final class DashboardsEndpoint implements RestEndpoint {
     }
 
     private RestResponse changeTenancy(RestRequest request) {
-        ObjectNode change =
-                ResourceKind.JSON.valueToTree(ResourceKind.read(SecurityApi.body(request), TenancyChange.class));
-        change.removeNulls();
+        Json change = ResourceKind.toJson(ResourceKind.read(SecurityApi.body(request), TenancyChange.class));
         store.change(known -> {
-            JsonNode dynamic = known.config().dynamic().deepCopy();
-            dynamic.withObjectProperty("kibana").setAll(change);
+            Json before = known.config().dynamic();
+            Json dynamic = before.with("kibana", before.at("kibana").withAll(change));
             return List.of(ResourceKind.CONFIG.change(SecuritySnapshot.CONFIG, new AuthenticationConfig(dynamic)));
         });
         return SecurityApi.json(200, tenancy());

@@ -14,20 +14,20 @@ import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.security.SecurityResource;
 import io.diagon.tls.NetworkSettings;
 import jakarta.json.spi.JsonProvider;
 import java.io.StringReader;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.stereotype.Component;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * {@code internalusers}, {@code roles}, {@code rolesmapping}, {@code actiongroups}, {@code tenants} and
@@ -74,7 +74,7 @@ final class ResourceEndpoint implements RestEndpoint {
 
     private RestResponse put(ResourceKind<?> kind, RestRequest request) {
         String name = request.variable("name");
-        JsonNode body = SecurityApi.body(request);
+        Json body = SecurityApi.body(request);
         return store.change(known -> List.of(change(kind, name, body, known)))
                         .all(kind)
                         .containsKey(name)
@@ -89,36 +89,36 @@ final class ResourceEndpoint implements RestEndpoint {
 
     private RestResponse patchOne(ResourceKind<?> kind, RestRequest request) {
         String name = request.variable("name");
-        JsonNode patch = SecurityApi.body(request);
+        Json patch = SecurityApi.body(request);
         store.change(known -> List.of(change(kind, name, apply(patch, show(kind, name, known)), known)));
         return SecurityApi.status(200, "'" + name + "' updated.");
     }
 
     private RestResponse patchAll(ResourceKind<?> kind, RestRequest request) {
-        JsonNode patch = SecurityApi.body(request);
+        Json patch = SecurityApi.body(request);
         store.change(known -> {
-            JsonNode before = show(kind, known);
-            JsonNode after = apply(patch, before);
-            return Stream.concat(before.propertyNames().stream(), after.propertyNames().stream())
+            Json before = show(kind, known);
+            Json after = apply(patch, before);
+            return Stream.concat(before.members().keySet().stream(), after.members().keySet().stream())
                     .distinct()
-                    .filter(name -> !before.path(name).equals(after.path(name)))
-                    .map(name -> change(kind, name, after.get(name), known))
+                    .filter(name -> !before.at(name).isSameAs(after.at(name)))
+                    .map(name -> change(kind, name, after.members().get(name), known))
                     .toList();
         });
         return SecurityApi.status(200, "Resource updated.");
     }
 
     /** As in OpenSearch, a JSON Patch may add, replace and remove. Copies could make a document grow exponentially. */
-    static JsonNode apply(JsonNode patch, JsonNode target) {
+    static Json apply(Json patch, Json target) {
         if (!patch.isArray()
-                || !patch.valueStream()
+                || !patch.elements().stream()
                         .allMatch(step -> List.of("add", "replace", "remove")
-                                .contains(step.path("op").asString("")))) {
+                                .contains(step.at("op").text()))) {
             throw invalid("a patch is an array of the operations [add, replace, remove]");
         }
-        try (var steps = PATCHES.createReader(new StringReader(patch.toString()));
-                var document = PATCHES.createReader(new StringReader(target.toString()))) {
-            return ResourceKind.JSON.readTree(PATCHES.createPatch(steps.readArray())
+        try (var steps = PATCHES.createReader(new StringReader(patch.asTextOrJson()));
+                var document = PATCHES.createReader(new StringReader(target.asTextOrJson()))) {
+            return ResourceKind.parse(PATCHES.createPatch(steps.readArray())
                     .apply(document.readObject())
                     .toString());
         } catch (RuntimeException inapplicable) { // its message would repeat the document
@@ -126,25 +126,26 @@ final class ResourceEndpoint implements RestEndpoint {
         }
     }
 
-    private static JsonNode show(ResourceKind<?> kind, SecuritySnapshot known) {
-        ObjectNode all = ResourceKind.JSON.createObjectNode();
-        known.all(kind).keySet().forEach(name -> all.set(name, show(kind, name, known)));
-        return all;
+    private static Json show(ResourceKind<?> kind, SecuritySnapshot known) {
+        Map<String, Json> all = new LinkedHashMap<>();
+        known.all(kind).keySet().forEach(name -> all.put(name, show(kind, name, known)));
+        return ResourceKind.toJson(all);
     }
 
-    private static JsonNode show(ResourceKind<?> kind, String name, SecuritySnapshot known) {
+    private static Json show(ResourceKind<?> kind, String name, SecuritySnapshot known) {
         Resource resource = known.require(kind, name);
-        ObjectNode json =
-                ResourceKind.JSON.valueToTree(resource instanceof Resource.User user ? user.withHash("") : resource);
-        boolean isBuiltIn = kind.builtIn().containsKey(name);
+        Json json = ResourceKind.toJson(resource instanceof Resource.User user ? user.withHash("") : resource);
+        Json isBuiltIn = ResourceKind.toJson(kind.builtIn().containsKey(name));
         return resource instanceof AuthenticationConfig
                 ? json
-                : json.put("reserved", isBuiltIn).put("hidden", false).put("static", isBuiltIn);
+                : json.with("reserved", isBuiltIn)
+                        .with("hidden", ResourceKind.toJson(false))
+                        .with("static", isBuiltIn);
     }
 
     /** @param definition null: removes the resource */
     private static <T extends Resource> SecurityResource change(
-            ResourceKind<T> kind, String name, @Nullable JsonNode definition, SecuritySnapshot known) {
+            ResourceKind<T> kind, String name, @Nullable Json definition, SecuritySnapshot known) {
         if (kind.builtIn().containsKey(name) || (definition == null && kind.equals(ResourceKind.CONFIG))) {
             throw new SearchException(ErrorCode.FORBIDDEN, "Resource '" + name + "' is reserved.");
         }
@@ -152,13 +153,18 @@ final class ResourceEndpoint implements RestEndpoint {
             known.require(kind, name);
             return kind.change(name, null);
         }
-        if (!(definition.deepCopy() instanceof ObjectNode json)
-                || FLAGS.stream().anyMatch(flag -> json.path(flag).asBoolean(false))) {
+        if (!definition.isObject()
+                || FLAGS.stream()
+                        .anyMatch(flag ->
+                                definition.find(flag).map(Json::asBoolean).orElse(false))) {
             throw invalid("the definition must be a JSON object that is none of " + FLAGS);
         }
-        json.remove(FLAGS);
+        Json json = definition;
+        for (String flag : FLAGS) {
+            json = json.with(flag, null);
+        }
         if (kind.equals(ResourceKind.USERS)) {
-            setHash(json, known.all(ResourceKind.USERS).get(name));
+            json = withHash(json, known.all(ResourceKind.USERS).get(name));
         }
         T resource = ResourceKind.read(json, kind.type());
         ResourceRules.check(name, resource, known);
@@ -171,12 +177,11 @@ final class ResourceEndpoint implements RestEndpoint {
     }
 
     /** A user who gets neither a password nor a hash keeps the old one. */
-    private static void setHash(ObjectNode user, Resource.@Nullable User old) {
-        JsonNode password = user.remove("password");
-        if (password != null && !password.isNull()) {
-            user.put("hash", Passwords.hash(password.asString("")));
-        } else if (old != null && user.path("hash").asString("").isEmpty()) {
-            user.put("hash", old.hash());
-        }
+    private static Json withHash(Json user, Resource.@Nullable User old) {
+        String hash = user.find("password")
+                .map(password -> Passwords.hash(password.text()))
+                .orElseGet(() -> user.textOr("hash", ""));
+        return user.with("password", null)
+                .with("hash", ResourceKind.toJson(hash.isEmpty() && old != null ? old.hash() : hash));
     }
 }

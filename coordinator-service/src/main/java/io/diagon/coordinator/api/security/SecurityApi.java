@@ -7,12 +7,11 @@ import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.Map;
 import org.springframework.http.HttpStatus;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /** The requests and responses of the security API, whose errors have another form than those of other APIs. */
 final class SecurityApi {
@@ -33,17 +32,12 @@ final class SecurityApi {
         });
     }
 
-    /** The first parser accounts for the memory, and rejects what is malformed or nested too deeply. */
-    static JsonNode body(RestRequest request) {
+    static Json body(RestRequest request) {
         if (request.body().size() > MAX_BODY_BYTES) {
             throw new SearchException(
                     ErrorCode.CONTENT_TOO_LONG, "request body has more than [" + MAX_BODY_BYTES + "] bytes");
         }
-        try {
-            return ResourceKind.JSON.readTree(request.anyJson().toBytes().toByteArray());
-        } catch (JacksonException tooLarge) {
-            throw SearchException.invalid("request body is not valid JSON");
-        }
+        return request.anyJson();
     }
 
     static RestResponse status(int status, String message) {

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.core.embedding;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.google.protobuf.ByteString;
 import io.diagon.embedding.EmbeddingModel;
 import io.diagon.error.ErrorCode;
@@ -20,7 +22,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -31,6 +32,10 @@ final class RemoteModel implements EmbeddingModel {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_RESPONSE_BYTES = 16 << 20;
 
+    private static final JsonMapper RESPONSES = JsonMapper.builder()
+            .changeDefaultNullHandling(_ -> JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
+            .build();
+
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String id;
@@ -40,6 +45,11 @@ final class RemoteModel implements EmbeddingModel {
         this.id = id;
         this.settings = settings;
     }
+
+    private record Items(List<Item> data) {}
+
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Item(int index, float[] embedding) {}
 
     @Override
     public List<float[]> embed(List<String> texts) {
@@ -52,9 +62,10 @@ final class RemoteModel implements EmbeddingModel {
         }
         try {
             float[][] vectors = new float[texts.size()][];
-            for (JsonNode item : JsonMapper.shared().readTree(response.body()).required("data")) {
-                vectors[item.required("index").asInt()] =
-                        JsonMapper.shared().treeToValue(item.required("embedding"), float[].class);
+            for (Item item : Objects.requireNonNullElse(
+                            RESPONSES.readValue(response.body(), Items.class), new Items(List.of()))
+                    .data()) {
+                vectors[item.index()] = item.embedding();
             }
             if (Arrays.stream(vectors)
                     .allMatch(vector -> vector != null && vector.length > 0 && vector.length == vectors[0].length)) {

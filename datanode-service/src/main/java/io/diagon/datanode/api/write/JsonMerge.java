@@ -1,22 +1,19 @@
 package io.diagon.datanode.api.write;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.script.runtime.JsonMaps;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
-import tools.jackson.core.util.JsonParserDelegate;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.cfg.JsonNodeFeature;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Merges a partial document into a document: objects field by field; all other values are replaced. Numbers keep every
@@ -27,14 +24,12 @@ final class JsonMerge {
     private static final int SMALL_BYTES = 4 << 10;
     private static final int VALUE_BYTES = 64;
 
-    private final JsonMapper mapper = JsonMapper.builder(JsonFactory.builder()
-                    .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxStringLength(Integer.MAX_VALUE)
-                            .maxNumberLength(MAX_NUMBER_LENGTH)
-                            .build())
+    private final JsonFactory factory = JsonFactory.builder()
+            .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .maxNumberLength(MAX_NUMBER_LENGTH)
                     .build())
-            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
     /** The merged document, or null if the partial one changes nothing. */
@@ -42,11 +37,11 @@ final class JsonMerge {
     ByteString merge(ByteString document, ByteString partial, MemoryAccount memory) {
         memory.add(heapBytes(document) + heapBytes(partial), "<update>");
         try {
-            ObjectNode target = object(document);
+            Map<String, @Nullable Object> target = object(document);
             if (!merge(target, object(partial))) {
                 return null;
             }
-            return UnsafeByteOperations.unsafeWrap(mapper.writeValueAsBytes(target));
+            return JsonMaps.write(target, document.size() + partial.size());
         } catch (JacksonException e) {
             throw new SearchException(ErrorCode.MAPPER_PARSING, "failed to parse: " + e.getOriginalMessage(), e);
         }
@@ -66,39 +61,35 @@ final class JsonMerge {
     }
 
     /** A decimal keeps all digits, but has no negative zero. */
-    private static final class ExactNumbers extends JsonParserDelegate {
-        ExactNumbers(JsonParser parser) {
-            super(parser);
+    private static Number exactNumber(JsonParser json) {
+        if (json.isExpectedNumberIntToken()) {
+            return json.getNumberValue();
         }
-
-        @Override
-        public NumberTypeFP getNumberTypeFP() {
-            return getString().startsWith("-0") && getString().matches("-[0.]+([eE].*)?")
-                    ? NumberTypeFP.DOUBLE64
-                    : NumberTypeFP.BIG_DECIMAL;
-        }
+        return json.getString().startsWith("-0") && json.getString().matches("-[0.]+([eE].*)?")
+                ? Double.valueOf(-0.0)
+                : json.getDecimalValue();
     }
 
-    private ObjectNode object(ByteString json) {
-        JsonNode node;
-        try (JsonParser parser = new ExactNumbers(mapper.createParser(json.newInput()))) {
-            node = mapper.readTree(parser);
-        }
-        if (node instanceof ObjectNode object) {
-            return object;
+    private Map<String, @Nullable Object> object(ByteString json) {
+        try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), json.newInput())) {
+            if (parser.nextToken() != null
+                    && JsonMaps.readStored(parser, JsonMerge::exactNumber) instanceof Map<?, ?> object
+                    && parser.nextToken() == null) {
+                return JsonMaps.cast(object);
+            }
         }
         throw new SearchException(ErrorCode.MAPPER_PARSING, "failed to parse: a document has to be an object");
     }
 
-    private static boolean merge(ObjectNode target, ObjectNode changes) {
+    private static boolean merge(Map<String, @Nullable Object> target, Map<String, @Nullable Object> changes) {
         boolean changed = false;
-        for (Map.Entry<String, JsonNode> change : changes.properties()) {
-            JsonNode old = target.get(change.getKey());
-            JsonNode value = change.getValue();
-            if (old instanceof ObjectNode oldObject && value instanceof ObjectNode newObject) {
-                changed |= merge(oldObject, newObject);
-            } else if (!value.equals(old)) {
-                target.set(change.getKey(), value);
+        for (Map.Entry<String, @Nullable Object> change : changes.entrySet()) {
+            Object old = target.get(change.getKey());
+            Object value = change.getValue();
+            if (old instanceof Map<?, ?> oldObject && value instanceof Map<?, ?> newObject) {
+                changed |= merge(JsonMaps.cast(oldObject), JsonMaps.cast(newObject));
+            } else if (!Objects.equals(value, old) || !target.containsKey(change.getKey())) {
+                target.put(change.getKey(), value);
                 changed = true;
             }
         }

@@ -11,8 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.io.NumberInput;
 import tools.jackson.core.json.JsonFactory;
@@ -50,6 +52,7 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
 
     public static final Json EMPTY_OBJECT = new Json(Kind.OBJECT, Map.of(), List.of(), "", 0, 0);
 
+    private static final Json NULL = scalar(Kind.NULL, "null");
     private static final JsonFactory FACTORY = new JsonFactory();
     private static final String INT_RANGE = "int (" + Integer.MIN_VALUE + " - " + Integer.MAX_VALUE + ")";
     private static final String LONG_RANGE = "long (" + Long.MIN_VALUE + " - " + Long.MAX_VALUE + ")";
@@ -58,6 +61,11 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
     /** Throws CIRCUIT_BREAKING if the tree takes more memory than the account allows. */
     public static Json parse(ByteString body, MemoryAccount memory) {
         return new JsonReader(memory).read(body);
+    }
+
+    /** Reads the value at the current token. The caller bounds its size and depth. */
+    public static Json read(JsonParser parser) {
+        return new JsonReader((_, _) -> {}).value(parser);
     }
 
     /** Creates a scalar without a position in a body, such as the value of a URL parameter. */
@@ -120,6 +128,15 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         return Optional.ofNullable(members.get(name)).filter(member -> !member.isNull());
     }
 
+    /** Follows the names through nested objects. Returns the JSON {@code null} if a member is missing. */
+    public Json at(String... names) {
+        Json value = this;
+        for (String name : names) {
+            value = value.members.getOrDefault(name, NULL);
+        }
+        return value;
+    }
+
     /** Returns the members. Fails if this is another value with content, which the caller would overlook. */
     public Map<String, Json> asObject(String name) {
         if (!elements.isEmpty() || (isScalar() && !isNull())) {
@@ -142,6 +159,24 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         Map<String, Json> changed = new LinkedHashMap<>(members);
         changed.compute(name, (_, _) -> value);
         return new Json(kind, changed, elements, text, line, column);
+    }
+
+    /** Returns an object with the members of both values. Those of the other value win, unless they are null. */
+    public Json withAll(Json other) {
+        Map<String, Json> all = new LinkedHashMap<>(members);
+        other.members.keySet().forEach(name -> other.find(name).ifPresent(value -> all.put(name, value)));
+        return new Json(Kind.OBJECT, all, List.of(), "", line, column);
+    }
+
+    /** Compares the content, but neither the positions nor the order of members. */
+    public boolean isSameAs(Json other) {
+        return kind == other.kind
+                && text.equals(other.text)
+                && members.keySet().equals(other.members.keySet())
+                && members.keySet().stream().allMatch(name -> at(name).isSameAs(other.at(name)))
+                && elements.size() == other.elements.size()
+                && IntStream.range(0, elements.size())
+                        .allMatch(i -> elements.get(i).isSameAs(other.elements.get(i)));
     }
 
     /** Returns an object with this value as its only member, at the same position. */
@@ -344,7 +379,8 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         return out.toByteString();
     }
 
-    private void writeTo(JsonGenerator generator) {
+    /** Writes numbers with the digits that were read. */
+    public void writeTo(JsonGenerator generator) {
         switch (kind) {
             case OBJECT -> {
                 generator.writeStartObject();

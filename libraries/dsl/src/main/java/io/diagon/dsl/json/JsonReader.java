@@ -71,7 +71,7 @@ final class JsonReader {
         }
     }
 
-    private Json value(JsonParser parser) {
+    Json value(JsonParser parser) {
         TokenStreamLocation at = parser.currentTokenLocation();
         int line = at.getLineNr();
         int column = at.getColumnNr();

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -70,7 +70,7 @@ public final class JsonMaps {
             if (parser.nextToken() == null) {
                 throw new SearchException(ErrorCode.PARSE, "request body or source parameter is required");
             }
-            return new Reader(parser, charges, UnaryOperator.identity(), true).value();
+            return new Reader(parser, charges, JsonParser::getNumberValue, true).value();
         } catch (JacksonException malformed) {
             throw SearchException.causedBy(
                     new SearchException(ErrorCode.JSON_PARSE, malformed.getOriginalMessage()),
@@ -94,13 +94,14 @@ public final class JsonMaps {
     /**
      * Reads the value at the current token, of a document whose bytes are charged. The last of equal names wins.
      *
-     * @param integers converts each whole number
+     * @param numbers reads the number at the current token
      */
-    public static @Nullable Object readStored(JsonParser parser, UnaryOperator<Number> integers) {
-        return new Reader(parser, (_, _) -> {}, integers, false).value();
+    public static @Nullable Object readStored(JsonParser parser, Function<JsonParser, Number> numbers) {
+        return new Reader(parser, (_, _) -> {}, numbers, false).value();
     }
 
-    private record Reader(JsonParser parser, MemoryAccount charges, UnaryOperator<Number> integers, boolean isStrict) {
+    private record Reader(
+            JsonParser parser, MemoryAccount charges, Function<JsonParser, Number> numbers, boolean isStrict) {
         @Nullable
         Object value() {
             charges.add(parser.currentToken().isNumeric() ? VALUE_BYTES / 2 : VALUE_BYTES, LABEL);
@@ -127,8 +128,7 @@ public final class JsonMaps {
                     yield list;
                 }
                 case VALUE_STRING -> parser.getString();
-                case VALUE_NUMBER_INT -> integers.apply(parser.getNumberValue());
-                case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
+                case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> numbers.apply(parser);
                 case VALUE_TRUE -> true;
                 case VALUE_FALSE -> false;
                 default -> null;

@@ -18,7 +18,13 @@ public final class JsonValues {
     /** Returns maps and lists. A whole number is a long, or a double if it is too large for that. */
     public static @Nullable Object parse(ByteString source) {
         try (JsonParser json = DocumentJson.FACTORY.createParser(ObjectReadContext.empty(), source.toByteArray())) {
-            return json.nextToken() == null ? Map.of() : JsonMaps.readStored(json, JsonValues::wholeNumber);
+            return json.nextToken() == null
+                    ? Map.of()
+                    : JsonMaps.readStored(
+                            json,
+                            at -> at.isExpectedNumberIntToken()
+                                    ? wholeNumber(at.getNumberValue())
+                                    : at.getNumberValue());
         }
     }
 

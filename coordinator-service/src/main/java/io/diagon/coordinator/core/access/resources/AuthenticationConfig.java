@@ -1,11 +1,12 @@
 package io.diagon.coordinator.core.access.resources;
 
+import io.diagon.dsl.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import tools.jackson.databind.JsonNode;
+import tools.jackson.core.io.NumberInput;
 
 /**
  * OpenSearch's {@code config.yml}. It adds issuers of JSON Web Tokens and LDAP directories; internal users and API
@@ -13,13 +14,13 @@ import tools.jackson.databind.JsonNode;
  *
  * @param dynamic as the user sent it, because such files usually have many parts that are turned off
  */
-public record AuthenticationConfig(JsonNode dynamic) implements Resource {
+public record AuthenticationConfig(Json dynamic) implements Resource {
     static final String INITIAL = """
     {"dynamic": {"authc": {"basic_internal_auth_domain": {"http_enabled": true, "order": 0,
       "http_authenticator": {"type": "basic", "challenge": true}, "authentication_backend": {"type": "intern"}}}}}""";
 
     private static final List<String> UNSUPPORTED_FLAGS =
-            List.of("/http/anonymous_auth_enabled", "/http/xff/enabled", "/on_behalf_of/enabled");
+            List.of("http.anonymous_auth_enabled", "http.xff.enabled", "on_behalf_of.enabled");
 
     /**
      * The {@code config} of a {@code jwt} or {@code openid} authenticator. It has one of the first three members.
@@ -52,47 +53,60 @@ public record AuthenticationConfig(JsonNode dynamic) implements Resource {
     /** Fails if anything is enabled that is not supported. */
     public Domains domains() {
         for (String flag : UNSUPPORTED_FLAGS) {
-            ResourceRules.refuseIf(
-                    dynamic.at(flag).asBoolean(false), flag.substring(1).replace('/', '.'));
+            ResourceRules.refuseIf(isTrue(dynamic.at(flag.split("\\.")), false), flag);
         }
-        ResourceRules.refuseIf(!dynamic.path("auth_failure_listeners").isEmpty(), "auth_failure_listeners");
+        Json listeners = dynamic.at("auth_failure_listeners");
+        ResourceRules.refuseIf(
+                !listeners.members().isEmpty() || !listeners.elements().isEmpty(), "auth_failure_listeners");
         Map<String, Issuer> issuers = new LinkedHashMap<>();
         Map<String, LdapSettings> directories = new LinkedHashMap<>();
         boolean hasBasic = false;
-        for (Map.Entry<String, JsonNode> domain : enabled("authc")) {
-            JsonNode authenticator = domain.getValue().path("http_authenticator");
-            String type = authenticator.path("type").asString("");
-            String backend =
-                    domain.getValue().at("/authentication_backend/type").asString("intern");
+        for (Map.Entry<String, Json> domain : enabled("authc")) {
+            Json authenticator = domain.getValue().at("http_authenticator");
+            String type = authenticator.textOr("type", "");
+            String backend = textOr(domain.getValue().at("authentication_backend", "type"), "intern");
             switch (type + " " + backend) {
                 case "basic intern", "basic internal" -> hasBasic = true;
                 case "basic ldap" ->
                     directories.put(
-                            domain.getKey(), LdapSettings.of(domain.getValue().at("/authentication_backend/config")));
-                case "jwt noop", "openid noop" -> issuers.put(domain.getKey(), issuer(authenticator.path("config")));
+                            domain.getKey(), LdapSettings.of(domain.getValue().at("authentication_backend", "config")));
+                case "jwt noop", "openid noop" -> issuers.put(domain.getKey(), issuer(authenticator.at("config")));
                 default -> ResourceRules.refuseIf(true, type + " authenticator with " + backend + " backend");
             }
         }
         ResourceRules.refuseIf(!hasBasic, "authc without internal users");
         List<LdapSettings> groups = new ArrayList<>();
-        for (Map.Entry<String, JsonNode> domain : enabled("authz")) {
-            JsonNode backend = domain.getValue().path("authorization_backend");
-            ResourceRules.refuseIf(!backend.path("type").asString("").equals("ldap"), "authz without an ldap backend");
-            groups.add(LdapSettings.of(backend.path("config")));
+        for (Map.Entry<String, Json> domain : enabled("authz")) {
+            Json backend = domain.getValue().at("authorization_backend");
+            ResourceRules.refuseIf(!backend.textOr("type", "").equals("ldap"), "authz without an ldap backend");
+            groups.add(LdapSettings.of(backend.at("config")));
         }
         return new Domains(issuers, directories, groups);
     }
 
-    private List<Map.Entry<String, JsonNode>> enabled(String part) {
-        return dynamic.path(part)
-                .propertyStream()
-                .filter(domain -> domain.getValue().path("http_enabled").asBoolean(true))
-                .sorted(Comparator.comparingInt(
-                        domain -> domain.getValue().path("order").asInt(0)))
+    private List<Map.Entry<String, Json>> enabled(String part) {
+        return dynamic.at(part).members().entrySet().stream()
+                .filter(domain -> isTrue(domain.getValue().at("http_enabled"), true))
+                .sorted(Comparator.comparingInt(domain ->
+                        NumberInput.parseAsInt(domain.getValue().at("order").text(), 0)))
                 .toList();
     }
 
-    private static Issuer issuer(JsonNode config) {
+    /** Version 1.0 stored any value, so no value may fail here. A whole number is true unless it is 0. */
+    static boolean isTrue(Json value, boolean otherwise) {
+        return switch (value.text()) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> value.kind() == Json.Kind.INTEGER ? value.asDouble() != 0 : otherwise;
+        };
+    }
+
+    /** Like {@link #isTrue}, for a text. */
+    static String textOr(Json value, String otherwise) {
+        return value.isScalar() && !value.isNull() ? value.text() : otherwise;
+    }
+
+    private static Issuer issuer(Json config) {
         Issuer issuer = ResourceKind.read(config, Issuer.class);
         ResourceRules.refuseIf(
                 !issuer.jwtHeader.isEmpty() && !issuer.jwtHeader.equalsIgnoreCase("Authorization"), "jwt_header");

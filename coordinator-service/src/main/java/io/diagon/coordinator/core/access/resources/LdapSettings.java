@@ -2,11 +2,10 @@ package io.diagon.coordinator.core.access.resources;
 
 import static io.diagon.error.SearchException.invalid;
 
+import io.diagon.dsl.json.Json;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The {@code config} of an {@code ldap} backend, with the names and defaults of OpenSearch. {@code docs/guides/ldap.md}
@@ -52,12 +51,8 @@ public record LdapSettings(
     /** @param search a filter with placeholders such as <code>{0}</code> */
     public record Search(String base, String search) {}
 
-    static LdapSettings of(JsonNode config) {
-        ObjectNode all = (ObjectNode) ResourceKind.JSON.readTree(DEFAULTS);
-        config.propertyStream()
-                .filter(member -> !member.getValue().isNull())
-                .forEach(member -> all.set(member.getKey(), member.getValue()));
-        LdapSettings settings = ResourceKind.read(all, LdapSettings.class);
+    static LdapSettings of(Json config) {
+        LdapSettings settings = ResourceKind.read(ResourceKind.parse(DEFAULTS).withAll(config), LdapSettings.class);
         ResourceRules.refuseIf(settings.enableSslClientAuth, "enable_ssl_client_auth");
         ResourceRules.refuseIf(settings.followReferrals, "follow_referrals");
         if (settings.hosts.isEmpty() || settings.connectTimeout <= 0 || settings.responseTimeout <= 0) {

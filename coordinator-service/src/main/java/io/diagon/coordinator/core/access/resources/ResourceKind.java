@@ -4,17 +4,24 @@ import static io.diagon.error.SearchException.invalid;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.diagon.dsl.json.Json;
 import io.diagon.protocol.security.SecurityResource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
  * A kind of resource, and its JSON.
@@ -54,18 +61,50 @@ public record ResourceKind<T extends Resource>(String path, Class<T> type, Map<S
                     DeserializationFeature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             .changeDefaultNullHandling(_ -> JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.FAIL))
+            .addModule(new SimpleModule()
+                    .addSerializer(Json.class, new TreeWriter())
+                    .addDeserializer(Json.class, new TreeReader()))
             .build();
+
+    private static final class TreeWriter extends ValueSerializer<Json> {
+        @Override
+        public void serialize(Json value, JsonGenerator json, SerializationContext context) {
+            value.writeTo(json);
+        }
+    }
+
+    private static final class TreeReader extends ValueDeserializer<Json> {
+        @Override
+        public Json deserialize(JsonParser json, DeserializationContext context) {
+            return Json.read(json);
+        }
+
+        @Override
+        public Json getNullValue(DeserializationContext context) {
+            return Json.EMPTY_OBJECT;
+        }
+    }
+
+    /** Parses a text whose size is already bounded. Throws {@link JacksonException} if it is malformed. */
+    public static Json parse(String text) {
+        return JSON.readValue(text, Json.class);
+    }
+
+    /** The JSON of a record, a map, a list or a scalar. */
+    public static Json toJson(Object value) {
+        return parse(JSON.writeValueAsString(value));
+    }
 
     /**
      * Reads a JSON object strictly: a misspelt {@code dls} must not show all documents. Errors repeat no values, which
      * may be secrets.
      */
-    public static <R> R read(JsonNode json, Class<R> type) {
+    public static <R> R read(Json json, Class<R> type) {
         if (!json.isObject()) {
             throw invalid("the definition must be a JSON object");
         }
         try {
-            return JSON.treeToValue(json, type);
+            return JSON.readValue(json.toBytes().newInput(), type);
         } catch (UnrecognizedPropertyException unknown) {
             throw invalid("unknown field [" + unknown.getPropertyName() + "]");
         } catch (JacksonException wrong) {

@@ -84,7 +84,7 @@ public final class SecuritySnapshot {
     /** Reads the {@code kibana} section of the configuration; the default if there is no configuration. */
     public Tenancy tenancy() {
         AuthenticationConfig config = all(ResourceKind.CONFIG).get(CONFIG);
-        return config == null ? Tenancy.DEFAULT : Tenancy.of(config.dynamic().path("kibana"));
+        return config == null ? Tenancy.DEFAULT : Tenancy.of(config.dynamic().at("kibana"));
     }
 
     /** The names of all tenants by their alias. Private tenants have the name {@link Tenancy#PRIVATE}. */

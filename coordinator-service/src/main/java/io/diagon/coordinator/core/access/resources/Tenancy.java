@@ -1,9 +1,8 @@
 package io.diagon.coordinator.core.access.resources;
 
+import io.diagon.dsl.json.Json;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * Where OpenSearch Dashboards keeps the saved objects of each tenant. It is {@code dynamic.kibana} of the security
@@ -21,18 +20,18 @@ public record Tenancy(
     /** A client asks by this name for the private tenant, which has the name of its user. */
     public static final String PRIVATE = "__user__";
 
-    public static final Tenancy DEFAULT = of(JsonNodeFactory.instance.objectNode());
+    public static final Tenancy DEFAULT = of(Json.EMPTY_OBJECT);
 
     private static final Pattern TENANT_SUFFIX = Pattern.compile("_-?\\d+_[a-z0-9]*(_\\d+)?");
     private static final Pattern VERSION_SUFFIX = Pattern.compile("(_\\d+)?");
 
-    static Tenancy of(JsonNode kibana) {
+    static Tenancy of(Json kibana) {
         return new Tenancy(
-                kibana.path("multitenancy_enabled").asBoolean(true),
-                kibana.path("private_tenant_enabled").asBoolean(true),
-                kibana.path("index").asString(".kibana"),
-                kibana.path("server_username").asString("kibanaserver"),
-                kibana.path("default_tenant").asString(""));
+                AuthenticationConfig.isTrue(kibana.at("multitenancy_enabled"), true),
+                AuthenticationConfig.isTrue(kibana.at("private_tenant_enabled"), true),
+                AuthenticationConfig.textOr(kibana.at("index"), ".kibana"),
+                AuthenticationConfig.textOr(kibana.at("server_username"), "kibanaserver"),
+                AuthenticationConfig.textOr(kibana.at("default_tenant"), ""));
     }
 
     /** The alias of the tenant's index, by the rule of OpenSearch. Two tenants can have the same one. */

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.access.resources;
 
+import io.diagon.dsl.json.Json;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Replaces variables such as {@code ${user.name}} in roles. Users may have chosen their values, so no value can change
@@ -90,8 +90,8 @@ public record UserVariables(Function<String, @Nullable String> values, Predicate
 
     private static String asList(String value) {
         try {
-            JsonNode list = ResourceKind.JSON.readTree(value.startsWith("[") ? value : "[" + value + "]");
-            return inner(list.valueStream().allMatch(JsonNode::isValueNode) ? list : List.of(value));
+            Json list = ResourceKind.parse(value.startsWith("[") ? value : "[" + value + "]");
+            return inner(list.elements().stream().allMatch(Json::isScalar) ? list : List.of(value));
         } catch (JacksonException plainText) {
             return inner(List.of(value));
         }
