@@ -4,6 +4,7 @@
 #include <string>
 
 #include "mapping/schema.h"
+#include "query/script/derived_field.h"
 
 namespace diagon {
 namespace {
@@ -61,8 +62,11 @@ const FieldDef* QueryContext::field(const std::string& name) const {
   if (const FieldDef* found = metadata_field(name)) return found;
   if (auto known = request_fields.find(name); known != request_fields.end()) return known->second.get();
   auto found = schema().find_in_flat_object(name);
-  if (!found && unmapped != UnmappedFields::kMatchNothing && !name.starts_with('_')) {
-    if (unmapped == UnmappedFields::kFail)
+  const bool is_strict =
+      unmapped != UnmappedFields::kMatchNothing ||
+      (schema().settings().refuses_unmapped_fields() && DerivedField::definition(*this, name) == nullptr);
+  if (!found && is_strict && !name.starts_with('_')) {
+    if (unmapped != UnmappedFields::kAreText)
       throw Error(ErrorCode::kQueryShard, "No field mapping can be found for the field with name [" + name + "]");
     found = schema().unmapped_text(name);
   }
@@ -86,6 +90,7 @@ QueryContext QueryContext::at(const NestedDef* other) const {
                        other,     nullptr,    nullptr,    unmapped,    explains};
   context.knn_results = knn_results;
   context.derived = derived;
+  context.rules = rules;
   return context;
 }
 
@@ -99,6 +104,7 @@ QueryContext QueryContext::for_thread(MemoryBudget& its_memory, const Deadline& 
   QueryContext context{snapshot, now_millis, statistics, max_buckets, &its_memory, &its_deadline,
                        nested,   query,      search,     unmapped,    explains};
   context.derived = derived;
+  context.rules = rules;
   return context;
 }
 
@@ -138,7 +144,15 @@ uint32_t NestedParents::first_of(uint32_t parent, uint32_t from) const {
   return low;
 }
 
+void check_id_fielddata(const QueryContext& context, std::string_view field) {
+  if (!context.rules->refuses_id_fielddata() || field != "_id") return;
+  throw Error(ErrorCode::kIllegalArgument,
+              "Fielddata access on the _id field is disallowed, you can re-enable it by updating the dynamic cluster "
+              "setting: indices.id_field_data.enabled");
+}
+
 void load_fielddata(const QueryContext& context, const FieldDef& field) {
+  check_id_fielddata(context, field.name);
   constexpr uint64_t kBytesPerPosting = 24, kBytesPerId = 128;  // while the column is built
   for (size_t i = 0; i < context.snapshot.segment_count(); ++i) {
     const SegmentReader& segment = context.snapshot.segment(i);

@@ -87,6 +87,7 @@ struct QueryContext {
 
   KnnResults* knn_results = nullptr;  // null: each use of a knn query searches again
   const v1::DerivedFields* derived = &v1::DerivedFields::default_instance();
+  const v1::SearchRules* rules = &v1::SearchRules::default_instance();
 
   // Fields that only this request has: paths of flat_object fields, unmapped fields that are text, and script fields.
   mutable std::map<std::string, std::shared_ptr<const FieldDef>> request_fields{};
@@ -134,6 +135,8 @@ class NestedParents {
 // Fails with kIllegalArgument if the field has no doc values, which aggregations, sorts and docvalue_fields read. Loads
 // the fielddata of a text field, which fails with kCircuitBreaking if it is too large.
 void require_doc_values(const QueryContext& context, const FieldDef& field);
+// Fails with kIllegalArgument if the field is _id, and the rules refuse to read it as a column.
+void check_id_fielddata(const QueryContext& context, std::string_view field);
 // Makes columns of the tokens of a text field. Fails with kCircuitBreaking if they are too large.
 void load_fielddata(const QueryContext& context, const FieldDef& field);
 

@@ -42,6 +42,7 @@ void trial(const Snapshot& snapshot, const QueryContext& of_shard, const v1::Sha
   context.query = &request.query();
   context.search = &request;
   context.derived = &request.derived();
+  context.rules = &request.rules();
   context.knn_results = &knn_results;
   try {
     ShardSearcher searcher(context, request, 0);

@@ -210,6 +210,7 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
   context.query = &request.query();
   context.search = &request;
   context.derived = &request.derived();
+  context.rules = &request.rules();
   context.checks_scripts = true;
   KnnResults knn_results;
   context.knn_results = &knn_results;
@@ -258,6 +259,7 @@ void fetch(const Snapshot& snapshot, std::string_view bytes, const uint32_t* doc
   KnnResults knn_results;
   context.knn_results = &knn_results;
   context.derived = &spec.derived();
+  context.rules = &spec.rules();
   auto& response = messages.make<v1::ShardFetchResponse>();
   run_fetch(snapshot, context, spec, {docs, count}, response);
   answer(response);
@@ -270,6 +272,7 @@ void statistics(const Snapshot& snapshot, std::string_view bytes, const Answer& 
   Deadline deadline;
   const auto view = restrict_snapshot(snapshot, request.restriction());
   QueryContext context{*view, request.now_millis(), nullptr, 0, &memory, &deadline};
+  context.rules = &request.rules();
   answer(reporting_query_errors([&] { return collect_statistics(context, request); }));
 }
 

@@ -330,7 +330,7 @@ bool requires_match_none(Compiler& compiler, const v1::Query& query) {
 WeightPtr compile_bool(Compiler& compiler, const v1::BoolQuery& query, float boost) {
   auto size =
       static_cast<uint32_t>(query.must_size() + query.should_size() + query.filter_size() + query.must_not_size());
-  check_clause_count(size);
+  check_clause_count(size, compiler.max_clauses());
   if (size == 0) return match_all_weight(compiler.snapshot(), boost);
   if (compiler.checked_bool != &query && requires_match_none(compiler, query))
     return match_none_weight();  // the other clauses may be invalid, as in OpenSearch

@@ -127,7 +127,7 @@ std::vector<WeightedField> find_fields(const Compiler& compiler, const v1::Combi
       fields.push_back({field, weight});
     }
   }
-  check_clause_count(fields.size());
+  check_clause_count(fields.size(), compiler.max_clauses());
   return fields;
 }
 
@@ -147,7 +147,7 @@ WeightPtr compile_combined_fields(Compiler& compiler, const v1::CombinedFieldsQu
       std::make_shared<const Bm25>(sum.doc_count, sum.token_count, compiler.context().schema().similarity());
   AnalyzedText text = analyze_query(compiler, *fields[0].field, "", query.query());
   if (text.terms.empty()) return no_tokens_weight();
-  check_clause_count(text.terms.size());
+  check_clause_count(text.terms.size(), compiler.max_clauses());
   std::vector<WeightPtr> positions;
   for (const auto& terms : text.terms) {
     std::vector<WeightPtr> alternatives;

@@ -173,9 +173,10 @@ class RuleCompiler {
   template <typename Expand>
   PositionClause expansion(const v1::IntervalsRule& rule, const FieldDef& field, const std::string& pattern,
                            uint32_t max_expansions, Expand expand) {
-    if (max_expansions > kMaxClauses) {
+    if (max_expansions > compiler_.max_clauses()) {
       reject_query("maxExpansions [" + std::to_string(max_expansions) +
-                   "] cannot be greater than BooleanQuery.getMaxClauseCount [" + std::to_string(kMaxClauses) + "]");
+                   "] cannot be greater than BooleanQuery.getMaxClauseCount [" +
+                   std::to_string(compiler_.max_clauses()) + "]");
     }
     uint32_t limit = max_expansions == 0 ? kDefaultExpansions : max_expansions;
     auto limited = [limit, pattern, expand](const InvertedField& inverted, const PositionTerms::Found& found) {
@@ -254,7 +255,7 @@ bool has_fields(const Compiler& compiler, const v1::IntervalsRule& rule) {
 WeightPtr compile_intervals(Compiler& compiler, const v1::IntervalsQuery& query, float boost) {
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr || !has_fields(compiler, query.rule())) return match_none_weight();
-  auto positions = std::make_shared<PositionsQuery>();
+  auto positions = std::make_shared<PositionsQuery>(compiler.max_clauses());
   RuleCompiler rules(compiler, *positions);
   PositionClause root = rules.compile(query.rule(), field, field);
   PositionsScore score;

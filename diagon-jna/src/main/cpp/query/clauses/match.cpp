@@ -23,7 +23,7 @@ AnalyzedText analyze_query(const Compiler& compiler, const FieldDef& field, cons
       if (!result.ends_with_word) continue;
       result.positions.push_back(static_cast<uint32_t>(result.terms.size()));
       result.terms.push_back({term_of(field, value)});
-      check_clause_count(result.terms.size());
+      check_clause_count(result.terms.size(), compiler.max_clauses());
     }
     return result;
   }
@@ -44,11 +44,11 @@ AnalyzedText analyze_query(const Compiler& compiler, const FieldDef& field, cons
     auto& alternatives = result.terms.back();
     alternatives.emplace_back(token.text);
     is_graph |= token.position_length > 1;
-    check_clause_count(alternatives.size());
+    check_clause_count(alternatives.size(), compiler.max_clauses());
     result.ends_with_word = token.end == text.size();
   }
   if (is_graph && tokens.size() > 1 && !chosen->description().disables_graph())
-    result.graph.emplace(tokens, kMaxClauses);
+    result.graph.emplace(tokens, compiler.max_clauses());
   return result;
 }
 
@@ -107,7 +107,7 @@ TextClauses match_clauses(Compiler& compiler, const FieldDef& field, const v1::M
   AnalyzedText text = analyze_query(compiler, field, query.analyzer(), text_of(query.query()));
   if (text.terms.empty())
     return query.zero_terms_all() ? match_all_weight(compiler.snapshot(), boost) : no_tokens_weight();
-  check_clause_count(text.terms.size());
+  check_clause_count(text.terms.size(), compiler.max_clauses());
   if (text.graph && !query.has_wildcard_rewrite()) {
     auto position = [&](const std::vector<std::string>& terms, bool prefix) {
       return position_weight(compiler, field, terms, query, boost, prefix);

@@ -56,7 +56,7 @@ class GraphSpans {
     if (is_prefix) {
       terms = expand_terms(
           compiler_, field_, word, [](std::string_view) { return true; },
-          query_.max_expansions() == 0 ? 50 : std::min<size_t>(query_.max_expansions(), kMaxClauses));
+          query_.max_expansions() == 0 ? 50 : std::min<size_t>(query_.max_expansions(), compiler_.max_clauses()));
     }
     if (terms.empty()) terms.push_back(word);
     v1::SpanQuery& parent = terms.size() == 1 ? near : add(v1::SpanQuery::OR, near);
@@ -120,7 +120,7 @@ WeightPtr graph_phrase_weight(Compiler& compiler, const FieldDef& field, const T
     return compile_span(compiler, spans, boost);
   }
   std::vector<WeightPtr> any;
-  for (const TokenGraph::Path& path : graph.paths(kMaxClauses))
+  for (const TokenGraph::Path& path : graph.paths(compiler.max_clauses()))
     any.push_back(analyzed_phrase_weight(compiler, field, text_of_path(path), query, boost));
   return disjunction_weight(compiler, std::move(any));
 }

@@ -149,7 +149,7 @@ class TermSelector {
 
   // The documents with enough of the terms that were added since the last call.
   WeightPtr weight() {
-    if (weights_.size() > kMaxClauses) weights_.resize(kMaxClauses);
+    if (weights_.size() > compiler_.max_clauses()) weights_.resize(compiler_.max_clauses());
     int count = static_cast<int>(weights_.size());
     int minimum = std::max(resolve_minimum_should_match(query_.minimum_should_match(), count), 1);
     BoolClauses clauses;

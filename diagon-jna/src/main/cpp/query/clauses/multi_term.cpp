@@ -262,9 +262,9 @@ WeightPtr rewritten_weight(Compiler& compiler, const FieldDef& field, std::vecto
   }
   if (rewrite.method() != v1::Rewrite::SCORING_BOOLEAN) {
     std::stable_sort(terms.begin(), terms.end(), [](const auto& a, const auto& b) { return a.second > b.second; });
-    terms.resize(std::min<size_t>({terms.size(), rewrite.size(), kMaxClauses}));
+    terms.resize(std::min<size_t>({terms.size(), rewrite.size(), compiler.max_clauses()}));
   } else {
-    check_clause_count(terms.size());
+    check_clause_count(terms.size(), compiler.max_clauses());
   }
   // With its own document frequency, a rare misspelling would score above the common term. So blended terms all use the
   // highest one.
@@ -293,7 +293,7 @@ WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, std::stri
   if (rewrite.method() != v1::Rewrite::CONSTANT_SCORE) {
     std::vector<std::pair<std::string, float>> terms;
     // One term beyond the limit lets rewritten_weight detect that there are too many.
-    for (std::string& term : expand_terms(compiler, field, prefix, accept, kMaxClauses + 1))
+    for (std::string& term : expand_terms(compiler, field, prefix, accept, compiler.max_clauses() + 1))
       terms.emplace_back(std::move(term), 1.0f);
     return rewritten_weight(compiler, field, std::move(terms), rewrite, boost);
   }

@@ -58,7 +58,7 @@ class QueryStringCompiler {
         has_plain_first |= is_plain_first;
         kept.emplace_back(occur, std::move(compiled));
       }
-      check_clause_count(kept.size());
+      check_clause_count(kept.size(), compiler_.max_clauses());
     }
     if (kept.size() == 1 && has_plain_first) return std::move(kept[0].second);
     TextClauses all;
@@ -97,7 +97,7 @@ class QueryStringCompiler {
         all.add(occur_of(between), std::move(before));
       }
       all.add(occur_of(between), std::move(next).join(compiler_));
-      check_clause_count(all.clauses.size());
+      check_clause_count(all.clauses.size(), compiler_.max_clauses());
     }
     return all;
   }

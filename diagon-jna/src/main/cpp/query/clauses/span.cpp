@@ -199,10 +199,10 @@ class SpanCompiler {
       expansion.terms = terms_in_range(*field, query.range());
     else
       Compiler(compiler_.context(), false, &expansion).compile(query, 1);
-    if (expansion.terms.size() > kMaxClauses) {
+    if (expansion.terms.size() > compiler_.max_clauses()) {
       throw Error(ErrorCode::kTooManyClauses, "[" + field->name +
                                                   "] exceeds maxClauseCount [ Boolean maxClauseCount is set to " +
-                                                  std::to_string(kMaxClauses) + "]");
+                                                  std::to_string(compiler_.max_clauses()) + "]");
     }
     return terms(name, field, query.SerializeAsString(), std::move(expansion.terms));
   }
@@ -218,7 +218,7 @@ class SpanCompiler {
       return (!query.has_from() || term > low || (query.include_from() && term == low)) &&
              (!query.has_to() || term < high || (query.include_to() && term == high));
     };
-    return expand_terms(compiler_, field, "", accept, kMaxClauses + 1);
+    return expand_terms(compiler_, field, "", accept, compiler_.max_clauses() + 1);
   }
 
   Compiler& compiler_;
@@ -230,7 +230,7 @@ class SpanCompiler {
 }  // namespace
 
 WeightPtr compile_span(Compiler& compiler, const v1::SpanQuery& query, float boost) {
-  auto positions = std::make_shared<PositionsQuery>();
+  auto positions = std::make_shared<PositionsQuery>(compiler.max_clauses());
   SpanCompiler spans(compiler, *positions);
   SpanCompiler::Span root = spans.compile(query);
   if (compiler.visitor() != nullptr) spans.visit(positions, root);

@@ -80,7 +80,7 @@ BitSet documents_with_enough_matches(const std::vector<std::unique_ptr<Scorer>>&
 
 WeightPtr compile_terms_set(Compiler& compiler, const v1::TermsSetQuery& query, float boost) {
   if (query.values().empty()) return match_none_weight();
-  check_clause_count(static_cast<uint32_t>(query.values_size()));
+  check_clause_count(static_cast<uint32_t>(query.values_size()), compiler.max_clauses());
   Minimums minimums = minimums_of(compiler, query);
   BoolClauses clauses;
   auto filters = std::make_shared<std::vector<WeightPtr>>();

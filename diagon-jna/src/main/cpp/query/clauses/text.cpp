@@ -77,8 +77,8 @@ SelectedFields select_fields(Compiler& compiler, const google::protobuf::Repeate
     selector.add(defaults[i].substr(0, caret),
                  caret == std::string::npos ? 1 : std::strtof(defaults[i].c_str() + caret + 1, nullptr));
   }
-  if (selected.fields.size() > kMaxClauses)
-    reject_argument("field expansion matches too many fields, limit: " + std::to_string(kMaxClauses) +
+  if (selected.fields.size() > compiler.max_clauses())
+    reject_argument("field expansion matches too many fields, limit: " + std::to_string(compiler.max_clauses()) +
                     ", got: " + std::to_string(selected.fields.size()));
   compiler.context().deadline->expired();
   compiler.context().memory->reserve(selected.fields.size() * kFieldClauseBytes, "query");
@@ -96,7 +96,7 @@ TextClauses::TextClauses(std::vector<WeightPtr> weights, v1::Operator between) :
 WeightPtr TextClauses::join(Compiler& compiler, const std::string& minimum_should_match) && {
   if (clauses.empty()) return no_tokens_weight();
   if (!is_bool) return std::move(clauses[0].second);
-  check_clause_count(clauses.size());
+  check_clause_count(clauses.size(), compiler.max_clauses());
   BoolClauses all;
   for (auto& [occur, weight] : clauses)
     (occur == Occur::kMust     ? all.must

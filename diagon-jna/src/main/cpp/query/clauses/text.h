@@ -85,7 +85,7 @@ WeightPtr derived_field_weight(Compiler& compiler, Query query, Query* (v1::Quer
   return compile_derived(compiler, single, boost);
 }
 
-// Expands patterns as OpenSearch does. Fails with kIllegalArgument for more than kMaxClauses fields.
+// Expands patterns as OpenSearch does. Fails with kIllegalArgument for more than max_clauses() fields.
 SelectedFields select_fields(Compiler& compiler, const google::protobuf::RepeatedPtrField<v1::FieldAndBoost>& given,
                              const v1::FieldSelection& selection, bool is_lenient);
 

@@ -10,7 +10,7 @@ namespace diagon {
 PositionClause PositionsQuery::add(PositionOperator op, PositionTerms terms) {
   auto [at, added] = numbers_.try_emplace({terms.field, terms.key}, terms_.size());
   if (added) terms_.push_back(std::move(terms));
-  check_clause_count(terms_.size());
+  check_clause_count(terms_.size(), max_clauses_);
   auto number = static_cast<int32_t>(at->second);
   return {sources_.add(op, {}, number), documents_.add(PositionOperator::kTerms, {}, number)};
 }

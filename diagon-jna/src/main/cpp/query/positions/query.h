@@ -32,6 +32,8 @@ struct PositionClause {
 // A query for documents with intervals or spans.
 class PositionsQuery {
  public:
+  explicit PositionsQuery(uint32_t max_clauses) : max_clauses_(max_clauses) {}
+
   PositionSources& sources() noexcept { return sources_; }
   const PositionSources& sources() const noexcept { return sources_; }
   const std::vector<PositionTerms>& terms() const noexcept { return terms_; }
@@ -50,6 +52,7 @@ class PositionsQuery {
  private:
   uint32_t join(PositionOperator op, const std::vector<PositionClause>& clauses);
 
+  uint32_t max_clauses_;
   PositionSources sources_;
   PositionSources documents_;  // kTerms, kUnordered and kAnyOf
   std::vector<PositionTerms> terms_;

@@ -66,7 +66,9 @@ std::shared_ptr<const Schema> derived_schema(const Schema& shard, const v1::Deri
 }  // namespace
 
 DerivedField::Index::Index(const QueryContext& outer, std::unique_ptr<const ShardSnapshot> documents)
-    : snapshot(std::move(documents)), context{*snapshot, outer.now_millis, nullptr, 0, &memory, outer.deadline} {}
+    : snapshot(std::move(documents)), context{*snapshot, outer.now_millis, nullptr, 0, &memory, outer.deadline} {
+  context.rules = outer.rules;
+}
 
 const v1::DerivedField* DerivedField::definition(const QueryContext& context, const std::string& name) {
   if (context.derived->are_disabled()) return nullptr;

@@ -42,6 +42,7 @@ diagon_script_column ScriptCall::read(const std::string& name, uint32_t from, ui
     return {v1::ValueFormat::STRING, nullptr, source_.values.data()};
   }
   if (name == "_id" || name == "_index" || name == "_seq_no" || name == "_doc") {
+    check_id_fielddata(context_, name);
     Values& out = columns_.emplace_back();
     auto kind = read_metadata(name, docs, out);
     return {kind, nullptr, out.values.data()};

@@ -127,6 +127,7 @@ ScriptedSnapshot::ScriptedSnapshot(const QueryContext& context)
     : plain_(context.snapshot), context_{*this,          context.now_millis, context.statistics, context.max_buckets,
                                          context.memory, context.deadline,   context.nested,     context.query} {
   context_.derived = context.derived;
+  context_.rules = context.rules;
   for (size_t i = 0; i < plain_.segment_count(); ++i) segments_.push_back(std::make_unique<Reader>(plain_.segment(i)));
 }
 

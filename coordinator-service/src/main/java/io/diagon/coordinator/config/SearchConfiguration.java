@@ -1,6 +1,7 @@
 package io.diagon.coordinator.config;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.api.insights.SlowSearches;
 import io.diagon.coordinator.api.insights.TopQueries;
 import io.diagon.coordinator.core.access.resources.SecuritySource;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
@@ -159,8 +160,12 @@ class SearchConfiguration {
             SearchContexts contexts,
             SearchTasks tasks,
             TopQueries topQueries) {
+        Searches.Listener listener = (search, response) -> {
+            topQueries.onEnd(search, response);
+            SlowSearches.onEnd(search, response, watcher.current().settings());
+        };
         return new Searches(
-                watcher::current, reader, pipelines, embeddings, phases, pointsInTime, contexts, tasks, topQueries);
+                watcher::current, reader, pipelines, embeddings, phases, pointsInTime, contexts, tasks, listener);
     }
 
     @Bean

@@ -76,7 +76,7 @@ public final class NodeApi {
         this.readers = new OpenReaders(
                 leases,
                 uuid -> state.current().indexByUuid(uuid).isPresent(),
-                settings.limits().openReaders(),
+                limit -> limit.in(state.current().settings(), settings.limits().openReaders()),
                 System::nanoTime);
         this.cache = new RequestCache(settings.limits().requestCacheBytes());
 

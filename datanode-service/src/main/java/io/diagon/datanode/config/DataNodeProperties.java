@@ -89,7 +89,7 @@ public record DataNodeProperties(
             @DefaultValue("3s") Duration timeout) {}
 
     /**
-     * @param openReaders open scrolls and points in time, counted per shard
+     * @param openReaders open scrolls, and as many points in time, counted per shard; cluster settings override it
      * @param requestCacheBytes size of the request cache
      * @param fileCacheSize disk space for the pages of remote segments
      */

@@ -9,8 +9,6 @@ import io.diagon.protocol.query.SliceQuery;
 
 /** Builds the simple queries that parsers need besides those that users write. */
 public final class Queries {
-    /** OpenSearch's default of {@code indices.query.bool.max_clause_count}. */
-    public static final int MAX_CLAUSES = 1024;
 
     private Queries() {}
 

@@ -6,6 +6,8 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
+import io.diagon.settings.Setting;
+import java.util.Map;
 
 /**
  * State that the parsers of one request share: the fields of the searched indices, the time, and the depth of the
@@ -23,6 +25,7 @@ public final class QueryContext {
     private final ClusterState state;
     private final VectorContext vectors;
     private final MemoryAccount memory;
+    private final Map<String, String> settings;
     private int depth;
 
     public QueryContext(FieldCatalog fields, long nowMillis, MemoryAccount memory) {
@@ -62,6 +65,7 @@ public final class QueryContext {
         this.memory = memory;
         this.vectors = vectors;
         this.state = state;
+        this.settings = state.settings();
         this.fields = fields;
         this.nowMillis = nowMillis;
         this.lenientQueryStrings = lenientQueryStrings;
@@ -76,6 +80,11 @@ public final class QueryContext {
     /** The state with the stored scripts; {@link ClusterState#UNKNOWN} if they are looked up later. */
     public ClusterState state() {
         return state;
+    }
+
+    /** The value of a cluster setting; its default if the query is stored. */
+    public <T> T setting(Setting<T> setting) {
+        return setting.in(settings);
     }
 
     /** Parses a script. If the cluster state is known, a stored script must exist, and its version is pinned. */

@@ -296,6 +296,9 @@ public record ClusterState(
 
     /** All cluster settings. Transient settings override persistent ones. */
     public Map<String, String> settings() {
+        if (transientSettings.isEmpty()) {
+            return persistentSettings; // each search reads them
+        }
         Map<String, String> settings = new HashMap<>(persistentSettings);
         settings.putAll(transientSettings);
         return settings;

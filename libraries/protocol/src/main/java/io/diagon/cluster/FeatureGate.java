@@ -78,6 +78,9 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.ClusterRecord.resource_put", 2),
             Map.entry("diagon.v1.FieldType.MURMUR3", 2),
             Map.entry("diagon.v1.GeoGrid.hexagons", 2),
+            Map.entry("diagon.v1.ShardSearchRequest.rules", 2),
+            Map.entry("diagon.v1.FetchSpec.rules", 2),
+            Map.entry("diagon.v1.SchemaSettings.refuses_unmapped_fields", 2),
             Map.entry("diagon.v1.AwaitMappingsRequest.revisions", 2),
             // They never leave the process of a data node.
             Map.entry("diagon.v1.TextRequest.hexagons", 2),

@@ -97,7 +97,9 @@ public enum ErrorCode {
      */
     UNSUPPORTED_FORMAT(75, "unsupported_format_exception", 400, false),
     /** A directory server can not check a login. */
-    LOGIN_UNAVAILABLE(76, "security_exception", 503, true);
+    LOGIN_UNAVAILABLE(76, "security_exception", 503, true),
+    /** A {@code _cat} table would exceed its cluster setting. */
+    RESPONSE_LIMIT(77, "response_limit_breached_exception", 429, false);
 
     private static final ErrorCode[] BY_NUMBER = new ErrorCode[128];
 

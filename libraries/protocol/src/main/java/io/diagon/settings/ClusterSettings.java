@@ -240,6 +240,8 @@ public final class ClusterSettings {
             "whether `GET /` reports Elasticsearch 7.10.2, which old Beats and Logstash need");
 
     static {
+        ALL.addAll(RequestSettings.ALL);
+        ALL.addAll(ShardRuleSettings.ALL);
         BackpressureSettings.all().forEach(setting -> ALL.add(setting, "of search backpressure, as in OpenSearch"));
         TopQuerySettings.all().forEach(setting -> ALL.add(setting, "see [top queries](../guides/insights.md)"));
     }
@@ -320,6 +322,7 @@ public final class ClusterSettings {
         if (Stream.of(DISK_LOW, DISK_HIGH, DISK_FLOOD).anyMatch(setting -> changed.contains(setting.name()))) {
             DiskWatermark.requireAscending(DISK_LOW.in(all), DISK_HIGH.in(all), DISK_FLOOD.in(all));
         }
+        ShardRuleSettings.checkTogether(changed, all);
         Duration defaultKeepAlive = DEFAULT_KEEP_ALIVE.in(all);
         Duration maxKeepAlive = MAX_KEEP_ALIVE.in(all);
         if ((changed.contains(DEFAULT_KEEP_ALIVE.name()) || changed.contains(MAX_KEEP_ALIVE.name()))

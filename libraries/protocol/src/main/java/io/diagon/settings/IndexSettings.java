@@ -209,8 +209,15 @@ public final class IndexSettings {
             "maximum of `from` + `size` of `inner_hits` and `top_hits`");
     public static final Setting<Integer> MAX_RESCORE_WINDOW = ALL.dynamic(
             "index.max_rescore_window", "10000", ValueType.integer(1), "maximum of `window_size` in `rescore`");
-    public static final Setting<Integer> MAX_SLICES =
-            ALL.dynamic("index.max_slices_per_scroll", "1024", ValueType.integer(1), "maximum of `max` in `slice`");
+    public static final Setting<Integer> MAX_SLICES = ALL.dynamic(
+            "index.max_slices_per_scroll", "1024", ValueType.integer(1), "maximum of `slice.max` of a scroll");
+    public static final Setting<Integer> MAX_POINT_IN_TIME_SLICES = ALL.dynamic(
+            "index.max_slices_per_pit", "1024", ValueType.integer(1), "maximum of `slice.max` on a point in time");
+    public static final Setting<Boolean> ALLOWS_UNMAPPED_FIELDS = ALL.fixed(
+            "index.query.parse.allow_unmapped_fields",
+            "true",
+            ValueType.bool(),
+            "whether queries and aggregations may name fields that are not mapped");
     public static final Setting<Integer> MAX_DOCVALUE_FIELDS = ALL.dynamic(
             "index.max_docvalue_fields_search", "100", ValueType.integer(0), "`docvalue_fields` per search");
     public static final Setting<Integer> MAX_TERMS =
@@ -310,6 +317,11 @@ public final class IndexSettings {
             "-1",
             ValueType.integer(-1),
             "the copies that one node may hold; `-1`: no limit");
+    public static final Setting<Integer> PRIMARIES_PER_NODE = ALL.dynamic(
+            "index.routing.allocation.total_primary_shards_per_node",
+            "-1",
+            ValueType.integer(-1),
+            "the primaries that one node may hold; `-1`: no limit");
     public static final Setting<Integer> WAIT_FOR_ACTIVE_SHARDS = ALL.dynamic(
             "index.write.wait_for_active_shards",
             "1",

@@ -32,6 +32,11 @@ public record ReplicaBounds(boolean enabled, int min, int max) {
         return new ReplicaBounds(true, min, max);
     }
 
+    /** Whether the upper bound is {@code all}. */
+    public boolean isUnbounded() {
+        return max == IndexSettings.MAX_REPLICAS;
+    }
+
     /** One replica for each other data node, within the bounds. */
     public int replicas(int otherNodes) {
         return Math.clamp(otherNodes, min, max);

@@ -25,6 +25,11 @@ public record Setting<T>(String name, String defaultText, boolean dynamic, Value
         return type.parse(text, name);
     }
 
+    /** Like {@link #in(Map)}, but with another value for settings that lack this one. */
+    public T in(Map<String, String> settings, T fallback) {
+        return settings.containsKey(name) ? in(settings) : fallback;
+    }
+
     /**
      * The value of this setting in the given settings, or the default.
      *

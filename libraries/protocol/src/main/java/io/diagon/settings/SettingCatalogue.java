@@ -32,6 +32,15 @@ public final class SettingCatalogue {
         this.groups = new LinkedHashMap<>(groups);
     }
 
+    /** A part, for {@link #addAll}. */
+    SettingCatalogue() {
+        this.groups = Map.of();
+    }
+
+    void addAll(SettingCatalogue part) {
+        part.descriptions.forEach((name, description) -> add(part.find(name).orElseThrow(), description));
+    }
+
     <T> Setting<T> dynamic(String name, String defaultText, ValueType<T> type, String description) {
         return add(Setting.dynamic(name, defaultText, type), description);
     }

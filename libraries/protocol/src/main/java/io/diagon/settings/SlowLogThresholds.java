@@ -1,13 +1,14 @@
 package io.diagon.settings;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The durations from which an operation on a shard is logged.
+ * The durations from which an operation is logged.
  *
  * @param nanos one for each of the levels warn, info, debug and trace; negative: never
  */
@@ -18,17 +19,22 @@ public record SlowLogThresholds(List<Long> nanos) {
     public static final List<Setting<Duration>> FETCH = settings("index.search.slowlog.threshold.fetch.");
     public static final List<Setting<Duration>> INDEX = settings("index.indexing.slowlog.threshold.index.");
 
+    /** Of whole searches. These are cluster settings. */
+    public static final List<Setting<Duration>> REQUEST = settings("cluster.search.request.slowlog.threshold.");
+
     private static List<Setting<Duration>> settings(String prefix) {
         return LEVELS.stream()
                 .map(level -> Setting.dynamic(prefix + level, "-1", ValueType.duration("-1")))
                 .toList();
     }
 
-    /** @param operation {@link #QUERY}, {@link #FETCH} or {@link #INDEX} */
+    /** @param operation {@link #QUERY}, {@link #FETCH}, {@link #INDEX} or {@link #REQUEST} */
     public static SlowLogThresholds of(List<Setting<Duration>> operation, Map<String, String> settings) {
-        return new SlowLogThresholds(operation.stream()
-                .map(setting -> TimeUnit.NANOSECONDS.convert(setting.in(settings)))
-                .toList());
+        List<Long> nanos = new ArrayList<>(operation.size());
+        for (Setting<Duration> setting : operation) {
+            nanos.add(TimeUnit.NANOSECONDS.convert(setting.in(settings)));
+        }
+        return new SlowLogThresholds(nanos);
     }
 
     /** The highest level whose threshold the duration exceeds. */

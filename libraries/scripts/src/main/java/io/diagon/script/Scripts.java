@@ -17,6 +17,7 @@ import io.diagon.script.runtime.Variables;
 import io.diagon.script.sandbox.Sandbox;
 import io.diagon.script.sandbox.SandboxThread;
 import io.diagon.script.wasm.WasmFunction;
+import io.diagon.settings.RequestSettings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -25,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds and compiles the scripts and functions of a node. Thread-safe. The callers are {@link SandboxThread}s. */
 public final class Scripts {
-    public static final int MAX_SOURCE_LENGTH = 65_535;
 
     /** The weight of compiled code is an estimate of its bytes in the heap and in the metaspace. */
     private static final long CACHE_BYTES = 16 << 20;
@@ -96,21 +96,31 @@ public final class Scripts {
 
     /** Resolves a stored script first. The result is cached by context, language and source. */
     public CompiledScript compile(Script script) {
+        if (!script.hasId()) {
+            checkSize(script.getSource(), state.apply(0));
+        }
         Script inline = script.hasId() ? inlined(state.apply(script.getStateVersion()), script) : script;
         return scripts.get(new Source(inline.getContext(), inline.getLang(), inline.getSource()), Scripts::compile);
     }
 
     /** Compiles an inline script without the cache. Fails with SCRIPT or ILLEGAL_ARGUMENT. */
     public static CompiledScript compileOnce(Script.Context context, String lang, String source) {
+        checkSize(source, ClusterState.UNKNOWN); // an analyzer must open with any settings
         return compile(new Source(context, lang, source));
+    }
+
+    /** Fails with ILLEGAL_ARGUMENT if the source exceeds {@code script.max_size_in_bytes}. */
+    public static void checkSize(String source, ClusterState state) {
+        int limit = RequestSettings.MAX_SCRIPT_SIZE.in(state.settings());
+        if (source.length() > limit) {
+            throw invalid(
+                    "exceeded max allowed script size in bytes [" + limit + "] with size [" + source.length() + "]");
+        }
     }
 
     private static CompiledScript compile(Source source) {
         Sandbox.checkDeadline();
-        if (source.text.length() > MAX_SOURCE_LENGTH) {
-            throw invalid("exceeded max allowed inline script size in bytes [" + MAX_SOURCE_LENGTH + "] with size ["
-                    + source.text.length() + "]");
-        }
+
         return switch (source.lang) {
             case "painless" -> PainlessCompiler.compile(source.context, source.text);
             case "expression" -> new ExpressionScript(source.context, source.text);

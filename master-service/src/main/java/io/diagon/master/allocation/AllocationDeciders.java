@@ -7,6 +7,7 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
+import io.diagon.settings.ShardRuleSettings;
 import io.github.resilience4j.core.IntervalFunction;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,7 @@ final class AllocationDeciders {
             new FilterDecider(),
             new AwarenessDecider(),
             new ShardsLimitDecider(),
+            new PrimariesLimitDecider(),
             new DiskThresholdDecider(),
             new ThrottlingDecider(),
             new RebalanceDecider());
@@ -189,9 +191,18 @@ final class AllocationDeciders {
 
         @Override
         AllocationDecision canAllocate(AllocationRound round, MutableIndexRouting index, ShardRouting copy, Node node) {
-            return index.copies(copy.getShard())
-                            .anyMatch(other -> other.getNodeId().equals(node.getId()))
-                    ? no("a copy of this shard is already allocated to this node")
+            if (index.copies(copy.getShard())
+                    .anyMatch(other -> other.getNodeId().equals(node.getId()))) {
+                return no("a copy of this shard is already allocated to this node");
+            }
+            boolean sharesHost = round.settings().get(ShardRuleSettings.SAME_HOST)
+                    && index.copies(copy.getShard())
+                            .filter(other -> !other.equals(copy))
+                            .map(other -> round.state().node(other.getNodeId()))
+                            .anyMatch(other -> other != null && other.getHost().equals(node.getHost()));
+            return sharesHost
+                    ? no("a copy of this shard is already allocated to the host [" + node.getHost()
+                            + "], cluster setting [" + ShardRuleSettings.SAME_HOST.name() + "=true]")
                     : yes();
         }
     }

@@ -89,7 +89,7 @@ final class AllocationExplanation {
 
     private void explainUnassigned(ExplainAllocationResponse.Builder answer, List<NodeDecision> nodes) {
         boolean hasData = copy.getPrimary() && !index.inSync(copy.getShard()).isEmpty();
-        long delay = ReplicaShardAllocator.remainingDelayMillis(index.metadata(), copy, round.nowMillis());
+        long delay = ReplicaShardAllocator.remainingDelayMillis(round, index.metadata(), copy);
         boolean allowed = nodes.stream().anyMatch(node -> node.getVerdict() == Verdict.YES);
         if (copy.getPrimary() && Snapshots.awaitsScan(round.state(), index.metadata())) {
             answer.setCanAllocate("awaiting_info")

@@ -10,6 +10,7 @@ import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.RerouteCommand;
 import io.diagon.protocol.cluster.RerouteResponse;
 import io.diagon.protocol.record.ClusterRecord;
+import io.diagon.settings.ShardRuleSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,17 +67,21 @@ public final class Allocator {
     }
 
     /**
-     * Only assigns unassigned copies. Its time does not depend on the number of indices whose copies have all started.
+     * Only assigns unassigned copies. Its time does not depend on the number of indices whose copies have all started,
+     * unless a limit needs the primaries of all indices.
      */
     public List<Change> allocateUnassigned(ClusterState state, ClusterReports reports, long nowMillis) {
         Set<String> uuids = new TreeSet<>(state.table().recovering());
         if (state.nodesWith(NodeRole.DATA).stream().count() > 1) {
             uuids.addAll(state.table().lackingReplicas());
         }
-        List<IndexMetadata> indices =
-                uuids.stream().flatMap(uuid -> state.indexByUuid(uuid).stream()).toList();
-        AllocationRound round = AllocationRound.of(
-                state, indices, reports, AllocationSettings.of(state, configured), allocationIds, nowMillis);
+        AllocationSettings settings = AllocationSettings.of(state, configured);
+        List<IndexMetadata> indices = settings.get(ShardRuleSettings.PRIMARIES_PER_NODE) > 0
+                ? state.allIndices()
+                : uuids.stream()
+                        .flatMap(uuid -> state.indexByUuid(uuid).stream())
+                        .toList();
+        AllocationRound round = AllocationRound.of(state, indices, reports, settings, allocationIds, nowMillis);
         PrimaryShardAllocator.run(round);
         ReplicaShardAllocator.run(round);
         return changes(round);

@@ -4,7 +4,7 @@ import io.diagon.cluster.ShardCopies;
 import io.diagon.protocol.cluster.AllocationDecision.Verdict;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
-import io.diagon.settings.IndexSettings;
+import io.diagon.settings.ShardRuleSettings;
 import java.util.List;
 import java.util.Optional;
 
@@ -51,7 +51,7 @@ final class ReplicaShardAllocator {
         Verdict onLastNode = prefersLastNode ? canAllocate(round, index, copy, lastNode) : Verdict.NO;
         if (onLastNode == Verdict.YES) {
             index.initialize(copy, lastNode, round.allocationIds().get(), false);
-        } else if (onLastNode == Verdict.NO && remainingDelayMillis(index.metadata(), copy, round.nowMillis()) == 0) {
+        } else if (onLastNode == Verdict.NO && remainingDelayMillis(round, index.metadata(), copy) == 0) {
             ShardBalancer.lightestNode(round, index, copy)
                     .ifPresent(node -> index.initialize(
                             copy, node.getId(), round.allocationIds().get(), false));
@@ -66,12 +66,12 @@ final class ReplicaShardAllocator {
     }
 
     /** How long the copy still waits for its node to come back. */
-    static long remainingDelayMillis(IndexMetadata index, ShardRouting copy, long nowMillis) {
+    static long remainingDelayMillis(AllocationRound round, IndexMetadata index, ShardRouting copy) {
         if (copy.getSearchOnly() || !copy.getUnassignedReason().equals(ShardCopies.NODE_LEFT)) {
             return 0;
         }
         long delayMillis =
-                IndexSettings.NODE_LEFT_DELAY.in(index.getSettingsMap()).toMillis();
-        return Math.max(0, copy.getUnassignedMillis() + delayMillis - nowMillis);
+                ShardRuleSettings.nodeLeftDelayMillis(index, round.settings().all());
+        return Math.max(0, copy.getUnassignedMillis() + delayMillis - round.nowMillis());
     }
 }

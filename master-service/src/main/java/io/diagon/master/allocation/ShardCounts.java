@@ -10,6 +10,7 @@ import java.util.Map;
 final class ShardCounts {
     private final Map<String, Integer> byNode = new HashMap<>();
     private final Map<String, Map<String, Integer>> byNodeAndIndex = new HashMap<>();
+    private final Map<String, Integer> primariesByNode = new HashMap<>();
     private final Map<String, Integer> incomingRecoveries = new HashMap<>();
     private final Map<String, Double> loadByNode = new HashMap<>();
     private final ClusterReports reports;
@@ -49,6 +50,9 @@ final class ShardCounts {
             byNodeAndIndex.computeIfAbsent(node, key -> new HashMap<>()).merge(indexUuid, by, Integer::sum);
             loadByNode.merge(node, by * reports.load(indexUuid, copy.getShard()), Double::sum);
         }
+        if (copy.getPrimary()) {
+            primariesByNode.merge(finalNode(copy), by, Integer::sum);
+        }
         ShardKey shard = new ShardKey(indexUuid, copy.getShard());
         if (copy.getPrimary() && by > 0) {
             primaryNodes.put(shard, node);
@@ -58,6 +62,16 @@ final class ShardCounts {
             incomingBytes.merge(node, by * reports.size(indexUuid, copy.getShard()), Long::sum);
             recoveries.merge(shard, by, Integer::sum);
         }
+    }
+
+    /** The node of the copy after its relocation. */
+    static String finalNode(ShardRouting copy) {
+        return copy.getState() == ShardRouting.State.RELOCATING ? copy.getRelocatingNodeId() : copy.getNodeId();
+    }
+
+    /** Only of the indices that were added. */
+    int primariesOn(String node) {
+        return primariesByNode.getOrDefault(node, 0);
     }
 
     /** Also counts the copies of the indices that were not added. They are on their nodes already. */

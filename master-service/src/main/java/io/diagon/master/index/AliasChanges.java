@@ -49,10 +49,7 @@ public final class AliasChanges {
                 case ADD -> {
                     checkNoDataStream(state, action.getAlias());
                     if (index.hasBacking()) {
-                        throw invalid("The provided expressions [" + index.getName()
-                                + "] match a backing index belonging to data stream ["
-                                + index.getBacking().getDataStream()
-                                + "]. Data streams and their backing indices don't support aliases.");
+                        DataStreamChanges.checkAlias(state, index, action.getAlias());
                     }
                     check(names, action.getAlias(), index.getName());
                     changed.computeIfAbsent(index.getUuid(), _ -> index.toBuilder())

@@ -32,11 +32,8 @@ final class DataStreamChanges {
         defaults.getMappingBuilder()
                 .setTimestampField(template.getTimestampField())
                 .addProperties(dateField(template.getTimestampField()));
-        IndexDefinition definition =
-                IndexTemplates.merge(List.of(defaults.build(), IndexTemplates.compose(state, template)));
-        if (definition.getAliasesCount() > 0) {
-            throw invalid("template [" + template.getName() + "] has alias and data stream definitions");
-        }
+        IndexDefinition definition = IndexTemplates.merge(List.of(
+                defaults.build(), IndexCreation.inherited(state, index, IndexTemplates.compose(state, template))));
         IndexMetadata.Builder metadata = IndexCreation.metadata(index, definition, uuid, nowMillis);
         setBacking(metadata, name, generation, template.getTimestampField());
         return IndexCreation.add(state, metadata, "INDEX_CREATED", nowMillis);
@@ -50,10 +47,8 @@ final class DataStreamChanges {
             IndexCreation.checkFreeName(state, name);
         }
         if (name.equals(index.getName())
-                || index.getAliasesCount() > 0
                 || others.stream().anyMatch(other -> other.getBacking().getGeneration() == backing.getGeneration())) {
-            throw invalid(
-                    "a backing index needs its own name and generation, and has no aliases [" + index.getName() + "]");
+            throw invalid("a backing index needs its own name and generation [" + index.getName() + "]");
         }
         setBacking(index, name, backing.getGeneration(), index.getMapping().getTimestampField());
     }
@@ -61,6 +56,9 @@ final class DataStreamChanges {
     private static void setBacking(IndexMetadata.Builder index, String name, long generation, String timestampField) {
         if (name.startsWith(".ds-")) {
             throw invalid("data_stream [" + name + "] must not start with '.ds-'");
+        }
+        if (index.containsAliases(name)) {
+            throw invalid("an alias must not have the name of its data stream [" + name + "]");
         }
         FieldMapping timestamp = IndexCreation.findField(index.getMapping().getPropertiesList(), timestampField);
         if (timestamp == null
@@ -82,6 +80,25 @@ final class DataStreamChanges {
                         .setType(FieldType.OBJECT)
                         .addProperties(dateField(path.substring(dot + 1)))
                         .build();
+    }
+
+    /**
+     * A backing index takes only the aliases of its template, because the next one would lack any other. OpenSearch
+     * takes none after the creation, but a migration adds aliases last.
+     */
+    static void checkAlias(ClusterState state, IndexMetadata index, String alias) {
+        String stream = index.getBacking().getDataStream();
+        boolean isInherited = DataStreams.template(state, stream)
+                .map(template -> IndexCreation.inherited(
+                                state, index.getName(), IndexTemplates.compose(state, template))
+                        .containsAliases(alias))
+                .orElse(false);
+        if (!isInherited) {
+            throw invalid("The provided expressions [" + index.getName()
+                    + "] match a backing index belonging to data stream [" + stream
+                    + "]. Data streams and their backing indices don't support aliases, "
+                    + "except those of their template.");
+        }
     }
 
     static void checkNotWriteIndex(ClusterState state, IndexMetadata index) {

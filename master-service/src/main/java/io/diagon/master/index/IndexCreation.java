@@ -203,17 +203,22 @@ public final class IndexCreation {
         IndexDefinition templates = command.hasHistory()
                 ? IndexDefinition.getDefaultInstance()
                 : IndexTemplates.forIndex(state, command.getName(), isHidden);
+        return IndexTemplates.merge(List.of(inherited(state, command.getName(), templates), own));
+    }
+
+    /** The definition that a new index gets from the defaults of the cluster and from its templates. */
+    static IndexDefinition inherited(ClusterState state, String name, IndexDefinition templates) {
         IndexDefinition.Builder named = templates.toBuilder().clearAliases();
         templates
                 .getAliasesMap()
-                .forEach((alias, metadata) -> named.putAliases(alias.replace("{index}", command.getName()), metadata));
+                .forEach((alias, metadata) -> named.putAliases(alias.replace("{index}", name), metadata));
         IndexDefinition.Builder defaults = IndexDefinition.newBuilder();
         if (state.settings().containsKey(ClusterSettings.DEFAULT_REPLICAS.name())) {
             defaults.putSettings(
                     IndexSettings.REPLICAS.name(),
                     ClusterSettings.DEFAULT_REPLICAS.in(state.settings()).toString());
         }
-        return IndexTemplates.merge(List.of(defaults.build(), named.build(), own));
+        return IndexTemplates.merge(List.of(defaults.build(), named.build()));
     }
 
     static ShardRouting unassigned(int shard, boolean primary, String reason, long nowMillis) {

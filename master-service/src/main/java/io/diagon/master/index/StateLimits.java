@@ -15,6 +15,7 @@ import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
+import io.diagon.settings.ShardRuleSettings;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -80,18 +81,25 @@ public final class StateLimits {
     }
 
     /**
-     * Returns the decision if it stays within the limits.
+     * Returns the decision if it stays within the limits, and passes {@link SettingChanges}.
      *
      * @throws SearchException VALIDATION otherwise
      */
     public Decision check(ClusterState state, Decision decision) {
         count(state);
         AllocationSettings settings = AllocationSettings.of(state, configured.get());
+        SettingChanges.check(state, settings, decision);
         Size added = added(state, decision);
         long dataNodes = state.nodesWith(NodeRole.DATA).size();
         long maxCopies = dataNodes * settings.get(ClusterSettings.MAX_SHARDS_PER_NODE);
+        if (settings.get(ShardRuleSettings.MAX_SHARDS) >= 0) {
+            maxCopies = Math.min(maxCopies, settings.get(ShardRuleSettings.MAX_SHARDS));
+        }
         // As in OpenSearch, indices may be created before the first data node joins.
-        if (added.openCopies > 0 && dataNodes > 0 && total.openCopies + added.openCopies > maxCopies) {
+        if (added.openCopies > 0
+                && dataNodes > 0
+                && total.openCopies + added.openCopies > maxCopies
+                && !isExempt(decision, settings)) {
             throw exceeded(
                     "this action would add [" + added.openCopies + "] total shards, but this cluster currently has ["
                             + total.openCopies + "]/[" + maxCopies + "] maximum shards open");
@@ -105,6 +113,13 @@ public final class StateLimits {
                             + bytes + "]/[" + maxBytes + "] bytes of [" + ClusterSettings.MAX_STATE_SIZE.name() + "]");
         }
         return decision;
+    }
+
+    private static boolean isExempt(Decision decision, AllocationSettings settings) {
+        return settings.get(ShardRuleSettings.IGNORES_DOT_INDICES)
+                && decision.records().stream()
+                        .filter(ClusterRecord::hasIndexPut)
+                        .allMatch(record -> SettingChanges.isDotIndex(record.getIndexPut()));
     }
 
     private void count(ClusterState state) {

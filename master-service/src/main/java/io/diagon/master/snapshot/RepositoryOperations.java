@@ -20,8 +20,8 @@ import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.protocol.snapshot.SnapshotState;
 import io.diagon.protocol.snapshot.SnapshotStateOrBuilder;
 import io.diagon.settings.ClusterSettings;
-import io.diagon.settings.IndexSettings;
 import io.diagon.settings.RepositorySettings;
+import io.diagon.settings.ShardRuleSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -128,7 +128,7 @@ public final class RepositoryOperations {
             entry.setUuid(index.getUuid()).setDataStream(index.getBacking().getDataStream());
             for (int shard = 0; shard < index.getNumberOfShards(); shard++) {
                 boolean isMissing = state.primary(index.getUuid(), shard)
-                        .filter(primary -> isLost(index, primary, nowMillis))
+                        .filter(primary -> isLost(state, index, primary, nowMillis))
                         .isPresent();
                 if (isMissing && !operation.getCreate().getPartial()) {
                     throw new SearchException(
@@ -142,15 +142,11 @@ public final class RepositoryOperations {
     }
 
     /** A snapshot waits for a primary as long as the cluster waits for the node of a replica. */
-    private static boolean isLost(IndexMetadata index, ShardRouting primary, long nowMillis) {
+    private static boolean isLost(ClusterState state, IndexMetadata index, ShardRouting primary, long nowMillis) {
         return Snapshots.hasFailedForGood(index, primary)
                 || (primary.getState() == ShardRouting.State.UNASSIGNED
                         && nowMillis - primary.getUnassignedMillis()
-                                > Math.max(
-                                        5_000,
-                                        IndexSettings.NODE_LEFT_DELAY
-                                                .in(index.getSettingsMap())
-                                                .toMillis()));
+                                > Math.max(5_000, ShardRuleSettings.nodeLeftDelayMillis(index, state.settings())));
     }
 
     private static void checkNotRead(ClusterState state, String uuid) {
@@ -222,7 +218,7 @@ public final class RepositoryOperations {
                 state.shards(entry.getUuid()).stream()
                         .filter(copy -> copy.getPrimary()
                                 && !Snapshots.isDone(entry.getShards(copy.getShard()))
-                                && isLost(index, copy, nowMillis))
+                                && isLost(state, index, copy, nowMillis))
                         .forEach(copy -> report.addShardsBuilder()
                                 .setId(ShardKey.id(index, copy.getShard()))
                                 .getSnapshotBuilder()

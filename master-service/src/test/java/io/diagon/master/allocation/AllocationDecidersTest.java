@@ -71,6 +71,63 @@ class AllocationDecidersTest {
     }
 
     @Test
+    void copiesOfAShardAvoidEachOthersHost() {
+        cluster.join("a", Map.of("host", "one")).join("b", Map.of("host", "one"));
+        cluster.set("cluster.routing.allocation.same_shard.host", "true");
+        cluster.create("films", 2, 1);
+        cluster.allocateAll();
+        assertThat(cluster.byState("films")).containsEntry(State.UNASSIGNED, 2L);
+
+        cluster.join("c", Map.of("host", "two"));
+        cluster.allocateAll();
+        assertThat(cluster.byState("films")).containsOnly(Map.entry(State.STARTED, 4L));
+    }
+
+    @Test
+    void primariesAboveTheLimitOfTheirIndexMove() {
+        cluster.join("a");
+        cluster.set("cluster.routing.rebalance.enable", "none");
+        cluster.create("films", 3, 0);
+        cluster.allocateAll();
+        cluster.join("b");
+
+        cluster.setIndex("films", "index.routing.allocation.total_primary_shards_per_node", "2");
+        cluster.allocateAll();
+
+        assertThat(cluster.byNode("films")).isEqualTo(Map.of("a", 2L, "b", 1L));
+    }
+
+    @Test
+    void theLimitOfPrimariesCountsAllIndicesButNoReplicas() {
+        cluster.join("a", "b");
+        cluster.set("cluster.routing.allocation.total_primary_shards_per_node", "1");
+        cluster.create("films", 2, 1);
+        cluster.allocateAll();
+        cluster.create("books", 1, 0);
+
+        assertThat(cluster.byState("films")).containsOnly(Map.entry(State.STARTED, 4L));
+        assertThat(cluster.allocator.allocateUnassigned(cluster.state, cluster.reports(), cluster.now))
+                .isEmpty();
+    }
+
+    @Test
+    void replicasWaitForALostNodeAsLongAsTheClusterSays() {
+        cluster.join("a", "b");
+        cluster.create("films", 1, 1);
+        cluster.create("books", 1, 1);
+        cluster.setIndex("books", "index.unassigned.node_left.delayed_timeout", "1m");
+        cluster.set("cluster.routing.allocation.unassigned.node_left.delayed_timeout", "0");
+        cluster.allocateAll();
+
+        cluster.leave("b");
+        cluster.join("c");
+        cluster.allocateAll();
+
+        assertThat(cluster.byState("films")).containsOnly(Map.entry(State.STARTED, 2L));
+        assertThat(cluster.byState("books")).containsEntry(State.UNASSIGNED, 1L);
+    }
+
+    @Test
     void spreadsCopiesOverZones() {
         for (int node = 0; node < 4; node++) {
             cluster.join("node-" + node, Map.of("zone", node < 2 ? "west" : "east"));

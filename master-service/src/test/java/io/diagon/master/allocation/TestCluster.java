@@ -43,6 +43,7 @@ final class TestCluster {
                 Node.newBuilder()
                         .setId(node)
                         .setName(node)
+                        .setHost(attributes.getOrDefault("host", ""))
                         .setEphemeralId("first")
                         .addRoles(NodeRole.DATA)
                         .putAllAttributes(attributes)

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.master.state.Decision;
+import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.UpdateClusterSettingsCommand;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class ClusterSettingsChangeTest {
@@ -45,5 +48,22 @@ class ClusterSettingsChangeTest {
                         .putTransient(prefix + "high", high)
                         .putTransient(prefix + "flood_stage", flood)
                         .build());
+    }
+
+    @Test
+    void aValueThatOlderNodesWouldIgnoreWaitsForTheEndOfTheUpgrade() {
+        StateLimits limits = new StateLimits(Map::of, 1 << 30);
+        ClusterState old = ClusterState.of(
+                ClusterStateMessage.newBuilder().setFeatureLevel(1).build());
+        Consumer<String> set = value -> limits.check(
+                old,
+                ClusterSettingsChange.update(
+                        old,
+                        UpdateClusterSettingsCommand.newBuilder()
+                                .putPersistent("search.max_open_scroll_context", value)
+                                .build()));
+
+        set.accept("500");
+        assertThatThrownBy(() -> set.accept("501")).hasMessageContaining("finish the upgrade");
     }
 }

@@ -63,6 +63,25 @@ class LifecycleTest extends SharedClusterTest {
     }
 
     @Test
+    void backingIndicesGetTheAliasesOfTheirTemplate() {
+        rest.put("/_index_template/events", """
+                {"index_patterns": ["events"], "data_stream": {},
+                 "template": {"aliases": {"warnings": {"filter": {"term": {"level": "warn"}}}}}}""");
+        String event = "{\"@timestamp\": 1, \"level\": \"%s\"}";
+        rest.post("/events/_doc?refresh", event.formatted("warn"));
+        assertBadRequest("POST", "/warnings/_rollover", "", "roll over its data stream");
+        rest.post("/events/_rollover", "");
+        rest.post("/events/_doc?refresh", event.formatted("warn"));
+        rest.post("/events/_doc?refresh", event.formatted("info"));
+        assertThat(rest.get("/warn*/_count").get("count").asInt()).isEqualTo(2);
+
+        rest.ok("DELETE", "/.ds-events-000001/_alias/warnings", "");
+        rest.put("/.ds-events-000001/_alias/warnings", "");
+        assertBadRequest("PUT", "/.ds-events-000001/_alias/other", "", "don't support aliases");
+        rest.ok("DELETE", "/_data_stream/events", "");
+    }
+
+    @Test
     void aDataStreamAppendsToItsNewestIndex() throws Exception {
         createStreamTemplate("logs");
         JsonNode items = json("POST", "/logs/_bulk?refresh=true", """

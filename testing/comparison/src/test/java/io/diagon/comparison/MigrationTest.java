@@ -144,7 +144,7 @@ class MigrationTest extends MigrationCases {
         old.put(
                 "/bad-analyzer",
                 "{\"mappings\": {\"properties\": {\"t\": {\"type\": \"text\", \"analyzer\": \"lithuanian\"}}}}");
-        old.put("/bad-setting", "{\"settings\": {\"max_slices_per_pit\": 3}}");
+        old.put("/bad-setting", "{\"settings\": {\"max_adjacency_matrix_filters\": 2000}}");
         old.put("/_scripts/bad-script", "{\"script\": {\"lang\": \"painless\", \"source\": \"new Formatter()\"}}");
         old.put("/bad-name", "");
         diagon.put("/_index_template/streams", "{\"index_patterns\": [\"bad-name\"], \"data_stream\": {}}");
@@ -176,7 +176,7 @@ class MigrationTest extends MigrationCases {
                     .containsPattern("blocks +index +bad-source: _source is disabled")
                     .containsPattern("blocks +index +bad-fields: .*secret")
                     .containsPattern("blocks +index +bad-analyzer: .*ik_max_word")
-                    .containsPattern("changed +index +bad-setting: drops index.max_slices_per_pit")
+                    .containsPattern("changed +index +bad-setting: drops index.max_adjacency_matrix_filters")
                     .containsPattern("blocks +index +bad-name: .*data streams")
                     .containsPattern("blocks +script +bad-script")
                     .containsPattern("blocks +user +bob")

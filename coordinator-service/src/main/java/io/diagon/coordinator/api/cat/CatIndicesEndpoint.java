@@ -21,6 +21,7 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.ShardStats;
 import io.diagon.settings.HumanReadable;
+import io.diagon.settings.RequestSettings;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -85,6 +86,7 @@ final class CatIndicesEndpoint implements RestEndpoint {
             throw SearchException.invalid("unknown cluster health status [" + wanted + "]");
         }
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
+        CatLimits.check(state, RequestSettings.CAT_INDICES, indices.size());
         Map<String, List<ShardStats>> shards = stats.ofIndices(state, indices).byIndex();
         CatTable table = new CatTable(INDICES, request.get(PRIMARIES, false));
         for (IndexMetadata index : indices) {

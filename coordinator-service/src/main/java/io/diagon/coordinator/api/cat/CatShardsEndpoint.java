@@ -20,6 +20,7 @@ import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.SegmentStats;
 import io.diagon.protocol.shard.ShardStats;
+import io.diagon.settings.RequestSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -69,6 +70,7 @@ final class CatShardsEndpoint implements RestEndpoint {
     private RestResponse segments(RestRequest request) {
         ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN);
+        CatLimits.check(state, RequestSettings.CAT_SEGMENTS, indices.size());
         CatTable table = new CatTable(SEGMENTS);
         stats.ofIndices(state, indices).nodes().forEach((node, nodeStats) -> {
             for (ShardStats copy : nodeStats.getShardsList()) {
@@ -103,6 +105,12 @@ final class CatShardsEndpoint implements RestEndpoint {
         ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(
                 state, request, request.hasVariable("index") ? IndexParameters.OPEN_OR_NAMED : IndexParameters.ALL);
+        CatLimits.check(
+                state,
+                RequestSettings.CAT_SHARDS,
+                indices.stream()
+                        .mapToInt(index -> state.shards(index.getUuid()).size())
+                        .sum());
         Map<CopyKey, ShardStats> statsByCopy = new HashMap<>();
         stats.ofIndices(state, indices).nodes().forEach((node, nodeStats) -> {
             for (ShardStats shard : nodeStats.getShardsList()) {

@@ -8,7 +8,6 @@ import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.FieldCatalog;
-import io.diagon.dsl.Queries;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.index.Wildcards;
@@ -24,6 +23,7 @@ import io.diagon.protocol.search.TermStatistics;
 import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
 import io.diagon.settings.IndexSettings;
+import io.diagon.settings.RequestSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -219,7 +219,7 @@ final class TermVectors {
                         .setTerm(TermQuery.newBuilder()
                                 .setField(field.getKey())
                                 .setValue(Value.newBuilder().setStringValue(term))));
-                if (clauses.getShouldCount() == Queries.MAX_CLAUSES) {
+                if (clauses.getShouldCount() == RequestSettings.MAX_CLAUSES.defaultValue()) {
                     addStatistics(index, routing, clauses, terms, rest);
                     clauses.clear();
                 }

@@ -89,6 +89,9 @@ public final class Rollovers {
                                 + "over a data stream");
             }
             name = DataStreams.indexName(target, old.getBacking().getGeneration() + 1);
+        } else if (old.hasBacking()) {
+            throw invalid("the alias [" + target + "] points to a backing index; roll over its data stream ["
+                    + old.getBacking().getDataStream() + "]");
         } else {
             String provided = newName.isEmpty() ? next(providedName(old)) : newName;
             name = DateMathNames.resolve(provided, now);

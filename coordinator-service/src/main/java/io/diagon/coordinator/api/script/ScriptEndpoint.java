@@ -97,9 +97,10 @@ final class ScriptEndpoint implements RestEndpoint, ResourceType.Owner {
 
     /** The variables of a script depend on its context, so it can only be compiled if the request names one. */
     private void check(Script script, String contextName) {
-        if (script.getSource().isEmpty() || script.getSource().length() > Scripts.MAX_SOURCE_LENGTH) {
-            throw invalid("a stored script must have between [1] and [" + Scripts.MAX_SOURCE_LENGTH + "] characters");
+        if (script.getSource().isEmpty()) {
+            throw invalid("a stored script must not be empty");
         }
+        Scripts.checkSize(script.getSource(), commands.state());
         if (script.getLang().equals("mustache")) {
             var _ = Template.parse(script.getSource());
         } else if (!Set.of("painless", "expression").contains(script.getLang())) {

@@ -98,14 +98,14 @@ final class SearchParameters {
                 routing(),
                 values.get(PREFERENCE, ""),
                 statistics(),
-                values.get(PARTIAL_RESULTS, true),
+                values.find(PARTIAL_RESULTS).orElse(null),
                 values.find(REQUEST_CACHE).orElse(null),
                 fanOut,
                 new PipelineChoice(
                         values.find(PIPELINE).orElse(null),
                         body == null ? null : body.members().get("search_pipeline"),
                         true),
-                values.find(CANCEL_AFTER).filter(time -> !time.isNegative()).orElse(null));
+                values.find(CANCEL_AFTER).orElse(null));
     }
 
     /** For APIs that are no searches, and therefore ignore the default pipeline of an index. */

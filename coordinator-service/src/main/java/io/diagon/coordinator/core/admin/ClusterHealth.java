@@ -7,7 +7,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.upload.ShardUpload;
-import io.diagon.settings.IndexSettings;
+import io.diagon.settings.ShardRuleSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -121,7 +121,8 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
                         case STARTED -> new Counts(primary, 1, 0, 0, 0, 0);
                         case RELOCATING -> new Counts(primary, 1, 1, 0, 0, 0);
                         case INITIALIZING -> new Counts(0, 0, 0, 1, 0, 0);
-                        case UNASSIGNED, UNRECOGNIZED -> new Counts(0, 0, 0, 0, 1, isDelayed(index, copy) ? 1 : 0);
+                        case UNASSIGNED, UNRECOGNIZED ->
+                            new Counts(0, 0, 0, 0, 1, isDelayed(state, index, copy) ? 1 : 0);
                     };
             counts = counts.plus(copyCounts);
             isFailingOver |= Uploads.isFailingOver(state, index, copy, System.currentTimeMillis());
@@ -133,11 +134,11 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
     }
 
     /** A replica whose node left is not allocated elsewhere for a while, since most nodes return soon. */
-    private static boolean isDelayed(IndexMetadata index, ShardRouting copy) {
+    private static boolean isDelayed(ClusterState state, IndexMetadata index, ShardRouting copy) {
         if (copy.getPrimary() || !copy.getUnassignedReason().equals(ShardCopies.NODE_LEFT)) {
             return false;
         }
-        long delay = IndexSettings.NODE_LEFT_DELAY.in(index.getSettingsMap()).toMillis();
+        long delay = ShardRuleSettings.nodeLeftDelayMillis(index, state.settings());
         return System.currentTimeMillis() < copy.getUnassignedMillis() + delay;
     }
 }

@@ -116,7 +116,7 @@ public final class PointsInTime {
         fanOut.run(plan.shards(), Deadline.of(request.nanoTime(), 0, timeout));
         List<SearchContext.Reader> readers = fanOut.results();
         List<ShardFailure> failures = fanOut.failures();
-        if (!failures.isEmpty() && (readers.isEmpty() || !request.options().allowPartialResults())) {
+        if (!failures.isEmpty() && (readers.isEmpty() || request.options().needsAllShards())) {
             close(List.of(SearchContext.newBuilder().addAllReaders(readers).build()));
             throw new SearchPhaseException("create_pit", "all shards failed", failures);
         }

@@ -30,6 +30,7 @@ import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
+import io.diagon.settings.RequestSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -99,13 +100,26 @@ final class SearchRequestBuilder {
         if (!ClusterSettings.DERIVED_FIELDS.in(now.settings())) {
             search.getShardBuilder().getDerivedBuilder().setAreDisabled(true);
         }
+        addRules(search, context);
         List<SearchRequest.Target> targets = targets(indices, options.routing(), context);
         if (!ClusterSettings.ALLOW_EXPENSIVE_QUERIES.in(now.settings())) {
             ExpensiveQueries expensive = new ExpensiveQueries(mappings.get());
             expensive.reject(search.build());
             targets.forEach(target -> target.filters().forEach(expensive::reject));
         }
-        return new SearchRequest(caller, targets, search.build(), options, new Cancellation(), steps);
+        return new SearchRequest(
+                caller, targets, search.build(), options.withDefaults(now.settings()), new Cancellation(), steps);
+    }
+
+    /** Defaults stay out of the request, so that data nodes of version 1.0 can answer it. */
+    private static void addRules(SearchBody.Builder search, QueryContext context) {
+        int maxClauses = context.setting(RequestSettings.MAX_CLAUSES);
+        if (maxClauses != RequestSettings.MAX_CLAUSES.defaultValue()) {
+            search.getShardBuilder().getRulesBuilder().setMaxClauses(maxClauses);
+        }
+        if (!context.setting(RequestSettings.ID_FIELDDATA)) {
+            search.getShardBuilder().getRulesBuilder().setRefusesIdFielddata(true);
+        }
     }
 
     private VectorContext vectors(List<ResolvedIndex> indices) {

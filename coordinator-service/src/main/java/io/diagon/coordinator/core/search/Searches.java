@@ -199,7 +199,7 @@ public final class Searches {
         }
         Task task = tasks.register(() -> describe(search), caller.memory(), caller.parent());
         Duration limit = search.options().cancelAfter();
-        if (limit != null) {
+        if (limit != null && !limit.isNegative()) {
             tasks.cancelAfter(limit, task, caller.memory());
         }
         return search.withCancellation(task.cancellation());

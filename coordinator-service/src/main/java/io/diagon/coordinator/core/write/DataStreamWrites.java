@@ -13,7 +13,7 @@ import io.diagon.protocol.write.WriteOperation;
 final class DataStreamWrites {
     private DataStreamWrites() {}
 
-    /** @param name the data stream or the backing index, as the request has it */
+    /** @param name the data stream, an alias or the backing index, as the request has it */
     static void check(String name, WriteOperation operation, IndexMetadata index) {
         WriteOperation.Type type = operation.getType();
         if (!name.equals(index.getName())) {

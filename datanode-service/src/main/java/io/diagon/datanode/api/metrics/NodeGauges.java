@@ -231,7 +231,7 @@ public final class NodeGauges {
                 DataNodeSettings.Limits::nativeMemoryBytes);
         gauge("diagon.readers", "points in time that are kept", sources.leases(), ReaderLeases::size);
         gauge("diagon.readers.open", "scrolls and points in time of users", sources.readers(), OpenReaders::size);
-        gauge("diagon.readers.limit", "how many of these there may be", limits, DataNodeSettings.Limits::openReaders);
+        gauge("diagon.readers.limit", "how many of these there may be", sources.readers(), OpenReaders::limit);
 
         RequestCache cache = sources.cache();
         gauge("diagon.request.cache.bytes", "answers kept", cache, RequestCache::bytes);

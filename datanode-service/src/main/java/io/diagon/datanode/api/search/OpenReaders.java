@@ -9,14 +9,17 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.node.ListReadersResponse;
 import io.diagon.protocol.node.OpenReadersRequest;
 import io.diagon.protocol.node.ShardTarget;
+import io.diagon.settings.RequestSettings;
+import io.diagon.settings.Setting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /**
  * The readers of scrolls and points in time. A reader ends when it has not been used for its keep-alive time, or with
@@ -26,19 +29,25 @@ import java.util.function.Predicate;
 public final class OpenReaders {
     private final ReaderLeases leases;
     private final Predicate<String> indexExists;
-    private final int limit;
-    /** One permit for each reader that may still open. */
-    private final Semaphore room;
+    private final ToIntFunction<Setting<Integer>> limits;
+    private final AtomicInteger scrollReaders = new AtomicInteger();
+    private final AtomicInteger pointInTimeReaders = new AtomicInteger();
 
     private final LongSupplier nanoTime;
     private final Map<String, OpenReader> readers = new ConcurrentHashMap<>();
 
-    /** @param indexExists takes the UUID of an index */
-    public OpenReaders(ReaderLeases leases, Predicate<String> indexExists, int limit, LongSupplier nanoTime) {
+    /**
+     * @param indexExists takes the UUID of an index
+     * @param limits returns the current value of a limit
+     */
+    public OpenReaders(
+            ReaderLeases leases,
+            Predicate<String> indexExists,
+            ToIntFunction<Setting<Integer>> limits,
+            LongSupplier nanoTime) {
         this.indexExists = indexExists;
         this.leases = leases;
-        this.limit = limit;
-        this.room = new Semaphore(limit);
+        this.limits = limits;
         this.nanoTime = nanoTime;
     }
 
@@ -97,12 +106,16 @@ public final class OpenReaders {
      */
     public String open(IndexShard shard, int ordinal, OpenReadersRequest request) {
         ReaderLeases.Lease lease = leases.current(shard);
-        if (!room.tryAcquire()) {
+        boolean isScroll = request.getPointInTime().isEmpty();
+        Setting<Integer> setting = isScroll ? RequestSettings.MAX_SCROLLS : RequestSettings.MAX_POINTS_IN_TIME;
+        int limit = limits.applyAsInt(setting);
+        if (count(request.getPointInTime()).getAndUpdate(open -> open < limit ? open + 1 : open) >= limit) {
             lease.close();
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION,
-                    "trying to create too many open readers (scrolls and points in time), "
-                            + "must be less than or equal to [" + limit + "]");
+                    "Trying to create too many " + (isScroll ? "scroll" : "Point In Time")
+                            + " contexts. Must be less than or equal to: [" + limit
+                            + "]. This limit can be set by changing the [" + setting.name() + "] setting.");
         }
         String id = UUID.randomUUID().toString();
         readers.put(
@@ -116,6 +129,10 @@ public final class OpenReaders {
                         nanoTime.getAsLong()));
         counter(shard, request.getPointInTime()).begin(1);
         return id;
+    }
+
+    private AtomicInteger count(ByteString pointInTime) {
+        return pointInTime.isEmpty() ? scrollReaders : pointInTimeReaders;
     }
 
     private static ShardCounters.Operation counter(IndexShard shard, ByteString pointInTime) {
@@ -178,7 +195,7 @@ public final class OpenReaders {
         for (String id : ids) {
             OpenReader reader = readers.remove(id);
             if (reader != null) {
-                room.release();
+                count(reader.pointInTime).decrementAndGet();
                 reader.lease.close();
                 ShardCounters.Operation counter = counter(reader.shard, reader.pointInTime);
                 counter.end(1);
@@ -218,6 +235,12 @@ public final class OpenReaders {
                 .filter(entry -> condition.test(entry.getValue()))
                 .map(Map.Entry::getKey)
                 .toList());
+    }
+
+    /** The limits of scrolls and of points in time together. */
+    public long limit() {
+        return (long) limits.applyAsInt(RequestSettings.MAX_SCROLLS)
+                + limits.applyAsInt(RequestSettings.MAX_POINTS_IN_TIME);
     }
 
     /** The number of open shard readers, of scrolls and points in time together. */

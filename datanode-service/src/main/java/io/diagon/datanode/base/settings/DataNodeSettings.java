@@ -51,7 +51,7 @@ public record DataNodeSettings(
      * @param writeThreads threads that write to engines
      * @param writeQueue writes that may wait for a thread
      * @param writeBytes bytes of all write requests in memory
-     * @param openReaders open scrolls and points in time, counted per shard
+     * @param openReaders open scrolls, and as many points in time, counted per shard; cluster settings override it
      * @param requestCacheBytes size of the request cache
      * @param nativeMemoryBytes memory of the engine outside the heap, without mapped files
      */

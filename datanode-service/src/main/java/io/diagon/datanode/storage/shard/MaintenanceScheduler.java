@@ -1,14 +1,17 @@
 package io.diagon.datanode.storage.shard;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.base.admission.ThreadPools;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.error.SearchException;
+import io.diagon.settings.ShardRuleSettings;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,9 +69,11 @@ public final class MaintenanceScheduler {
 
     private final ShardRegistry registry;
     private final ThreadPools pools;
+    private final Supplier<ClusterState> state;
     private final Map<IndexShard, Tasks> tasks = new HashMap<>();
 
-    public MaintenanceScheduler(ShardRegistry registry, ThreadPools pools) {
+    public MaintenanceScheduler(ShardRegistry registry, ThreadPools pools, Supplier<ClusterState> state) {
+        this.state = state;
         this.registry = registry;
         this.pools = pools;
     }
@@ -76,10 +81,12 @@ public final class MaintenanceScheduler {
     /** Starts the tasks that are due. Called several times a second, by one thread. */
     public void tick(long nowNanos) {
         tasks.keySet().removeIf(shard -> shard.state() == ShardState.CLOSED || shard.state() == ShardState.FAILED);
+        Duration defaultRefresh =
+                ShardRuleSettings.DEFAULT_REFRESH.in(state.get().settings());
         for (IndexShard shard : registry.all()) {
             if (shard.state() == ShardState.STARTED) {
                 try {
-                    tick(shard, nowNanos);
+                    tick(shard, defaultRefresh, nowNanos);
                 } catch (SearchException closedMeanwhile) {
                     LOG.debug("shard closed during maintenance [{}]", shard.key(), closedMeanwhile);
                 }
@@ -88,12 +95,13 @@ public final class MaintenanceScheduler {
     }
 
     /** An idle shard costs a few comparisons. */
-    private void tick(IndexShard shard, long now) {
+    private void tick(IndexShard shard, Duration defaultRefresh, long now) {
         ShardSettings settings = shard.settings();
         ShardMaintenance work = shard.maintenance();
         Tasks own = tasks.computeIfAbsent(shard, _ -> new Tasks());
-        if (!settings.refreshInterval().isNegative() && work.refreshDue()) {
-            run(shard, Kind.REFRESH, now, settings.refreshInterval(), work::refresh);
+        Duration refresh = Objects.requireNonNullElse(settings.refreshInterval(), defaultRefresh);
+        if (!refresh.isNegative() && work.refreshDue()) {
+            run(shard, Kind.REFRESH, now, refresh, work::refresh);
         }
         long changes = work.changes();
         if (changes == own.settled) {

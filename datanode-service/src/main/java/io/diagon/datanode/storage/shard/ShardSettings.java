@@ -11,11 +11,12 @@ import io.diagon.settings.IndexSettings;
 import io.diagon.settings.SimilaritySettings;
 import java.time.Duration;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The index settings that an open shard follows.
  *
- * @param refreshInterval negative: refreshes only on request
+ * @param refreshInterval negative: refreshes only on request; null: the default of the cluster
  * @param syncEveryRequest whether a write waits for a sync of the log (index.translog.durability "request")
  * @param syncInterval interval of syncs otherwise
  * @param flushThresholdBytes size of the uncommitted log that triggers a commit
@@ -29,7 +30,7 @@ import java.util.Map;
  * @param isPartial whether uploaded segments leave the disk
  */
 public record ShardSettings(
-        Duration refreshInterval,
+        @Nullable Duration refreshInterval,
         boolean syncEveryRequest,
         Duration syncInterval,
         long flushThresholdBytes,
@@ -59,7 +60,9 @@ public record ShardSettings(
     static ShardSettings of(IndexMetadata index) {
         Map<String, String> settings = index.getSettingsMap();
         return new ShardSettings(
-                IndexSettings.REFRESH_INTERVAL.in(settings),
+                settings.containsKey(IndexSettings.REFRESH_INTERVAL.name())
+                        ? IndexSettings.REFRESH_INTERVAL.in(settings)
+                        : null,
                 IndexSettings.TRANSLOG_DURABILITY.in(settings).equals("request"),
                 IndexSettings.TRANSLOG_SYNC_INTERVAL.in(settings),
                 IndexSettings.TRANSLOG_FLUSH_THRESHOLD.in(settings),
@@ -135,6 +138,7 @@ public record ShardSettings(
                 .putAllSimilarities(SimilaritySettings.parse(settings))
                 .setIgnoreMalformed(IndexSettings.IGNORE_MALFORMED.in(settings))
                 .setUnmappedPercolatorFieldsAsText(IndexSettings.UNMAPPED_PERCOLATOR_FIELDS_AS_TEXT.in(settings))
+                .setRefusesUnmappedFields(!IndexSettings.ALLOWS_UNMAPPED_FIELDS.in(settings))
                 .addAllAliases(index.getAliasesMap().keySet());
         if (settings.containsKey(IndexSettings.DEFAULT_FIELDS.name())) {
             schema.addAllDefaultFields(IndexSettings.DEFAULT_FIELDS.in(settings));

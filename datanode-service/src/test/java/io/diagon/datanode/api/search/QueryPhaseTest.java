@@ -51,7 +51,7 @@ class QueryPhaseTest {
     private final FakeEngine engine = new FakeEngine();
     private final ShardRegistry shards = new ShardRegistry();
     private final ReaderLeases leases = new ReaderLeases(clock::get);
-    private final OpenReaders readers = new OpenReaders(leases, _ -> true, 2, clock::get);
+    private final OpenReaders readers = new OpenReaders(leases, _ -> true, _ -> 2, clock::get);
     private final WorkerPool pool = new WorkerPool("search", 1, 1);
     private final ShortTasks shortTasks = new ShortTasks();
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
@@ -269,7 +269,7 @@ class QueryPhaseTest {
                         shard,
                         0,
                         OpenReadersRequest.newBuilder().setKeepAliveMillis(1000).build()))
-                .hasMessageContaining("less than or equal to [2]");
+                .hasMessageContaining("less than or equal to: [2]");
     }
 
     private CompletableFuture<ShardResult> blockTheOnlyThread() throws InterruptedException {

@@ -18,6 +18,7 @@ import io.diagon.protocol.query.BoostingQuery;
 import io.diagon.protocol.query.ConstantScoreQuery;
 import io.diagon.protocol.query.DisMaxQuery;
 import io.diagon.protocol.query.Query;
+import io.diagon.settings.RequestSettings;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +30,6 @@ final class CompoundQueries {
             List.of("{'term': {'stock': 1}}"),
             (value, place) -> QueryParser.parseNested(value, place.context()));
 
-    private static final String TOO_MANY = "maxClauseCount is set to " + Queries.MAX_CLAUSES;
     private static final MemberType<List<Query>> CLAUSES =
             new MemberType<>(QUERY.list().description(), QUERY.list().examples(), CompoundQueries::clauses);
 
@@ -47,7 +47,7 @@ final class CompoundQueries {
                             "2"),
                     BoolQuery.Builder::setMinimumShouldMatch)
             .deferred("adjust_pure_negative", BOOLEAN)
-            .check(bool -> count(bool) <= Queries.MAX_CLAUSES, ErrorCode.TOO_MANY_CLAUSES, TOO_MANY)
+            .then((bool, body, place) -> checkCount(count(bool), body, place))
             .then((bool, body, _) -> {
                 if (!body.flag("adjust_pure_negative", true)
                         && count(bool) > 0
@@ -68,7 +68,7 @@ final class CompoundQueries {
                     max -> max.getQueriesCount() > 0,
                     PARSING,
                     "[dis_max] requires 'queries' field with at least one clause")
-            .check(max -> max.getQueriesCount() <= Queries.MAX_CLAUSES, ErrorCode.TOO_MANY_CLAUSES, TOO_MANY);
+            .then((max, body, place) -> checkCount(max.getQueriesCount(), body, place));
 
     private static final Members<BoostingQuery.Builder> BOOSTING = new Members<BoostingQuery.Builder>()
             .optional("positive", QUERY, BoostingQuery.Builder::setPositive)
@@ -98,6 +98,13 @@ final class CompoundQueries {
                     BOOSTING));
 
     private CompoundQueries() {}
+
+    private static void checkCount(int clauses, Json body, Place place) {
+        int limit = place.context().setting(RequestSettings.MAX_CLAUSES);
+        if (clauses > limit) {
+            throw body.error(ErrorCode.TOO_MANY_CLAUSES, "maxClauseCount is set to " + limit);
+        }
+    }
 
     private static int count(BoolQuery.Builder bool) {
         return bool.getMustCount() + bool.getShouldCount() + bool.getFilterCount() + bool.getMustNotCount();

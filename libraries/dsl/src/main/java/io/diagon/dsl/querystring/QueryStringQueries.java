@@ -13,6 +13,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.QueryStringQuery;
+import io.diagon.settings.RequestSettings;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -20,10 +21,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Parses {@code query_string}, {@code simple_query_string}, and the query in the URL parameter {@code q}. */
 public final class QueryStringQueries {
-    private static final int MAX_LENGTH = 32_000;
+    private static final Logger LOG = LoggerFactory.getLogger(QueryStringQueries.class);
 
     /** A group takes three nested messages, and a protobuf reader accepts a hundred. */
     private static final int MAX_DEPTH = 25;
@@ -114,8 +117,14 @@ public final class QueryStringQueries {
 
     private static Query parse(Json text, QueryStringOptions options, QueryContext context) {
         String query = text.asText();
-        if (query.length() > MAX_LENGTH) {
-            throw text.invalid("Query string length exceeds max allowed length " + MAX_LENGTH);
+        int limit = context.setting(RequestSettings.MAX_QUERY_STRING);
+        if (query.length() > limit) {
+            String reason = "Query string length exceeds max allowed length " + limit + " ("
+                    + RequestSettings.MAX_QUERY_STRING.name() + "); actual length: " + query.length();
+            if (!context.setting(RequestSettings.ONLY_LOGS_LONG_QUERY_STRINGS)) {
+                throw text.invalid(reason);
+            }
+            LOG.warn(reason);
         }
         if (query.trim().isEmpty()) {
             return Queries.matchNone();

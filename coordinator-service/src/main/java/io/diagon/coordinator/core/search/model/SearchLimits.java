@@ -74,7 +74,7 @@ public final class SearchLimits {
 
         check(
                 SearchSlice.of(body.getShard().getQuery()).map(SearchSlice::max).orElse(0),
-                IndexSettings.MAX_SLICES,
+                body.getPitId().isEmpty() ? IndexSettings.MAX_SLICES : IndexSettings.MAX_POINT_IN_TIME_SLICES,
                 settings,
                 "The number of slices [%1$d] is too large. It must be less than [%2$d]. This limit");
         check(

@@ -91,6 +91,9 @@ public record SearchRequest(
         if (shard.hasDerived()) {
             spec.setDerived(shard.getDerived());
         }
+        if (shard.hasRules()) {
+            spec.setRules(shard.getRules());
+        }
         if (shard.hasPostFilter()) {
             spec.setPostFilter(shard.getPostFilter());
         }

@@ -58,7 +58,10 @@ final class GroupSearches {
 
     private static SearchBody ofGroup(SearchBody search, SearchBody outer, SearchHit hit) {
         BoolQuery.Builder query = BoolQuery.newBuilder();
-        ShardSearchRequest shard = search.getShard();
+        ShardSearchRequest.Builder shard = search.getShard().toBuilder();
+        if (outer.getShard().hasRules()) {
+            shard.setRules(outer.getShard().getRules());
+        }
         if (shard.hasQuery()) {
             query.addMust(shard.getQuery());
         }
@@ -74,7 +77,7 @@ final class GroupSearches {
         return search.toBuilder()
                 .setPitId(outer.getPitId())
                 .setTimeoutMillis(outer.getTimeoutMillis())
-                .setShard(shard.toBuilder().setQuery(Query.newBuilder().setBool(query)))
+                .setShard(shard.setQuery(Query.newBuilder().setBool(query)))
                 .build();
     }
 

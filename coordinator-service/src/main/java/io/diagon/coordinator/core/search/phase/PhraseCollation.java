@@ -68,16 +68,18 @@ final class PhraseCollation {
         if (phrases.isEmpty()) {
             return found;
         }
-        ShardSearchRequest request = ShardSearchRequest.newBuilder()
+        ShardSearchRequest.Builder request = ShardSearchRequest.newBuilder()
                 .setQuery(Queries.matchNone())
                 .setNowMillis(search.getNowMillis())
                 .addAllCollateQueries(
-                        queries(plan, phrases, plan.request().access().view(state)))
-                .build();
+                        queries(plan, phrases, plan.request().access().view(state)));
+        if (search.hasRules()) {
+            request.setRules(search.getRules());
+        }
         Set<Integer> failed = new HashSet<>();
         plan.shards().forEach(shard -> failed.add(shard.ordinal()));
         found.shardResults().forEach(result -> failed.remove(result.shard().ordinal()));
-        SearchPlan collating = plan.without(failed).withRequest(request);
+        SearchPlan collating = plan.without(failed).withRequest(request.build());
         QueryPhase.Results collated =
                 queryPhase.start(collating, run.deadline(), run.tracked()).finish();
         Map<Integer, Set<Phrase>> matching = new HashMap<>();

@@ -41,7 +41,7 @@ record SearchRun(SearchPlan plan, Deadline deadline, TrackedRequest tracked, int
 
     /** @throws SearchPhaseException if a shard has failed and the search needs all of them */
     void requireAllShards(String phase, List<ShardFailure> failures) {
-        if (!request().options().allowPartialResults() && !failures.isEmpty()) {
+        if (request().options().needsAllShards() && !failures.isEmpty()) {
             throw new SearchPhaseException(phase, "Partial shards failure", failures);
         }
     }

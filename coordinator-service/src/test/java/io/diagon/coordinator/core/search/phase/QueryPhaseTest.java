@@ -289,14 +289,16 @@ class QueryPhaseTest {
 
     @Test
     void aSearchIsCancelledAfterItsTimeInterval() {
+        Duration limit = SearchOptions.DEFAULT
+                .withDefaults(Map.of("search.cancel_after_time_interval", "1ms"))
+                .cancelAfter();
         node("a").behaviour = Behaviour.HANG;
         try (SearchTasks tasks = new SearchTasks(new TaskRegistry("own"), () -> current, () -> 1)) {
             Searches searches = new Searches(
                     () -> current, null, null, null, service(() -> current), null, null, tasks, (_, _) -> {});
 
             assertThatExceptionOfType(SearchPhaseException.class)
-                    .isThrownBy(() ->
-                            searches.start(onPrimaries(2, Duration.ofMillis(1))).finish())
+                    .isThrownBy(() -> searches.start(onPrimaries(2, limit)).finish())
                     .matches(failed -> failed.failures().getFirst().code() == ErrorCode.TASK_CANCELLED);
         }
     }

@@ -1,0 +1,28 @@
+package io.diagon.settings;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Knows the settings of which version 1.0 takes only the default. Its nodes would ignore another value. */
+public final class SettingLevels {
+    private static final List<Setting<?>> OF_VERSION_1_1 = Stream.<List<Setting<?>>>of(
+                    RequestSettings.ALL.all(),
+                    ShardRuleSettings.ALL.all(),
+                    List.of(
+                            IndexSettings.MAX_POINT_IN_TIME_SLICES,
+                            IndexSettings.ALLOWS_UNMAPPED_FIELDS,
+                            IndexSettings.PRIMARIES_PER_NODE))
+            .flatMap(List::stream)
+            .toList();
+
+    private SettingLevels() {}
+
+    /** The names of those that have another value in these cluster or index settings. */
+    public static List<String> needingVersion11(Map<String, String> settings) {
+        return OF_VERSION_1_1.stream()
+                .filter(setting -> !setting.in(settings).equals(setting.defaultValue()))
+                .map(Setting::name)
+                .toList();
+    }
+}
