@@ -92,7 +92,11 @@ public final class FieldCatalog {
      * @param patterns replace those of the field, unless they are empty
      */
     public DateFormat dateFormat(String name, String patterns) {
-        FieldMapping field = definitions(name).findFirst().orElse(FieldMapping.getDefaultInstance());
+        return dateFormat(definitions(name).findFirst().orElse(FieldMapping.getDefaultInstance()), patterns);
+    }
+
+    /** The same for one mapping of a field. */
+    public static DateFormat dateFormat(FieldMapping field, String patterns) {
         String locale =
                 field.getOtherParametersOrDefault("locale", ByteString.EMPTY).toStringUtf8();
         return DateFormat.of(patterns.isEmpty() ? field.getFormat() : patterns, locale.replace("\"", ""));

@@ -33,7 +33,7 @@ public record Result(List<Column> columns, List<Object[]> rows, long total, Stri
         JsonMembers.writeArray(json, "datarows", rows, row -> {
             json.writeStartArray();
             for (int i = 0; i < row.length; i++) {
-                write(row[i], columns.get(i), json);
+                write(row[i], json);
             }
             json.writeEndArray();
         });
@@ -46,23 +46,21 @@ public record Result(List<Column> columns, List<Object[]> rows, long total, Stri
         }
     }
 
-    private static void write(@Nullable Object value, Column column, JsonGenerator json) {
+    private static void write(@Nullable Object value, JsonGenerator json) {
         switch (value) {
             case null -> json.writeNull();
             case Boolean flag -> json.writeBoolean(flag);
             case Long number -> json.writeNumber(number);
-            case Double number
-            when column.type.equals("float") || column.type.equals("half_float") ->
-                json.writeNumber(number.floatValue());
+            case Float number -> json.writeNumber(number);
             case Number number -> json.writeNumber(number.doubleValue());
             case List<?> several -> {
                 json.writeStartArray();
-                several.forEach(each -> write(each, column, json));
+                several.forEach(each -> write(each, json));
                 json.writeEndArray();
             }
             case Map<?, ?> object -> {
                 json.writeStartObject();
-                object.forEach((name, member) -> write(member, column, json.writeName(name.toString())));
+                object.forEach((name, member) -> write(member, json.writeName(name.toString())));
                 json.writeEndObject();
             }
             default -> json.writeString(Values.toText(value));
@@ -81,7 +79,7 @@ public record Result(List<Column> columns, List<Object[]> rows, long total, Stri
                 .toArray();
         Stream.concat(Stream.<Object[]>of(header), rows.stream()).forEach(row -> {
             for (int i = 0; i < row.length; i++) {
-                String cell = cell(row[i], columns.get(i));
+                String cell = cell(row[i]);
                 cell = escapesFormulas
                                 && !(row[i] instanceof Number)
                                 && !cell.isEmpty()
@@ -95,13 +93,13 @@ public record Result(List<Column> columns, List<Object[]> rows, long total, Stri
                         .append(i + 1 < row.length ? separator : '\n');
             }
         });
-        return text.substring(0, text.length() - 1);
+        return text.substring(0, Math.max(0, text.length() - 1));
     }
 
-    private static String cell(@Nullable Object value, Column column) {
+    private static String cell(@Nullable Object value) {
         if (value == null || value instanceof String || Type.of(value).isTemporal()) {
             return value == null ? "" : Values.toText(value);
         }
-        return new String(RawJson.bytes(json -> write(value, column, json)), StandardCharsets.UTF_8);
+        return new String(RawJson.bytes(json -> write(value, json)), StandardCharsets.UTF_8);
     }
 }

@@ -20,7 +20,10 @@ import io.diagon.sql.syntax.Select;
 import io.diagon.sql.syntax.SqlParser;
 import io.diagon.sql.syntax.Statement;
 import io.diagon.sql.syntax.Tokens;
+import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Times;
+import io.diagon.sql.value.Type;
+import io.diagon.sql.value.Values;
 import java.time.LocalDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -118,6 +121,14 @@ public record Sql(Request request, Cluster cluster) {
         return request.fetchSize() > 0 ? Integer.MAX_VALUE : (int) Math.min(Integer.MAX_VALUE, limit + 1);
     }
 
+    private static Object[] printable(Object[] row, List<Type> types) {
+        Object[] cells = new Object[types.size()];
+        for (int i = 0; i < cells.length; i++) {
+            cells[i] = Values.printable(row[i], types.get(i));
+        }
+        return cells;
+    }
+
     private Result run(Select select, OperatorPlanner planner) {
         Planning planning = planning();
         Relation query = relation(planning, select, planner);
@@ -132,9 +143,16 @@ public record Sql(Request request, Cluster cluster) {
         if (paging == null && !request.scrollId().isEmpty()) {
             throw invalid("the cursor has ended, because the mappings or the data need another plan");
         }
+        if (planning.hasSeveralTables()) {
+            planning.pinTables();
+        }
         Execution execution = new Execution(cluster, paging);
         List<Object[]> rows = new ArrayList<>();
-        plan.run(execution, row -> rows.add(execution.keep(row, "response")) && rows.size() < maxRows);
+        List<Type> types = query.node().getRowType().getFieldList().stream()
+                .map(column -> RelTypes.typeOf(column.getType()))
+                .toList();
+        plan.run(
+                execution, row -> rows.add(execution.keep(printable(row, types), "response")) && rows.size() < maxRows);
         List<Result.Column> columns = query.columns().stream()
                 .map(column -> new Result.Column(
                         column.title(), column.name().equals(column.title()) ? "" : column.name(), column.label()))

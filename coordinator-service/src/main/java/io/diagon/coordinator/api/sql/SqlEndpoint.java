@@ -112,7 +112,7 @@ final class SqlEndpoint implements RestEndpoint {
             Request parsed = Request.parse(language, request.json(), request.memory());
             Task task = tasks.register(action(language).permission(), parsed::description, request.memory(), null);
             try (UserCluster cluster = new UserCluster(searches, watcher.current(), request, task)) {
-                return work.apply(new Sql(parsed, cluster));
+                return cluster.run(() -> work.apply(new Sql(parsed, cluster)));
             }
         } catch (SearchPhaseException failure) {
             return error(language, failure.ofFirstShard());

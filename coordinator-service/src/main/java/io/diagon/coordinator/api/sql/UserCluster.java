@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.sql;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.PinnedReaders;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.Caller;
@@ -26,7 +27,11 @@ import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.sql.run.Cluster;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Gives one query its searches, with the rights of its user. Each search is a part of the query's task. One thread uses
@@ -37,11 +42,25 @@ final class UserCluster implements Cluster, AutoCloseable {
     private static final SearchOptions OPTIONS =
             SearchOptions.ALL_SHARDS.withPipeline(PipelineChoice.DEFAULT_FOR_REQUEST);
 
+    private static final int MAX_ATTEMPTS = 3;
+
+    /** A reader is on one node, so only a new attempt of the query can use another copy. */
+    private static final Set<ErrorCode> LOST_READER = Set.of(
+            ErrorCode.SEARCH_CONTEXT_MISSING,
+            ErrorCode.SHARD_NOT_FOUND,
+            ErrorCode.NODE_NOT_CONNECTED,
+            ErrorCode.CIRCUIT_OPEN);
+
     private final Searches searches;
     private final ClusterState state;
     private final RestRequest request;
     private final Access access;
     private final Task task;
+
+    /** By index expression. A rollover does not change them. */
+    private final Map<String, List<SearchRequest.Target>> pinned = new HashMap<>();
+
+    private PinnedReaders readers;
 
     /** Of the last search. So a long scan holds only one page. */
     private RequestMemory pageMemory;
@@ -52,7 +71,24 @@ final class UserCluster implements Cluster, AutoCloseable {
         this.request = request;
         this.access = request.access().to(Action.SEARCH);
         this.task = task;
+        this.readers = searches.newReaders(false);
         this.pageMemory = request.memory().part();
+    }
+
+    /** Runs the query, and runs it again if it loses its point in time. */
+    <T> T run(Supplier<T> query) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return query.get();
+            } catch (SearchException failure) {
+                if (pinned.isEmpty() || !LOST_READER.contains(failure.code()) || attempt == MAX_ATTEMPTS) {
+                    throw failure;
+                }
+                pinned.clear();
+                readers.close();
+                readers = searches.newReaders(true);
+            }
+        }
     }
 
     private Caller nextCaller() {
@@ -87,7 +123,12 @@ final class UserCluster implements Cluster, AutoCloseable {
         SearchRequest search = searches.prepare(nextCaller(), indices, new WholeBody(body), OPTIONS);
         try {
             if (!isScroll) {
-                return page(searches.start(search).finish(), "");
+                List<SearchRequest.Target> targets = pinned.get(indices);
+                return page(
+                        targets == null
+                                ? searches.start(search).finish()
+                                : searches.searchOn(readers, search.withTargets(targets)),
+                        "");
             }
             ScrollPage first = searches.scroll(search, KEEP_ALIVE_MILLIS);
             return page(first.response(), first.scrollId());
@@ -101,12 +142,6 @@ final class UserCluster implements Cluster, AutoCloseable {
         @Override
         public void writeTo(SearchBody.Builder own, QueryContext context) {
             own.clear().mergeFrom(body).getShardBuilder().setNowMillis(context.nowMillis());
-            own.setPitKeepAliveMillis(hasPointInTime() ? KEEP_ALIVE_MILLIS : 0);
-        }
-
-        @Override
-        public boolean hasPointInTime() {
-            return !body.getPitId().isEmpty();
         }
     }
 
@@ -121,7 +156,8 @@ final class UserCluster implements Cluster, AutoCloseable {
                     ErrorCode.RECEIVE_TIMEOUT, "a shard did not answer within [diagon.search.timeout]");
         }
         List<Hit> hits = response.hits().hits().stream()
-                .map(hit -> new Hit(hit.shardResult().shard().id().getIndexName(), hit.score(), hit.document()))
+                .map(hit -> new Hit(
+                        hit.shardResult().shard().id().getIndexName(), hit.score(), hit.document(), hit.sortKey()))
                 .toList();
         List<ShardTables> shards = response.aggregations().isEmpty()
                 ? List.of()
@@ -130,13 +166,16 @@ final class UserCluster implements Cluster, AutoCloseable {
     }
 
     @Override
-    public String openPointInTime(String indices) {
-        return searches.idOf(searches.openPointInTime(nextCaller(), indices, OPTIONS, KEEP_ALIVE_MILLIS));
-    }
-
-    @Override
-    public void closePointInTime(String id) {
-        searches.closePointInTime(access, id);
+    public void pin(String indices) {
+        if (!pinned.containsKey(indices)) {
+            SearchRequest search = searches.prepare(
+                    nextCaller(),
+                    indices,
+                    new WholeBody(SearchBody.getDefaultInstance()),
+                    OPTIONS.withPipeline(PipelineChoice.NONE));
+            readers.open(search);
+            pinned.put(indices, search.targets());
+        }
     }
 
     @Override
@@ -157,5 +196,6 @@ final class UserCluster implements Cluster, AutoCloseable {
     @Override
     public void close() {
         pageMemory.close();
+        readers.close();
     }
 }

@@ -80,9 +80,13 @@ public final class PointsInTime {
 
     /** @param salt of the id of a point in time; empty for a scroll, which is not listed */
     Opened open(SearchRequest request, long keepAliveMillis, ByteString salt) {
+        return open(planner.plan(request, state.get()), keepAliveMillis, salt);
+    }
+
+    Opened open(SearchPlan plan, long keepAliveMillis, ByteString salt) {
         checkKeepAlive(keepAliveMillis, salt.isEmpty());
         ClusterState now = state.get();
-        SearchPlan plan = planner.plan(request, now);
+        SearchRequest request = plan.request();
         SearchContext.Builder context = SearchContext.newBuilder()
                 .setClusterUuid(now.clusterUuid())
                 .setCreatedMillis(System.currentTimeMillis())

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #prepare} and {@link #start} may run on an event loop. All other methods block.
  */
 public final class Searches {
+    private final Supplier<ClusterState> state;
     private final SearchRequestBuilder requests;
     private final SearchPhases phases;
     private final PointsInTime pointsInTime;
@@ -65,6 +66,7 @@ public final class Searches {
             SearchContexts contexts,
             SearchTasks tasks,
             Listener listener) {
+        this.state = state;
         this.listener = listener;
         this.requests = new SearchRequestBuilder(state, this, reader, pipelines, embeddings);
         this.phases = phases;
@@ -98,6 +100,24 @@ public final class Searches {
         }
         SearchContext context = contexts.decode(pit, Kind.POINT_IN_TIME);
         return observe(search, task -> phases.start(task, each -> pointsInTime.plan(each, context)));
+    }
+
+    /**
+     * Returns an empty set of readers, which the caller closes.
+     *
+     * @param opensIdleShards false: an idle shard gets no reader, so a search may skip it without a request to its
+     *     repository. A write to it then fails the next search with SEARCH_CONTEXT_MISSING
+     */
+    public PinnedReaders newReaders(boolean opensIdleShards) {
+        return new PinnedReaders(state, pointsInTime, phases, opensIdleShards);
+    }
+
+    /** Runs a search on the readers that were opened for its targets. */
+    public SearchResponse searchOn(PinnedReaders readers, SearchRequest search) {
+        SearchResponse response =
+                observe(search, task -> phases.start(task, readers::plan)).finish();
+        readers.requireUnchanged(search);
+        return response;
     }
 
     private PendingResult<SearchResponse> observe(
@@ -148,22 +168,14 @@ public final class Searches {
 
     /** Fails unless this user has opened the scroll. */
     public void closeScroll(Access access, String scrollId) {
-        close(access, contexts.decode(scrollId, Kind.SCROLL));
-    }
-
-    /** The same for a point in time. */
-    public void closePointInTime(Access access, String id) {
-        close(access, contexts.decode(id, Kind.POINT_IN_TIME));
+        SearchContext context = contexts.decode(scrollId, Kind.SCROLL);
+        access.checkOwner(context);
+        pointsInTime.close(List.of(context));
     }
 
     /** The encrypted id for the client. Every coordinator of the cluster can read it. */
     public String idOf(PointsInTime.Opened pointInTime) {
         return contexts.encode(pointInTime.context(), Kind.POINT_IN_TIME);
-    }
-
-    private void close(Access access, SearchContext context) {
-        access.checkOwner(context);
-        pointsInTime.close(List.of(context));
     }
 
     /** Opens readers on the shards of the indices. */

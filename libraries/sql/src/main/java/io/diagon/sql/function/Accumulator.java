@@ -41,10 +41,12 @@ public final class Accumulator {
         this.distinct = isDistinct || function == Aggregate.VALUES ? new HashSet<>() : null;
     }
 
-    /** @param option the second argument; null: none */
-    public void add(@Nullable Object value, @Nullable Object option, MemoryAccount memory) {
+    /** @param argument the second argument; null: none */
+    public void add(@Nullable Object value, @Nullable Object argument, MemoryAccount memory) {
+        Object option = Values.unwrap(argument);
         if (function == Aggregate.EARLIEST || function == Aggregate.LATEST) {
             if (value != null
+                    && Values.unwrap(value) != null
                     && option != null
                     && (count++ == 0
                             || Values.compare(option, parameter) * (function == Aggregate.LATEST ? 1 : -1) > 0)) {
@@ -62,8 +64,9 @@ public final class Accumulator {
                 throw invalid("a subquery that is used as a value has more than one row");
             }
             chosen = value;
-        } else if (value instanceof List<?> several && (function != Aggregate.COUNT || distinct != null)) {
-            several.stream().filter(Objects::nonNull).forEach(each -> addOne(each, memory));
+        } else if (value instanceof List) {
+            boolean countsRows = function == Aggregate.COUNT && distinct == null;
+            Values.each(value).limit(countsRows ? 1 : Long.MAX_VALUE).forEach(each -> addOne(each, memory));
         } else if (value != null) {
             addOne(value, memory);
         }

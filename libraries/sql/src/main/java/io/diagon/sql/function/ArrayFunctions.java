@@ -36,12 +36,23 @@ public final class ArrayFunctions {
                                 && call.getOperands().size() == 3));
     }
 
+    /** Whether the call looks into arrays. A cast, a member and {@code coalesce} only pass them on. */
+    public static boolean readsElements(RexCall call) {
+        Scalar function = Scalar.of(call);
+        return function != null
+                && function.takesArrays()
+                && !function.name().startsWith("to ")
+                && !Set.of("coalesce", "member of").contains(function.name());
+    }
+
     static void define(Functions.Chapter table) {
         table.function("array(...)", types -> types.isEmpty() ? Type.KEYWORD : Type.widest(types))
                 .takingNulls()
+                .takingArrays()
                 .pplExample("array(1, 2)", "[1,2]")
                 .body(call -> collect(IntStream.range(0, call.size()).mapToObj(call::orNull)));
         table.function("mvappend(value, ...)", ArrayFunctions::mixed)
+                .takingArrays()
                 .takingNulls()
                 .pplExample("mvappend(array(1, 2), 3)", "[1,2,3]")
                 .body(call -> {
@@ -138,7 +149,7 @@ public final class ArrayFunctions {
     }
 
     private static Stream<Object> present(Arguments call) {
-        return call.list(0).stream().filter(Objects::nonNull).map(Object.class::cast);
+        return Values.each(call.orNull(0));
     }
 
     private static IntStream positions(Arguments call) {

@@ -10,7 +10,6 @@ import java.time.LocalDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.UnaryOperator;
 
@@ -78,8 +77,7 @@ public final class Buckets {
 
     static Object each(Arguments call, UnaryOperator<Object> function) {
         return call.get(0) instanceof List<?> several
-                ? ArrayFunctions.collect(
-                        several.stream().filter(Objects::nonNull).map(function))
+                ? ArrayFunctions.collect(several.stream().map(function))
                 : function.apply(call.get(0));
     }
 

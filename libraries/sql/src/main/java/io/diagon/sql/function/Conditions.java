@@ -4,7 +4,6 @@ import io.diagon.sql.value.JsonValues;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -61,9 +60,13 @@ final class Conditions {
                 .example("true XOR true", "false")
                 .body(call -> call.from(0).filter(Values::toBoolean).count() % 2 == 1);
         table.function("coalesce, ifnull(value, ...)", Type::widest)
+                .takingArrays()
                 .takingNulls()
                 .example("coalesce(NULL, 2)", "2")
-                .body(call -> call.from(0).findFirst().orElse(null));
+                .body(call -> call.from(0)
+                        .filter(value -> Values.unwrap(value) != null)
+                        .findFirst()
+                        .orElse(null));
         table.function("nullif(a, b)", List::getFirst)
                 .takingNulls()
                 .example("nullif(2, 2)", "null")
@@ -76,7 +79,9 @@ final class Conditions {
         table.function("least(value, ...)", Type::widest)
                 .example("least(2, 1, 3)", "1")
                 .body(call -> call.from(0).min(Values::compare).orElseThrow());
-        table.function("member of(object, path)", Type.STRUCT).body(call -> JsonValues.at(call.get(0), call.text(1)));
+        table.function("member of(object, path)", Type.STRUCT)
+                .takingArrays()
+                .body(call -> JsonValues.at(call.get(0), call.text(1)));
     }
 
     private static Scalar.Body comparison(IntPredicate holds) {
@@ -85,7 +90,7 @@ final class Conditions {
 
     static boolean any(Arguments call, Predicate<Object> holds) {
         return call.get(0) instanceof List<?> several
-                ? several.stream().filter(Objects::nonNull).anyMatch(value -> {
+                ? several.stream().anyMatch(value -> {
                     call.step.run();
                     return holds.test(value);
                 })

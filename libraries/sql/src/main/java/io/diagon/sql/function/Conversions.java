@@ -31,10 +31,14 @@ final class Conversions {
 
     static void define(Functions.Chapter table) {
         for (Type type : Type.values()) {
-            table.function("to " + type + "(value)", type)
-                    .body(call -> type == Type.INTEGER
-                            ? Buckets.each(call, value -> Math.toIntExact(Values.toLong(value)))
-                            : call.get(0));
+            table.function("to " + type + "(value)", type).takingArrays().body(call -> {
+                if (type == Type.INTEGER) {
+                    Values.each(call.get(0)).forEach(value -> {
+                        var _ = Math.toIntExact(Values.toLong(value));
+                    });
+                }
+                return call.get(0);
+            });
         }
         table.function("number or null(value)", Type.STRUCT)
                 .body(call -> call.get(0) instanceof List ? call.get(0) : number(call.text(0)));

@@ -26,6 +26,7 @@ public final class FunctionDeclaration {
     private final Function<List<Type>, Type> result;
     private int maxArguments;
     private boolean takesNulls;
+    private boolean takesArrays;
     private @Nullable Example example;
     private @Nullable Scalar scalar;
 
@@ -35,6 +36,7 @@ public final class FunctionDeclaration {
         this.parameters = parts[1].isEmpty() ? List.of() : List.of(parts[1].split(", ", -1));
         this.maxArguments = parameters.contains("...") ? Integer.MAX_VALUE : parameters.size();
         this.result = result;
+        this.takesArrays = parameters.contains("array");
     }
 
     FunctionDeclaration atMost(int arguments) {
@@ -45,6 +47,12 @@ public final class FunctionDeclaration {
     /** See {@link Scalar#takesNulls}. */
     FunctionDeclaration takingNulls() {
         takesNulls = true;
+        return this;
+    }
+
+    /** See {@link Scalar#takesArrays}. A parameter with the name {@code array} implies it. */
+    FunctionDeclaration takingArrays() {
+        takesArrays = true;
         return this;
     }
 
@@ -61,7 +69,7 @@ public final class FunctionDeclaration {
     /** Ends the declaration. */
     void body(Scalar.Body body) {
         assert example != null || !names.getFirst().matches("\\w+") : "no example of " + names;
-        scalar = new Scalar(names.getFirst(), minArguments(), maxArguments, result, takesNulls, body);
+        scalar = new Scalar(names.getFirst(), minArguments(), maxArguments, result, takesNulls, takesArrays, body);
     }
 
     /** The number of parameters that are not optional. */

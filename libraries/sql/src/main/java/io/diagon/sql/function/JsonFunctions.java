@@ -40,12 +40,14 @@ final class JsonFunctions {
                 .example("json('[1]')", "[1]")
                 .body(call -> parse(call.get(0)) == null ? null : call.get(0));
         table.function("json_array(...)", Type.KEYWORD)
+                .takingArrays()
                 .takingNulls()
                 .example("json_array(1, 'a')", "[1,\"a\"]")
                 .body(call -> write(IntStream.range(0, call.size())
                         .mapToObj(i -> plain(call.orNull(i)))
                         .toList()));
         table.function("json_object(...)", Type.KEYWORD)
+                .takingArrays()
                 .takingNulls()
                 .example("json_object('a', 1)", "{\"a\":1}")
                 .body(call -> {
@@ -54,14 +56,17 @@ final class JsonFunctions {
                     return write(object);
                 });
         table.function("json_array_length(json)", Type.INTEGER)
+                .takingArrays()
                 .example("json_array_length('[5, 6]')", "2")
                 .body(call -> parse(call.get(0)) instanceof List<?> array ? array.size() : null);
         table.function("json elements(json)", Type.STRUCT)
+                .takingArrays()
                 .body(call -> parse(call.get(0)) instanceof List<?> array ? array : null);
         table.function("json_keys(json)", Type.KEYWORD)
                 .example("json_keys('{\"a\": 1}')", "[\"a\"]")
                 .body(call -> parse(call.get(0)) instanceof Map<?, ?> object ? write(object.keySet()) : null);
         table.function("json_extract(json, path, ...)", Type.KEYWORD)
+                .takingArrays()
                 .atMost(MAX_ARGUMENTS)
                 .takingNulls()
                 .example("json_extract('{\"a\": [5, 6]}', 'a{1}')", "6")
@@ -72,6 +77,7 @@ final class JsonFunctions {
                     return found.size() == 1 ? found.getFirst() : found;
                 }));
         table.function("json_delete(json, path, ...)", Type.KEYWORD)
+                .takingArrays()
                 .atMost(MAX_ARGUMENTS)
                 .takingNulls()
                 .example("json_delete('{\"a\": 1, \"b\": 2}', 'a')", "{\"b\":2}")
@@ -84,11 +90,13 @@ final class JsonFunctions {
                     return root;
                 }));
         table.function("json_set(json, path, value, ...)", Type.KEYWORD)
+                .takingArrays()
                 .atMost(MAX_ARGUMENTS)
                 .takingNulls()
                 .example("json_set('{\"a\": 1}', 'a', 2)", "{\"a\":2}")
                 .body(edit(JsonPath.Place::set));
         table.function("json_append(json, path, value, ...)", Type.KEYWORD)
+                .takingArrays()
                 .atMost(MAX_ARGUMENTS)
                 .takingNulls()
                 .example("json_append('{\"a\": [1]}', 'a', 2)", "{\"a\":[1,2]}")
@@ -108,6 +116,7 @@ final class JsonFunctions {
                                         .toList()
                                 : Collections.singletonList(value))));
         table.function("json_extract_all(json)", Type.STRUCT)
+                .takingArrays()
                 .example("json_extract_all('{\"a\": {\"b\": 1}}')", "{\"a.b\":\"1\"}")
                 .body(call -> {
                     Map<String, List<String>> leaves = new LinkedHashMap<>();

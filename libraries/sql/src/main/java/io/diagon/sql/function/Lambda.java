@@ -21,7 +21,7 @@ public interface Lambda {
 
     /** Returns a call of {@link #FUNCTION} or {@link #VARIABLE}. */
     static RexNode call(String name, Type type, List<RexNode> operands) {
-        return new Scalar(name, 1, 3, _ -> type, true, _ -> {
+        return new Scalar(name, 1, 3, _ -> type, true, true, _ -> {
                     throw new IllegalStateException("only a formula evaluates a lambda");
                 })
                 .of(operands);

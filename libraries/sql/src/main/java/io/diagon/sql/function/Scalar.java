@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param result gets the types of the arguments
  * @param takesNulls false: the result is null if an argument is
+ * @param takesArrays false: the body gets each argument {@linkplain Values#unwrap unwrapped}
  */
 public record Scalar(
         String name,
@@ -30,6 +31,7 @@ public record Scalar(
         int maxArguments,
         Function<List<Type>, Type> result,
         boolean takesNulls,
+        boolean takesArrays,
         Body body) {
     public interface Body {
         @Nullable
@@ -38,7 +40,12 @@ public record Scalar(
 
     /** A function that the planner makes and calls itself. Its result is null if an argument is. */
     public static Scalar internal(String name, Type result, Body body) {
-        return new Scalar(name, 0, Integer.MAX_VALUE, _ -> result, false, body);
+        return new Scalar(name, 0, Integer.MAX_VALUE, _ -> result, false, false, body);
+    }
+
+    /** Returns a value of this type in the form in which {@link #call} takes it. */
+    public @Nullable Object argument(@Nullable Object value, Type type) {
+        return Values.printable(takesArrays ? value : Values.unwrap(value), type);
     }
 
     /** A number that is not finite, and a date that does not exist, are null, as in OpenSearch. */

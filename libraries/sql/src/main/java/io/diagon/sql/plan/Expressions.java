@@ -50,7 +50,7 @@ public final class Expressions {
             try {
                 Type type = RelTypes.typeOf(call);
                 Object[] values = arguments.stream()
-                        .map(each -> RelTypes.valueOf((RexLiteral) each))
+                        .map(each -> function.argument(RelTypes.valueOf((RexLiteral) each), RelTypes.typeOf(each)))
                         .toArray();
                 Object value = function.call(values, type, () -> {});
                 BinaryOperator<BigDecimal> exact = DECIMAL_ARITHMETIC.get(function.name());

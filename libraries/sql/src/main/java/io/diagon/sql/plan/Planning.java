@@ -129,6 +129,11 @@ public final class Planning {
                         .toList());
     }
 
+    /** Lets all later searches read the tables so far at one point in time. */
+    public void pinTables() {
+        tables.keySet().forEach(cluster::pin);
+    }
+
     /** Creates an ILLEGAL_ARGUMENT error that suggests a similar known name, if there is one. */
     public SearchException unknown(String kind, String name, Collection<String> known, int offset) {
         String hint = name.length() > MAX_HINTED_LENGTH

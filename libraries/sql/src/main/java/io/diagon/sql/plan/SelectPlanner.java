@@ -123,7 +123,11 @@ final class SelectPlanner {
                     items.add(new Select.Item(new Expr.Column(i, offset), column.name(), ""));
                 }
             }
-            if (items.size() == before) {
+            // An index without fields has rows without columns.
+            if (items.size() == before
+                    && (select.from() == null
+                            || (!table.isEmpty()
+                                    && input.columns().stream().noneMatch(column -> table.equals(column.table()))))) {
                 throw plain.invalid(item.value(), "the star stands for no column");
             }
         } else {

@@ -23,10 +23,14 @@ final class LogPatterns {
         int[] number = {0};
         return VARIABLE.matcher(call.text(0)).replaceAll(_ -> "<token" + ++number[0] + ">");
     });
-    private static final Scalar TOKENS = Scalar.internal(
+    private static final Scalar TOKENS = new Scalar(
             "tokens of pattern",
-            Type.STRUCT,
-            call -> tokens(call.text(0), call.get(1) instanceof List<?> several ? several : List.of(call.get(1))));
+            2,
+            2,
+            _ -> Type.STRUCT,
+            false,
+            true,
+            call -> tokens(call.text(0), Values.each(call.get(1)).toList()));
     private static final int MAX_TOKENS = 100_000;
 
     private LogPatterns() {}

@@ -183,7 +183,8 @@ record Pipe(
 
     Pipe select(IntStream positions) {
         List<Integer> kept = positions.boxed().toList();
-        if (kept.stream().map(columns::get).noneMatch(Column::isInStar)) {
+        if (kept.stream().map(columns::get).noneMatch(Column::isInStar)
+                && columns.stream().anyMatch(Column::isInStar)) {
             throw query.invalid("the result has no field");
         }
         return kept.equals(positions(_ -> true).boxed().toList())

@@ -221,6 +221,7 @@ public final class Pipelines {
     /** Runs a part of the query now, and gives the sink the columns of a response. */
     void read(Pipe pipe, Consumer<Object[]> sink) {
         Pipe shown = pipe.shown();
+        planning.pinTables();
         operators
                 .plan(planning, new Relation(Trimmer.trim(planning, shown.node()), shown.columns()), Integer.MAX_VALUE)
                 .run(execution, row -> {

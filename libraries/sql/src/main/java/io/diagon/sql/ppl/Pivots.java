@@ -50,11 +50,10 @@ final class Pivots {
                 names,
                 Collections.nCopies(names.size(), Type.KEYWORD),
                 IntStream.range(0, fields.size()).mapToObj(i -> {
-                    boolean isFloat = pipe.type(fields.get(i).value()) == Type.FLOAT;
+                    Type type = pipe.type(fields.get(i).value());
                     Stream<?> cells = rows.stream()
-                            .map(row -> isFloat && row[i] instanceof Double number
-                                    ? Float.toString(number.floatValue())
-                                    : Objects.toString(Values.convert(row[i], Type.KEYWORD), null));
+                            .map(row -> Objects.toString(
+                                    Values.convert(Values.printable(row[i], type), Type.KEYWORD), null));
                     return Arrays.copyOf(
                             Stream.concat(Stream.of(fields.get(i).name()), cells)
                                     .toArray(),
@@ -71,7 +70,9 @@ final class Pivots {
                 .equals("now");
         List<Named> fields = pipe.visible();
         Duration unit = Buckets.LENGTHS.get(span.unit());
-        if (unit == null || fields.size() != 2 || pipe.type(fields.getFirst().value()) != Type.TIMESTAMP) {
+        if (unit == null
+                || fields.size() != 2
+                || !pipe.type(fields.getFirst().value()).isTemporal()) {
             throw pipe.query().invalid("[timewrap] follows a [timechart] without [by], and its unit is at most a week");
         }
         Duration period = unit.multipliedBy(span.width().longValue());

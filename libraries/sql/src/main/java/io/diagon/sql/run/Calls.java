@@ -30,9 +30,14 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
             // Stacked operators each hold a row, so each call pays for its largest result.
             long[] paid = {0};
             Runnable step = execution::step;
+            Type[] types = call.getOperands().stream().map(RelTypes::typeOf).toArray(Type[]::new);
             return row -> {
                 execution.step();
-                Object value = function.call(Formula.evaluateAll(operands, row), type, step);
+                Object[] arguments = new Object[operands.length];
+                for (int i = 0; i < arguments.length; i++) {
+                    arguments[i] = function.argument(operands[i].evaluate(row), types[i]);
+                }
+                Object value = function.call(arguments, type, step);
                 long length = value instanceof String text
                         ? text.length()
                         : value instanceof List || value instanceof Map ? Values.bytes(value) / 2 : 0;
@@ -48,15 +53,15 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
         return switch (call.getKind()) {
             case AND -> row -> connect(false, row);
             case OR -> row -> connect(true, row);
-            case NOT -> row -> first.evaluate(row) instanceof Boolean value ? !value : null;
-            case IS_NULL -> row -> first.evaluate(row) == null;
-            case IS_NOT_NULL -> row -> first.evaluate(row) != null;
+            case NOT -> row -> first.unwrapped(row) instanceof Boolean value ? !value : null;
+            case IS_NULL -> row -> first.unwrapped(row) == null;
+            case IS_NOT_NULL -> row -> first.unwrapped(row) != null;
             case IS_TRUE -> first::holds;
             case IS_NOT_TRUE -> row -> !first.holds(row);
-            case IS_FALSE -> row -> Boolean.FALSE.equals(first.evaluate(row));
-            case IS_NOT_FALSE -> row -> !Boolean.FALSE.equals(first.evaluate(row));
-            case IS_NOT_DISTINCT_FROM -> row -> Objects.equals(first.evaluate(row), operands[1].evaluate(row));
-            case IS_DISTINCT_FROM -> row -> !Objects.equals(first.evaluate(row), operands[1].evaluate(row));
+            case IS_FALSE -> row -> Boolean.FALSE.equals(first.unwrapped(row));
+            case IS_NOT_FALSE -> row -> !Boolean.FALSE.equals(first.unwrapped(row));
+            case IS_NOT_DISTINCT_FROM -> row -> Objects.equals(first.unwrapped(row), operands[1].unwrapped(row));
+            case IS_DISTINCT_FROM -> row -> !Objects.equals(first.unwrapped(row), operands[1].unwrapped(row));
             case EQUALS -> comparison(sign -> sign == 0);
             case NOT_EQUALS -> comparison(sign -> sign != 0);
             case LESS_THAN -> comparison(sign -> sign < 0);
@@ -72,7 +77,7 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
             case COALESCE ->
                 row -> Stream.of(operands)
                         .map(each -> each.evaluate(row))
-                        .filter(Objects::nonNull)
+                        .filter(value -> Values.unwrap(value) != null)
                         .findFirst()
                         .orElse(null);
             default ->
@@ -96,7 +101,7 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
     private @Nullable Object connect(boolean decisive, @Nullable Object[] row) {
         boolean isUnknown = false;
         for (Formula operand : operands) {
-            if (!(operand.evaluate(row) instanceof Boolean value)) {
+            if (!(operand.unwrapped(row) instanceof Boolean value)) {
                 isUnknown = true;
             } else if (value == decisive) {
                 return decisive;
@@ -107,8 +112,8 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
 
     private Formula comparison(IntPredicate holds) {
         return row -> {
-            Object left = operands[0].evaluate(row);
-            Object right = operands[1].evaluate(row);
+            Object left = operands[0].unwrapped(row);
+            Object right = operands[1].unwrapped(row);
             return left == null || right == null ? null : holds.test(Values.compare(left, right));
         };
     }

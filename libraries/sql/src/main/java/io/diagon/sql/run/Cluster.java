@@ -9,7 +9,9 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.search.SearchBody;
+import io.diagon.protocol.search.SortKey;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster as the user of one query sees it. Every call checks the rights of that user, and a search fails if one
@@ -17,7 +19,11 @@ import java.util.List;
  */
 public interface Cluster {
     /** @param score NaN: not computed */
-    record Hit(String index, float score, FetchedDocument document) {}
+    record Hit(
+            String index,
+            float score,
+            FetchedDocument document,
+            @Nullable SortKey sortKey) {}
 
     /**
      * Valid until the next search or page.
@@ -41,17 +47,18 @@ public interface Cluster {
 
     Query parseQuery(String indices, Json query);
 
-    /** @param indices empty if the body names a point in time */
+    /** A scroll has a point in time of its own. */
     Page search(String indices, SearchBody body, boolean isScroll);
 
     Page nextPage(String scrollId);
 
     void closeScroll(String scrollId);
 
-    /** Returns its id. */
-    String openPointInTime(String indices);
-
-    void closePointInTime(String id);
+    /**
+     * Lets all later searches of these indices read the same point in time. It costs two calls to each node, so a query
+     * whose rows come from one search does not call it.
+     */
+    void pin(String indices);
 
     boolean isCancelled();
 

@@ -1,5 +1,6 @@
 package io.diagon.sql.run;
 
+import io.diagon.sql.value.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -11,7 +12,7 @@ public record Expand(Operator input, int column) implements Operator.Unary {
         input.run(
                 execution,
                 row -> row[column] instanceof List<?> several
-                        ? several.stream().allMatch(value -> {
+                        ? Values.each(several).allMatch(value -> {
                             execution.nextRow();
                             Object[] copy = row.clone();
                             copy[column] = value;

@@ -2,6 +2,7 @@ package io.diagon.sql.run;
 
 import io.diagon.error.SearchException;
 import io.diagon.sql.value.RelTypes;
+import io.diagon.sql.value.Values;
 import java.util.List;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
@@ -19,8 +20,13 @@ public interface Formula {
     @Nullable
     Object evaluate(@Nullable Object[] row);
 
+    /** See {@link Values#unwrap}. */
+    default @Nullable Object unwrapped(@Nullable Object[] row) {
+        return Values.unwrap(evaluate(row));
+    }
+
     default boolean holds(@Nullable Object[] row) {
-        return Boolean.TRUE.equals(evaluate(row));
+        return Boolean.TRUE.equals(unwrapped(row));
     }
 
     static Formula of(RexNode expression, Execution execution) {

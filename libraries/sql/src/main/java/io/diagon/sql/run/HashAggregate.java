@@ -6,7 +6,6 @@ import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Values;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -83,8 +82,8 @@ public record HashAggregate(Operator input, List<Integer> keys, List<AggregateCa
         /** Fills the key from a position on, with each combination of the values of the row. */
         void add(Object[] row, Object[] key, int position) {
             for (int i = position; i < key.length; i++) {
-                if (row[keys.get(i)] instanceof List<?> several) {
-                    for (Object each : several.isEmpty() ? Collections.singleton(null) : new LinkedHashSet<>(several)) {
+                if (Values.unwrap(row[keys.get(i)]) instanceof List<?> several) {
+                    for (Object each : new LinkedHashSet<>(several)) {
                         execution.step();
                         key[i] = Values.asKey(each);
                         add(row, key, i + 1);

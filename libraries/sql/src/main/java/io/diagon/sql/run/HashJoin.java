@@ -114,10 +114,10 @@ public record HashJoin(
     private @Nullable Object key(Formula[] formulas, Object[] row) {
         Object[] values = Formula.evaluateAll(formulas, row);
         for (int i = 0; i < values.length; i++) {
+            values[i] = Values.asKey(values[i]);
             if (values[i] == null && !keys.get(i).matchesNull) {
                 return null;
             }
-            values[i] = Values.asKey(values[i]);
         }
         return values.length == 1 && values[0] != null ? values[0] : Arrays.asList(values);
     }

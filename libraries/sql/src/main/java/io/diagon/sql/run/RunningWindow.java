@@ -44,7 +44,11 @@ public record RunningWindow(Operator input, RexOver call) implements Operator.Un
         Type type = RelTypes.typeOf(call);
         Map<List<Object>, Partition> partitions = new HashMap<>();
         input.run(execution, row -> {
-            Partition partition = partitions.computeIfAbsent(Arrays.asList(Formula.evaluateAll(keys, row)), key -> {
+            Object[] values = new Object[keys.length];
+            for (int i = 0; i < keys.length; i++) {
+                values[i] = keys[i].unwrapped(row);
+            }
+            Partition partition = partitions.computeIfAbsent(Arrays.asList(values), key -> {
                 execution.memory().add(BYTES_OF_A_PARTITION + Values.bytes(key), "window");
                 return new Partition();
             });

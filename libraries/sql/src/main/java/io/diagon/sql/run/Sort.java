@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.RelFieldCollation;
@@ -74,7 +73,7 @@ public record Sort(Operator input, List<RelFieldCollation> keys, int end) implem
 
     private static @Nullable Object decisive(@Nullable Object value, RelFieldCollation key) {
         if (value instanceof List<?> several) {
-            Stream<?> values = several.stream().filter(Objects::nonNull);
+            Stream<?> values = Values.each(several);
             return (key.direction.isDescending() ? values.max(Values::compare) : values.min(Values::compare))
                     .orElse(null);
         }

@@ -1,5 +1,6 @@
 package io.diagon.sql.search;
 
+import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.ShardTables;
 import io.diagon.protocol.aggregation.Table;
 import io.diagon.protocol.aggregation.TableAggregation;
@@ -15,10 +16,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads many rows as columns, which takes neither a hit nor a fetch for each. If they do not fit into one response, it
- * reads ranges of documents in a point in time. The rows of each shard keep their order.
+ * reads ranges of documents in a point in time. The rows of each shard keep their order. If a source has an array, the
+ * remaining rows come as hits.
  */
 record ColumnPages(Search search, List<Field> columns) {
     /** The first page is smaller, because a query with a limit may need no more. */
@@ -34,7 +37,7 @@ record ColumnPages(Search search, List<Field> columns) {
         SequencedMap<Step, Integer> steps = new LinkedHashMap<>();
         TableAggregation.Builder table =
                 TableAggregation.newBuilder().setMaxBytes(search.table().maxBytesOfAShard() / FIRST_SHARE);
-        // An array of the source has an order and duplicates, which its column lacks.
+        // An array of the source has an order and duplicates, which its column lacks. So a shard refuses it.
         columns.forEach(field -> table.addKeysBuilder()
                 .setStep(Computations.of(field).addTo(steps))
                 .setEachValue(field.origin() == Field.Origin.DOC_VALUES));
@@ -42,37 +45,46 @@ record ColumnPages(Search search, List<Field> columns) {
     }
 
     void run(Execution execution, Predicate<Object[]> sink) {
-        Cluster cluster = execution.cluster();
         TableAggregation.Builder table = table();
-        Cluster.Page all =
-                cluster.search(search.table().getName(), search.body(table).build(), false);
-        if (all.maxBytes() <= table.getMaxBytes()) {
+        Cluster.Page all = read(search, table);
+        if (all == null) {
+            new Scan(search, columns).readHits(execution, sink);
+            return;
+        } else if (all.maxBytes() <= table.getMaxBytes()) {
             emit(all, execution, sink);
             return;
         }
-        String pointInTime = cluster.openPointInTime(search.table().getName());
-        try {
-            long width = scaled(maxDoc(all), table.getMaxBytes(), all.maxBytes());
-            long limit = search.table().maxBytesOfAShard() / LATER_SHARE;
-            for (long from = 0, end = 1; from < end; ) {
-                Query range = Query.newBuilder()
-                        .setDocRange(
-                                DocRangeQuery.newBuilder().setFrom((int) from).setTo((int)
-                                        Math.min(Integer.MAX_VALUE, from + width)))
-                        .build();
-                table.setMaxBytes(width == 1 ? 0 : limit);
-                Cluster.Page page = cluster.search(
-                        "",
-                        search.filtered(range).body(table).setPitId(pointInTime).build(),
-                        false);
-                if (width == 1 || page.maxBytes() <= limit) {
-                    from += width;
-                    end = emit(page, execution, sink) ? maxDoc(page) : 0;
-                }
-                width = scaled(width, limit, page.maxBytes());
+        execution.cluster().pin(search.table().getName());
+        long width = scaled(maxDoc(all), table.getMaxBytes(), all.maxBytes());
+        long limit = search.table().maxBytesOfAShard() / LATER_SHARE;
+        for (long from = 0, end = 1; from < end; ) {
+            Cluster.Page page = read(range(from, from + width), table.setMaxBytes(width == 1 ? 0 : limit));
+            if (page == null) {
+                new Scan(range(from, Integer.MAX_VALUE), columns).readHits(execution, sink);
+                return;
+            } else if (width == 1 || page.maxBytes() <= limit) {
+                from += width;
+                end = emit(page, execution, sink) ? maxDoc(page) : 0;
             }
-        } finally {
-            cluster.closePointInTime(pointInTime);
+            width = scaled(width, limit, page.maxBytes());
+        }
+    }
+
+    private Search range(long from, long to) {
+        DocRangeQuery.Builder range =
+                DocRangeQuery.newBuilder().setFrom((int) from).setTo((int) Math.min(Integer.MAX_VALUE, to));
+        return search.filtered(Query.newBuilder().setDocRange(range).build());
+    }
+
+    /** Returns null if a shard refuses the search. */
+    private static Cluster.@Nullable Page read(Search rows, TableAggregation.Builder table) {
+        try {
+            return rows.table()
+                    .cluster()
+                    .search(rows.table().getName(), rows.body(table).build(), false);
+        } catch (SearchException failure) {
+            Pushdown.rethrowUnlessRefusal(failure);
+            return null;
         }
     }
 

@@ -18,6 +18,7 @@ import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Times;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -136,10 +137,11 @@ record Conditions(Search search) {
                 || values.stream().anyMatch(value -> Values.toText(value).length() > field.maxLength())) {
             return Optional.empty();
         }
-        if (field.type() == Type.TIMESTAMP) {
+        if (field.type().isTemporal()) {
             return values.size() > MAX_CLAUSES
                     ? Optional.empty()
                     : Optional.of(any(values.stream()
+                            .map(Times::toTimestamp)
                             .map(time -> range(field, time, true, time, true))
                             .toList()));
         }
@@ -190,6 +192,7 @@ record Conditions(Search search) {
             case String _ -> field.type() == Type.KEYWORD;
             case LocalDateTime time
             when field.form() == Encoding.Form.NANOS -> time.getYear() > 1970 && time.getYear() < 2262;
+            case LocalDate day -> fits(field, day.atStartOfDay());
             case Boolean _ -> field.type() == Type.BOOLEAN;
             case Long number ->
                 switch (field.label()) {
@@ -201,7 +204,7 @@ record Conditions(Search search) {
                 };
             case Double number ->
                 field.type() == Type.DOUBLE || (field.type() == Type.FLOAT && number == number.floatValue());
-            case LocalDateTime time -> field.type() == Type.TIMESTAMP && Times.isWholeMillisecond(time);
+            case LocalDateTime time -> field.type().isTemporal() && Times.isWholeMillisecond(time);
             default -> false;
         };
     }
@@ -223,7 +226,7 @@ record Conditions(Search search) {
                 .setField(field.twin())
                 .setIncludeFrom(includesFrom)
                 .setIncludeTo(includesTo)
-                .setFormat(field.type() == Type.TIMESTAMP ? "strict_date_optional_time_nanos" : "");
+                .setFormat(field.type().isTemporal() ? "strict_date_optional_time_nanos" : "");
         Optional.ofNullable(from).map(value -> bound(value, includesFrom)).ifPresent(range::setFrom);
         Optional.ofNullable(to).map(value -> bound(value, !includesTo)).ifPresent(range::setTo);
         return Query.newBuilder().setRange(range).build();

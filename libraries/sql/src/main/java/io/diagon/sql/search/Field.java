@@ -4,9 +4,11 @@ import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.sql.table.Encoding;
 import io.diagon.sql.value.Type;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -30,14 +32,25 @@ public record Field(
         int maxLength,
         boolean isInStar) {
     public enum Origin {
+        /** The source lacks its values, as those of a multi-field. Several are sorted, and texts have no duplicates. */
         DOC_VALUES,
-        /** The engine converts the values of the source, as for {@code fields} of a search. */
-        FIELDS,
+        /** The source. The doc values are the same, unless the source has an array. */
+        SOURCE_OR_DOC_VALUES,
+        /** The source. The doc values have the {@code null_value} of the mapping instead of its nulls. */
+        SOURCE_WITH_NULLS,
         SOURCE,
         /** The mapping keeps it out of the source. A query that needs its values in the coordinator fails. */
         EXCLUDED,
         /** The hit itself, such as its id. */
-        HIT
+        HIT;
+
+        boolean hasDocValues() {
+            return this == DOC_VALUES || this == SOURCE_OR_DOC_VALUES || this == SOURCE_WITH_NULLS;
+        }
+
+        boolean readsSource() {
+            return this == SOURCE || this == SOURCE_OR_DOC_VALUES || this == SOURCE_WITH_NULLS;
+        }
     }
 
     static final List<Field> OF_HITS = List.of(
@@ -59,30 +72,30 @@ public record Field(
      *     no other field is copied to it
      */
     static Field of(String name, String path, FieldMapping mapping, boolean isNested, boolean isPlain) {
-        Type type = typeOf(mapping.getType());
+        Type type = typeOf(mapping);
         String label =
                 switch (mapping.getType()) {
-                    case DATE, DATE_NANOS -> "timestamp";
+                    case DATE, DATE_NANOS -> type.toString();
                     case MATCH_ONLY_TEXT -> "text";
                     default -> mapping.getType().name().toLowerCase(Locale.ROOT);
                 };
-        boolean isInStar = name.indexOf('.') < 0;
+        boolean isInStar = name.equals(mapping.getName());
         boolean isMultiField = !name.equals(path);
         boolean hasValuesAsSent = mapping.getNormalizer().isEmpty() && mapping.getIgnoreAbove() == 0;
         if (!isNested && isColumn(mapping) && (hasValuesAsSent || isMultiField)) {
-            String twin = mapping.getNormalizer().isEmpty() ? name : "";
+            String twin = mapping.getNormalizer().isEmpty() && type != Type.TIME ? name : "";
             Encoding.Form form =
                     switch (mapping.getType()) {
                         case DATE_NANOS -> Encoding.Form.NANOS;
                         case IP -> Encoding.Form.IP;
                         default -> Encoding.Form.PLAIN;
                     };
-            return new Field(name, type, label, Origin.DOC_VALUES, name, twin, form, Integer.MAX_VALUE, isInStar);
+            Origin origin = !isPlain || mapping.getType() == FieldType.CONSTANT_KEYWORD
+                    ? Origin.DOC_VALUES
+                    : mapping.hasNullValue() ? Origin.SOURCE_WITH_NULLS : Origin.SOURCE_OR_DOC_VALUES;
+            return new Field(name, type, label, origin, name, twin, form, Integer.MAX_VALUE, isInStar);
         }
-        if (type == Type.TIMESTAMP && !isNested) {
-            return new Field(
-                    name, type, label, Origin.FIELDS, name, "", Encoding.Form.PLAIN, Integer.MAX_VALUE, isInStar);
-        }
+
         Optional<FieldMapping> twin = Stream.concat(Stream.of(mapping), mapping.getFieldsList().stream())
                 .filter(each ->
                         isPlain && type == Type.KEYWORD && each.getType() == FieldType.KEYWORD && isColumn(each))
@@ -123,8 +136,8 @@ public record Field(
                 };
     }
 
-    private static Type typeOf(FieldType type) {
-        return switch (type) {
+    static Type typeOf(FieldMapping mapping) {
+        return switch (mapping.getType()) {
             case TEXT, MATCH_ONLY_TEXT, SEARCH_AS_YOU_TYPE, KEYWORD, CONSTANT_KEYWORD, WILDCARD, IP, BINARY ->
                 Type.KEYWORD;
             case LONG -> Type.LONG;
@@ -132,7 +145,7 @@ public record Field(
             case FLOAT, HALF_FLOAT -> Type.FLOAT;
             case DOUBLE, SCALED_FLOAT, UNSIGNED_LONG -> Type.DOUBLE;
             case BOOLEAN -> Type.BOOLEAN;
-            case DATE, DATE_NANOS -> Type.TIMESTAMP;
+            case DATE, DATE_NANOS -> DateTypes.of(mapping.getFormat());
             default -> Type.STRUCT;
         };
     }
@@ -142,7 +155,7 @@ public record Field(
         return switch (form) {
             case NANOS -> "date_nanos";
             case IP -> "ip";
-            case PLAIN -> type == Type.KEYWORD ? "keyword" : label.replace("timestamp", "date");
+            case PLAIN -> type == Type.KEYWORD ? "keyword" : type.isTemporal() ? "date" : label;
         };
     }
 
@@ -152,8 +165,8 @@ public record Field(
 
     /** The same field in an index whose source lacks it. */
     Field withoutSource() {
-        return origin == Origin.DOC_VALUES
-                ? this
+        return origin.hasDocValues()
+                ? new Field(name, type, label, Origin.DOC_VALUES, path, twin, form, maxLength, isInStar)
                 : new Field(name, type, label, Origin.EXCLUDED, path, twin, form, maxLength, false);
     }
 
@@ -180,18 +193,25 @@ public record Field(
         }
         Type wider = type.widest(other.type);
         boolean isExcluded = origin == Origin.EXCLUDED || other.origin == Origin.EXCLUDED;
+        Set<Origin> origins = EnumSet.of(origin, other.origin);
+        boolean areAlike = (type == other.type || wider == Type.TIMESTAMP)
+                && origins.stream().allMatch(Origin::hasDocValues);
         Origin common = isExcluded
                 ? Origin.EXCLUDED
-                : origin == other.origin && type == other.type
-                        ? origin
-                        : wider == Type.TIMESTAMP ? Origin.FIELDS : Origin.SOURCE;
+                : !areAlike
+                        ? Origin.SOURCE
+                        : origins.contains(Origin.DOC_VALUES)
+                                ? Origin.DOC_VALUES
+                                : origin == other.origin ? origin : Origin.SOURCE_WITH_NULLS;
         return new Field(
                 name,
                 wider,
                 type == other.type ? label : wider.toString(),
                 common,
                 path,
-                label.equals(other.label) && twin.equals(other.twin) && form == other.form ? twin : "",
+                (label.equals(other.label) || wider == Type.TIMESTAMP) && twin.equals(other.twin) && form == other.form
+                        ? twin
+                        : "",
                 form,
                 Math.min(maxLength, other.maxLength),
                 isInStar && !isExcluded);

@@ -104,6 +104,7 @@ final class GroupMerge {
                     ErrorCode.CIRCUIT_BREAKING,
                     "[request] Data too large, the groups of a shard exceed [" + table.getMaxBytes() + "] bytes");
         }
+        execution.cluster().pin(plan.search().table().getName());
         if (kept == null && plan.request().hasDistinct()) {
             kept = Regrouping.ofSameKeys(plan.request()).new Groups(execution);
             table.clearLimit();

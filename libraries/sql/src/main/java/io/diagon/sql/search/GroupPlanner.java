@@ -2,6 +2,7 @@ package io.diagon.sql.search;
 
 import io.diagon.protocol.query.Step.Op;
 import io.diagon.sql.function.Aggregate;
+import io.diagon.sql.function.ArrayFunctions;
 import io.diagon.sql.function.Functions;
 import io.diagon.sql.run.Operator;
 import io.diagon.sql.table.Encoding;
@@ -124,7 +125,7 @@ public final class GroupPlanner {
             isPossible = !value.isDouble() && !(type == Type.TIMESTAMP && expression instanceof RexInputRef);
             return part(new GroupRequest.Key(value, type, search.form(expression), null));
         }
-        if (!(expression instanceof RexCall call) || !call.getOperator().isDeterministic()) {
+        if (!(expression instanceof RexCall call) || !call.getOperator().isDeterministic() || readsArray(call)) {
             isPossible = false;
             return expression;
         }
@@ -144,6 +145,12 @@ public final class GroupPlanner {
                                                 null))
                                         : overParts(operand))
                                 .toList()));
+    }
+
+    /** A group has neither the duplicates nor the nulls of an array. */
+    private static boolean readsArray(RexCall call) {
+        return ArrayFunctions.readsElements(call)
+                && call.getOperands().stream().anyMatch(RexInputRef.class::isInstance);
     }
 
     /** One key replaces all conditions of a {@code CASE}: the position of the first that holds. */

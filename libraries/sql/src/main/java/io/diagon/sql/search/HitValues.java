@@ -11,45 +11,55 @@ import io.diagon.sql.table.Encoding;
 import io.diagon.sql.value.JsonValues;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
-import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the columns of one hit. */
+/** Reads the columns of hits. Not thread-safe. */
 final class HitValues {
     /** OpenSearch shows this in {@code _sort}. */
     private static final long SORT_VALUE = -2;
 
-    private final Cluster.Hit hit;
-    private @Nullable Object source;
+    private final IndexTable table;
+    private final List<Field> columns;
+    private final Set<String> roots;
+    private final Map<String, SourceReader> readers = new HashMap<>();
 
-    HitValues(Cluster.Hit hit) {
-        this.hit = hit;
+    HitValues(IndexTable table, List<Field> columns) {
+        this.table = table;
+        this.columns = columns;
+        this.roots = columns.stream()
+                .filter(field -> field.origin().readsSource())
+                .map(field -> SourceReader.root(field.path()))
+                .collect(Collectors.toSet());
     }
 
-    Object[] row(List<Field> columns) {
+    Object[] row(Cluster.Hit hit) {
+        Object source = roots.isEmpty()
+                ? Map.of()
+                : readers.computeIfAbsent(hit.index(), table::sourceReader)
+                        .read(hit.document().getSource(), roots);
         Object[] row = new Object[columns.size()];
         for (int i = 0; i < row.length; i++) {
             Field field = columns.get(i);
             row[i] = switch (field.origin()) {
-                case DOC_VALUES, FIELDS -> fetched(field);
-                case SOURCE -> fromSource(field);
+                case DOC_VALUES -> fetched(hit, field);
+                case SOURCE, SOURCE_OR_DOC_VALUES, SOURCE_WITH_NULLS -> fromSource(source, field);
                 case EXCLUDED ->
                     throw SearchException.invalid(
                             "the mapping excludes a field from _source, and the query cannot use doc values for it ["
                                     + field.name() + "]");
-                case HIT -> ofHit(field.name());
+                case HIT -> ofHit(hit, field.name());
             };
         }
         return row;
     }
 
-    private @Nullable Object fetched(Field field) {
+    private static @Nullable Object fetched(Cluster.Hit hit, Field field) {
         for (FieldValues found : hit.document().getFieldsList()) {
             if (found.getField().equals(field.path()) && found.getValuesCount() > 0) {
                 return found.getValuesCount() == 1
@@ -78,34 +88,11 @@ final class HitValues {
         };
     }
 
-    private @Nullable Object fromSource(Field field) {
-        if (source == null) {
-            source = JsonValues.parse(hit.document().getSource());
-        }
-        Object value = JsonValues.at(source, field.path());
-        if (field.label().equals("geo_point") && value instanceof List<?> several) {
-            return points(several);
-        }
-        return field.label().equals("nested") && value instanceof Map
-                ? List.of(value)
-                : Values.convert(value, field.type());
+    private static @Nullable Object fromSource(Object source, Field field) {
+        return Values.convert(JsonValues.at(source, field.path()), field.type());
     }
 
-    /** An array of a longitude and a latitude is one value. */
-    private static Object points(List<?> values) {
-        List<Object> points = new ArrayList<>();
-        for (Iterator<?> each = values.iterator(); each.hasNext(); ) {
-            Object next = each.next();
-            if (!(next instanceof Number)) {
-                points.add(next);
-            } else if (each.hasNext()) { // a single number at the end is an altitude
-                points.add(new TreeMap<>(Map.of("lon", next, "lat", each.next())));
-            }
-        }
-        return points.size() == 1 ? points.getFirst() : points;
-    }
-
-    private @Nullable Object ofHit(String name) {
+    private static @Nullable Object ofHit(Cluster.Hit hit, String name) {
         FetchedDocument document = hit.document();
         return switch (name) {
             case "_id" -> document.getId();

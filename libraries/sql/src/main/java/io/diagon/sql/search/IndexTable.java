@@ -39,7 +39,7 @@ public final class IndexTable extends RelOptAbstractTable {
     private static final long MAX_PAGE_BYTES = 64 << 20;
     private static final long MIN_SHARD_BYTES = 64 << 10;
 
-    private static final int MAX_CACHED_FIELDS = 20_000;
+    static final int MAX_CACHED_FIELDS = 20_000;
 
     /** By the identity of a mapping. A change of the mapping and the view of a restricted user are other objects. */
     private static final LoadingCache<IndexMapping, List<Field>> FIELDS = CacheBuilder.newBuilder()
@@ -172,6 +172,15 @@ public final class IndexTable extends RelOptAbstractTable {
         return cluster;
     }
 
+    /** The same field may have another format in each index. An index that a rollover adds is like the last one. */
+    SourceReader sourceReader(String index) {
+        return SourceReader.of(indices.stream()
+                .filter(each -> each.getName().equals(index))
+                .findFirst()
+                .orElse(indices.getLast())
+                .getMapping());
+    }
+
     /** The search for all rows. */
     public Search search(Pushdown pushdown) {
         return new Search(this, pushdown, filters, List.of(), List.of(), Integer.MAX_VALUE);
@@ -200,7 +209,7 @@ public final class IndexTable extends RelOptAbstractTable {
     /** Whether the engine has all values of the column. A twin lacks those of the source above {@code ignore_above}. */
     boolean hasCompleteTwin(Field field, Pushdown pushdown) {
         return !field.twin().isEmpty()
-                && (field.origin() == Field.Origin.DOC_VALUES
+                && (field.origin().hasDocValues()
                         || completeTwins.computeIfAbsent(
                                 field.twin(), twin -> pushdown == Pushdown.ALL || isComplete(twin)));
     }

@@ -22,7 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** The functions that are queries of the DSL, such as {@code match}. Only the engine can evaluate them. */
 public final class Relevance {
     /** Its arguments are a column of the table, the type of the query, and its options as JSON. */
-    static final Scalar FUNCTION = new Scalar("relevance", 3, 3, _ -> Type.BOOLEAN, true, _ -> {
+    static final Scalar FUNCTION = new Scalar("relevance", 3, 3, _ -> Type.BOOLEAN, true, false, _ -> {
         throw invalid("a relevance function must be in WHERE, and only beside conditions that a search can do");
     });
 

@@ -3,6 +3,7 @@ package io.diagon.sql.search;
 import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.FieldAndFormat;
 import io.diagon.protocol.search.SearchBody;
+import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.SortField;
 import io.diagon.settings.IndexSettings;
 import io.diagon.sql.run.Cluster;
@@ -11,11 +12,12 @@ import io.diagon.sql.run.Operator;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * Reads the matches of a search as rows: few as hits, many as columns, and by a scroll if they need a sort or their
- * sources.
+ * Reads the matches of a search as rows: few as hits, many as columns, and as pages of hits if they need a sort or
+ * their sources.
  */
 public record Scan(Search search, List<Field> columns) implements Operator {
     private static final int PAGE = 10_000;
@@ -23,12 +25,19 @@ public record Scan(Search search, List<Field> columns) implements Operator {
     /** A source may be large. */
     private static final int PAGE_WITH_SOURCES = 1000;
 
+    /** The engine compares each member of a source with each name of its filter. */
+    private static final int MAX_FILTERED_COLUMNS = 16;
+
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
         if (execution.paging() == null && readsColumns()) {
             new ColumnPages(search, columns).run(execution, sink);
-            return;
+        } else {
+            readHits(execution, sink);
         }
+    }
+
+    void readHits(Execution execution, Predicate<Object[]> sink) {
         Cluster cluster = execution.cluster();
         String indices = search.table().getName();
         SearchBody.Builder body = body();
@@ -45,25 +54,34 @@ public record Scan(Search search, List<Field> columns) implements Operator {
             return;
         }
         int size = body.getShard().getSize();
-        Cluster.Page page = cluster.search(indices, body.build(), size < search.limit());
-        String scrollId = page.scrollId();
-        try {
-            while (emit(page, execution, sink)
-                    && !scrollId.isEmpty()
-                    && page.hits().size() == size) {
-                page = cluster.nextPage(scrollId);
+        ShardSearchRequest.Builder shard = body.getShardBuilder();
+        if (size < search.limit()) {
+            cluster.pin(indices);
+            if (shard.getSortCount() == 0) {
+                shard.addSortBuilder().setScore(true).setDescending(true);
             }
-        } finally {
-            if (!scrollId.isEmpty()) {
-                cluster.closeScroll(scrollId);
-            }
+            shard.addSortBuilder().setShardDoc(true);
+        }
+        Cluster.Page page = cluster.search(indices, body.build(), false);
+        for (long rows = size;
+                emit(page, execution, sink)
+                        && rows < search.limit()
+                        && page.hits().size() == size;
+                rows += size) {
+            shard.setSize((int) Math.min(size, search.limit() - rows))
+                    .clearSearchAfter()
+                    .addAllSearchAfter(
+                            Objects.requireNonNull(page.hits().getLast().sortKey())
+                                    .getValuesList());
+            page = cluster.search(indices, body.build(), false);
         }
     }
 
     private boolean emit(Cluster.Page page, Execution execution, Predicate<Object[]> sink) {
+        HitValues values = new HitValues(search.table(), columns);
         for (Cluster.Hit hit : page.hits()) {
             execution.nextRow();
-            if (!sink.test(new HitValues(hit).row(columns))) {
+            if (!sink.test(values.row(hit))) {
                 return false;
             }
         }
@@ -77,8 +95,9 @@ public record Scan(Search search, List<Field> columns) implements Operator {
                 && search.sort().isEmpty()
                 && search.limit() > PAGE_WITH_SOURCES
                 && columns.stream()
-                        .allMatch(field ->
-                                !field.twin().isEmpty() && (takesTwins || field.origin() == Field.Origin.DOC_VALUES))
+                        .allMatch(field -> !field.twin().isEmpty()
+                                && field.origin() != Field.Origin.SOURCE_WITH_NULLS
+                                && (takesTwins || field.origin().hasDocValues()))
                 && columns.stream().allMatch(search::hasCompleteTwin);
     }
 
@@ -94,8 +113,8 @@ public record Scan(Search search, List<Field> columns) implements Operator {
         for (Field field : columns) {
             FieldAndFormat named =
                     FieldAndFormat.newBuilder().setField(field.path()).build();
-            if (field.origin() == Field.Origin.SOURCE) {
-                fetch.setSource(true);
+            if (field.origin().readsSource()) {
+                fetch.setSource(true).getSourceFilterBuilder().addIncludes(field.path());
             } else if (field.origin() == Field.Origin.DOC_VALUES && fetch.getDocvalueFieldsCount() < maxDocValues) {
                 fetch.addDocvalueFields(named);
             } else if (field.origin() != Field.Origin.HIT) {
@@ -105,8 +124,13 @@ public record Scan(Search search, List<Field> columns) implements Operator {
         if (reads(Highlights.COLUMN)) {
             fetch.setHighlight(search.table().highlight);
         }
+        if (columns.size() > MAX_FILTERED_COLUMNS
+                || columns.stream().anyMatch(field -> field.origin() == Field.Origin.SOURCE)) {
+            fetch.clearSourceFilter();
+        }
         int page = Math.min(
-                fetch.getSource() ? PAGE_WITH_SOURCES : PAGE, search.table().limit(IndexSettings.MAX_RESULT_WINDOW));
+                fetch.getSource() && !fetch.hasSourceFilter() ? PAGE_WITH_SOURCES : PAGE,
+                search.table().limit(IndexSettings.MAX_RESULT_WINDOW));
         body.getShardBuilder()
                 .setSize(Math.min(page, search.limit()))
                 .setTrackScores(hasScores)

@@ -45,10 +45,15 @@ public record Encoding(Type type, Form form, long factor) {
         return switch (type) {
             case BOOLEAN -> value != 0;
             case FLOAT, DOUBLE -> toDouble(value);
-            case TIMESTAMP -> form == Form.NANOS ? Times.ofMillis(0).plusNanos(value) : Times.ofMillis(value);
-            case DATE -> Times.ofMillis(value).toLocalDate();
+            case TIMESTAMP -> time(value);
+            case DATE -> time(value).toLocalDate();
+            case TIME -> time(value).toLocalTime();
             default -> value;
         };
+    }
+
+    private LocalDateTime time(long value) {
+        return form == Form.NANOS ? Times.ofMillis(0).plusNanos(value) : Times.ofMillis(value);
     }
 
     /** Formats an IP address, and reads all other bytes as UTF-8. */

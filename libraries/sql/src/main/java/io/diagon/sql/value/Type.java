@@ -8,8 +8,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The type of an expression. A value is null, or of the class that its type names. A field with several values is a
- * {@link List} of them.
+ * The type of an expression. A value is null, or of the class that its type names. An array is a {@link List} of
+ * values, nulls and arrays.
  */
 public enum Type {
     /** That of the literal {@code NULL}. */
@@ -67,6 +67,7 @@ public enum Type {
             case null -> UNDEFINED;
             case Boolean _ -> BOOLEAN;
             case Long number -> number == number.intValue() ? INTEGER : LONG;
+            case Float _ -> FLOAT;
             case Double _ -> DOUBLE;
             case String _ -> KEYWORD;
             case LocalDate _ -> DATE;

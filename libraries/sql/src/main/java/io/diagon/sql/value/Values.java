@@ -8,7 +8,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -50,6 +52,44 @@ public final class Values {
         };
     }
 
+    /** Returns the values of a field without its nulls, also those of arrays in arrays. */
+    public static Stream<Object> each(@Nullable Object value) {
+        return value instanceof List<?> several ? several.stream().mapMulti(Values::forEach) : Stream.ofNullable(value);
+    }
+
+    private static void forEach(@Nullable Object value, Consumer<Object> sink) {
+        if (value instanceof List<?> several) {
+            several.forEach(element -> forEach(element, sink));
+        } else if (value != null) {
+            sink.accept(value);
+        }
+    }
+
+    /**
+     * Returns null, the only value or a flat list of several. The engine sees an array in the same way: {@code []} is
+     * missing, and {@code ["x", "x", null]} is {@code "x"}.
+     */
+    public static @Nullable Object unwrap(@Nullable Object value) {
+        if (!(value instanceof List)) {
+            return value;
+        }
+        List<Object> values = each(value).toList();
+        Object first = values.isEmpty() ? null : values.getFirst();
+        return values.size() <= 1 || (first instanceof String && values.stream().allMatch(first::equals))
+                ? first
+                : values;
+    }
+
+    /** Returns each value of the type FLOAT as a {@link Float}, whose text is 4.99 and not 4.989999771118164. */
+    public static @Nullable Object printable(@Nullable Object value, Type type) {
+        if (type != Type.FLOAT) {
+            return value;
+        }
+        return value instanceof List<?> several
+                ? several.stream().map(each -> printable(each, type)).toList()
+                : value instanceof Double number ? (Object) number.floatValue() : value;
+    }
+
     /** A number is true unless it is 0. A text must be "true" or "false" in any case, "1" or "0". */
     public static boolean toBoolean(Object value) {
         return switch (value) {
@@ -61,7 +101,7 @@ public final class Values {
         };
     }
 
-    /** Returns a {@link Long} or a {@link Double}. */
+    /** A number stays, and any other value becomes a {@link Long} or a {@link Double}. */
     public static Number toNumber(Object value) {
         return switch (value) {
             case Number number -> number;
@@ -138,7 +178,8 @@ public final class Values {
     }
 
     /** Returns a value that is equal to another one if they compare as equal. Fails for several values. */
-    public static @Nullable Object asKey(@Nullable Object value) {
+    public static @Nullable Object asKey(@Nullable Object field) {
+        Object value = unwrap(field);
         if (value instanceof List) {
             throw notA(value, Type.KEYWORD);
         }

@@ -65,10 +65,14 @@ public record SearchRequest(
         return new SearchRequest(caller.withMemory(other), targets, body, options, cancellation, steps);
     }
 
+    /** A copy for the indices of an earlier search of the same user. */
+    public SearchRequest withTargets(List<Target> other) {
+        return new SearchRequest(caller, other, body, options, cancellation, steps);
+    }
+
     /** Searches only the shard of one routing value, without the filters of aliases. */
     public SearchRequest inShard(IndexMetadata index, String routing) {
-        List<Target> shard = List.of(new Target(index, List.of(), Set.of(routing)));
-        return new SearchRequest(caller, shard, body, options, cancellation, steps);
+        return withTargets(List.of(new Target(index, List.of(), Set.of(routing))));
     }
 
     /** A copy that the given cancellation ends, instead of the one of this request. */

@@ -110,7 +110,8 @@ public final class SearchPhases {
         return statistics(firstAttempt(plan(request)));
     }
 
-    private SearchPlan plan(SearchRequest request) {
+    /** Selects the current copies of the shards. */
+    public SearchPlan plan(SearchRequest request) {
         return planner.plan(request, state.get());
     }
 

@@ -1,0 +1,83 @@
+package io.diagon.sql.search;
+
+import io.diagon.dsl.FieldCatalog;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import io.diagon.sql.value.Type;
+import io.diagon.sql.value.Values;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.opensearch.common.network.InetAddresses;
+
+/** The type of a mapped field, which reads the scalars of a source as the index did. */
+record SourceType(FieldMapping mapping, Type type) {
+    boolean isObject() {
+        return mapping.getType() == FieldType.OBJECT
+                || mapping.getType() == FieldType.NESTED
+                || mapping.getType() == FieldType.FLAT_OBJECT;
+    }
+
+    /**
+     * Returns null for a malformed value. A float keeps all its digits.
+     *
+     * @param text of a string, a number or a boolean, as it was sent
+     */
+    @Nullable
+    Object read(String text) {
+        return switch (type) {
+            case BOOLEAN ->
+                text.equals("true") ? Boolean.TRUE : text.equals("false") || text.isEmpty() ? Boolean.FALSE : null;
+            case INTEGER, LONG, FLOAT, DOUBLE -> number(text);
+            case DATE, TIME, TIMESTAMP -> Values.convert(time(text), type);
+            default ->
+                mapping.getType() != FieldType.IP
+                        ? text
+                        : InetAddresses.isInetAddress(text)
+                                ? InetAddresses.toAddrString(InetAddresses.forString(text))
+                                : null;
+        };
+    }
+
+    /** An array of a longitude and a latitude is one point. */
+    Object ofArray(List<@Nullable Object> array) {
+        return mapping.getType() == FieldType.GEO_POINT
+                        && array.size() >= 2
+                        && array.get(0) instanceof Number lon
+                        && array.get(1) instanceof Number lat
+                ? new TreeMap<>(Map.of("lon", lon, "lat", lat))
+                : array;
+    }
+
+    private @Nullable Number number(String text) {
+        Number number;
+        try {
+            number = Values.toNumber(text);
+        } catch (SearchException malformed) {
+            return null;
+        }
+        long whole = number.longValue();
+        boolean fits =
+                switch (mapping.getType()) {
+                    case BYTE -> whole == (byte) whole;
+                    case SHORT -> whole == (short) whole;
+                    case INTEGER -> whole == (int) whole;
+                    case LONG -> number instanceof Long || Math.abs(number.doubleValue()) < 0x1p63;
+                    case FLOAT, HALF_FLOAT -> Float.isFinite(number.floatValue());
+                    default -> true;
+                };
+        return !fits ? null : type.isWhole() ? (Number) whole : number;
+    }
+
+    private @Nullable LocalDateTime time(String text) {
+        Instant time = FieldCatalog.dateFormat(mapping, "").parse(text, ZoneOffset.UTC, false);
+        ChronoUnit precision = mapping.getType() == FieldType.DATE ? ChronoUnit.MILLIS : ChronoUnit.NANOS;
+        return time == null ? null : LocalDateTime.ofInstant(time.truncatedTo(precision), ZoneOffset.UTC);
+    }
+}
