@@ -51,6 +51,8 @@ class Filter {
   // Whether a pattern matches the path, or its part before a dot.
   static bool matches(const Patterns& patterns, std::string_view path) {
     return std::ranges::any_of(patterns, [path](const std::string& pattern) {
+      if (pattern.find('*') == std::string::npos)
+        return path.starts_with(pattern) && (path.size() == pattern.size() || path[pattern.size()] == '.');
       return matches_wildcard(pattern, path) || matches_wildcard(pattern + ".*", path);
     });
   }

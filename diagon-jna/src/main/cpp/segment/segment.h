@@ -94,6 +94,7 @@ class Segment final : public SegmentReader {
   std::string id_of(uint32_t doc) const override { return core_->stored().ids().id(doc); }
   int64_t seq_no_of(uint32_t doc) const override { return core_->stored().seq_no(doc); }
   StoredDocument document(uint32_t doc, bool with_source) const override;
+  const StoredFieldsReader* stored_fields() const override { return &core_->stored(); }
 
  private:
   std::shared_ptr<const SegmentCore> core_;

@@ -15,6 +15,7 @@
 namespace diagon {
 
 class GlobalOrdinals;
+class StoredFieldsReader;
 class VectorField;  // vectors/vector_field.h
 class Schema;       // mapping/schema.h
 
@@ -67,6 +68,8 @@ class SegmentReader {
   virtual std::string id_of(uint32_t doc) const = 0;
   virtual int64_t seq_no_of(uint32_t doc) const = 0;
   virtual StoredDocument document(uint32_t doc, bool with_source) const = 0;
+  // For checks of many sources. It applies no rule of a user, so a response must not show its contents. May be null.
+  virtual const StoredFieldsReader* stored_fields() const { return nullptr; }
   // Only nested documents: the parent of each, ascending. See NestedDocuments.
   virtual std::span<const uint32_t> parents() const { return {}; }
 };

@@ -1,11 +1,14 @@
 #include "aggregate/aggregator.h"
+#include "aggregate/table/source_arrays.h"
 #include "aggregate/table/table_writer.h"
+#include "base/error.h"
 #include "query/computed/program.h"
 
 namespace diagon {
 namespace {
 
-// Returns a row for each match. Each segment is a table of its own, so texts need no global ordinals.
+// Returns a row for each match. Each segment is a table of its own, so texts need no global ordinals. Refuses a
+// source with an array at the field of a key, unless the key has each_value.
 class RowsAggregator final : public Aggregator {
  public:
   RowsAggregator(const v1::TableAggregation& spec, const AggregationContext& context)
@@ -14,7 +17,11 @@ class RowsAggregator final : public Aggregator {
         program_(spec.program(), context),
         docs_(context.snapshot.segment_count()),
         row_bytes_(sizeof(int64_t) * std::max(1, spec.keys_size())) {
-    for (const auto& key : spec.keys()) program_.checked(key.step());
+    for (const auto& key : spec.keys()) {
+      program_.checked(key.step());
+      const v1::Step& step = spec.program().steps(static_cast<int>(key.step()));
+      if (!key.each_value() && step.op() == v1::Step::FIELD) scalar_fields_.push_back(step.field());
+    }
   }
 
   void begin_segment(size_t segment) override { segment_ = segment; }
@@ -35,6 +42,8 @@ class RowsAggregator final : public Aggregator {
     for (size_t segment = 0; segment < docs_.size(); ++segment) {
       shard.set_max_doc(shard.max_doc() + context_.snapshot.segment(segment).max_doc());
       if (docs_[segment].empty() || has_too_many()) continue;
+      if (has_source_arrays(context_.snapshot.segment(segment), docs_[segment], scalar_fields_, context_.deadline))
+        fail_unsupported("a source has an array, which its column cannot return");
       v1::Table& table = *shard.add_tables();
       table.set_rows(static_cast<uint32_t>(docs_[segment].size()));
       program_.begin_segment(segment);
@@ -81,6 +90,7 @@ class RowsAggregator final : public Aggregator {
   const v1::TableAggregation& spec_;
   const AggregationContext& context_;
   Program program_;
+  std::vector<std::string> scalar_fields_;
   std::vector<std::vector<uint32_t>> docs_;  // by segment
   const uint64_t row_bytes_;
   size_t segment_ = 0;

@@ -36,6 +36,7 @@ class RestrictedSegment final : public SegmentReader {
   std::string id_of(uint32_t doc) const override { return visible_.get(doc) ? all_.id_of(doc) : ""; }
   int64_t seq_no_of(uint32_t doc) const override { return all_.seq_no_of(doc); }
   StoredDocument document(uint32_t doc, bool with_source) const override;
+  const StoredFieldsReader* stored_fields() const override { return all_.stored_fields(); }
   std::span<const uint32_t> parents() const override { return all_.parents(); }
 
  private:
