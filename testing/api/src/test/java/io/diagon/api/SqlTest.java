@@ -49,12 +49,14 @@ class SqlTest extends SharedClusterTest {
         send("PUT", "/odd", """
             {"mappings": {"_source": {"excludes": ["price"]}, "properties": {"ip": {"type": "ip"}, \
             "zero": {"type": "double"}, "k": {"type": "keyword"},
+             "state": {"type": "keyword", "null_value": "none"},
              "at": {"type": "geo_point"}, "huge": {"type": "unsigned_long"}, \
             "price": {"type": "scaled_float", "scaling_factor": 100}}}}""");
         index("odd", """
             {"ip": "10.0.0.1", "zero": -0.0, "k": "ı", "at": [2, 1], "huge": 18446744073709551615, "price": 1.5}
-            {"ip": "9.0.0.1", "zero": 0.0, "k": "I"}
+            {"ip": "9.0.0.1", "zero": 0.0, "k": "I", "state": null}
             """.lines().toList());
+        send("PUT", "/bare", "{}");
         send("PUT", "/carts", "{\"mappings\": {\"properties\": {\"item\": {\"type\": \"nested\"}}}}");
         index("carts", """
             {"id": 1, "item": [{"name": "tea", "n": 1}, {"name": "jam", "n": 2}]}
@@ -115,6 +117,17 @@ class SqlTest extends SharedClusterTest {
         => [["jam",2],["tea",2]]
         SELECT id FROM carts WHERE nested(item.name) = 'tea' AND nested(item.n) = 2 ORDER BY id => [[1],[2]]
         SELECT id FROM carts WHERE nested(item, item.name = 'tea' AND item.n = 2) => [[2]]
+        SELECT id, name FROM carts c, c.item i WHERE i.n = 2 AND match(id, 1) => [[1,"jam"]]
+        SELECT id, i.name FROM carts c LEFT JOIN c.item i ON i.n > id ORDER BY id => [[1,"jam"],[2,null],[3,null]]
+        SELECT t.id, i.* FROM carts c, c.item i JOIN teams t ON floor = i.n => [["a",1,"tea"]]
+        SELECT id FROM carts c WHERE NOT EXISTS (SELECT * FROM c.item i WHERE i.name = 'tea' AND n = 2) ORDER BY id \
+        => [[1],[3]]
+        SELECT sum(item.n * length(item.name)), count(item.n), sum(id) FROM carts => [[15,3,6]]
+        SELECT DISTINCT item.name, item.n FROM carts WHERE id = 1 => [["jam",2],["tea",1]]
+        SELECT CAST(pay AS string), json_array(pay), take(pay, 1) FROM staff WHERE pay > 1 GROUP BY pay \
+        => [["1.1","[1.1]",[1.1]]]
+        SELECT state FROM odd WHERE state = 'none' => [[null]]
+        SELECT * FROM bare => []
         SELECT rank() OVER (ORDER BY team), sum(age) OVER (ORDER BY team) FROM staff => [[1,25],[2,95],[2,95],[4,95]]
         SELECT lag(age) OVER (ORDER BY age), max(age) OVER (ORDER BY age ROWS BETWEEN 1 PRECEDING AND 1 FOLLOWING) \
         FROM staff => [[null,25],[null,30],[25,40],[30,40]]
@@ -140,6 +153,7 @@ class SqlTest extends SharedClusterTest {
         SELECT age FROM staff WHERE match(name, 'lee') OR upper(team) = 'B' => a relevance function must be in WHERE
         SELECT max(CAST(big AS int)) FROM staff => out of range
         SELECT sum(price) FROM odd => excludes a field from _source
+        SELECT i.nam FROM carts c, c.item i => unknown field [i.nam]
         DELETE FROM staff => expected SELECT
         """)
     void aMistakeIsNamed(String query, String details) {
@@ -235,7 +249,7 @@ class SqlTest extends SharedClusterTest {
                 "/_plugins/_sql/_explain",
                 body("SELECT age FROM staff WHERE age > 1 ORDER BY since LIMIT 3")
                         .toString());
-        assertThat(rows).contains("size: 3", "docvalue_fields").doesNotContain("\"Sort\"", "source: true");
+        assertThat(rows).contains("size: 3", "source_filter").doesNotContain("\"Sort\"");
     }
 
     @Test

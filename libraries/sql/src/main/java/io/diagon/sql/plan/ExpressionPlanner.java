@@ -115,7 +115,7 @@ public record ExpressionPlanner(
                         .or(() -> Optional.ofNullable(aliases.get(name.toString()))
                                 .map(with(Map.of(), grouping, allowsWindows)::plan))
                         .orElseThrow(() -> scope.unknown(name));
-            case Expr.Subquery subquery -> subquery(subquery);
+            case Expr.Subquery subquery -> NestedTable.exists(this, subquery).orElseGet(() -> subquery(subquery));
             case Expr.Call call when addresses().isExtreme(call) -> addresses().extreme(call);
             case Expr.Call call when call.window() != null -> new Windows(this).plan(call, call.window());
             case Expr.Call call

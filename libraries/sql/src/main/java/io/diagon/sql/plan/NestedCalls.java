@@ -16,14 +16,12 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.CorrelationId;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexSubQuery;
-import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 
 /**
@@ -33,7 +31,7 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  */
 record NestedCalls(ExpressionPlanner planner) {
     private static final String NAME = "nested";
-    private static final int MAX_PATHS = 32;
+    static final int MAX_PATHS = 32;
 
     static boolean isCall(Expr expression) {
         return expression instanceof Expr.Call call && call.name().equals(NAME);
@@ -91,7 +89,7 @@ record NestedCalls(ExpressionPlanner planner) {
     }
 
     /** The values of the columns within one object of a path. A multi-field has that of its parent. */
-    private Map<Integer, RexNode> members(int path, RexNode object) {
+    Map<Integer, RexNode> members(int path, RexNode object) {
         Map<Integer, RexNode> members = new TreeMap<>();
         Map<String, RexNode> leaves = new HashMap<>();
         IntStream.range(0, columns().size())
@@ -113,10 +111,7 @@ record NestedCalls(ExpressionPlanner planner) {
         return members;
     }
 
-    /**
-     * Applies {@code WHERE}, and makes the rows of objects. Conditions on other fields come first, so the engine can
-     * test them.
-     */
+    /** Makes the rows of objects, and applies {@code WHERE}. */
     RelNode rows(RelNode input, Select.Core select) {
         Set<Expr> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         List<Integer> paths = Stream.concat(select.items().stream().map(Select.Item::value), select.groups().stream())
@@ -134,21 +129,14 @@ record NestedCalls(ExpressionPlanner planner) {
                     select.items().getFirst().value(), "a query has at most [" + MAX_PATHS + "] nested paths");
         }
 
-        List<RexNode> later = new ArrayList<>();
-        List<RexNode> first = new ArrayList<>();
-        for (RexNode part : RelOptUtil.conjunctions(where)) {
-            boolean usesObject = RelOptUtil.InputFinder.bits(part).asList().stream()
-                    .anyMatch(field -> paths.stream().anyMatch(path -> contains(path, field)));
-            (usesObject || RexUtil.SubQueryFinder.find(part) != null ? later : first).add(part);
-        }
-        RelNode node = Relation.filter(input, RexUtil.composeConjunction(RelTypes.REX, first), Set.of());
+        RelNode node = input;
         for (int path : paths) {
             List<RexNode> values = new ArrayList<>(RelTypes.REX.identityProjects(node.getRowType()));
             members(path, values.get(path)).forEach(values::set);
             node = Relation.project(new Expansion(node, path), values, Set.of());
         }
         planner.planning().markForTrimming();
-        return Relation.filter(node, RexUtil.composeConjunction(RelTypes.REX, later), correlations);
+        return Relation.filter(node, where, correlations);
     }
 
     /** Replaces {@code nested(path.*)} by an item for each field. */

@@ -52,7 +52,7 @@ public record OperatorPlanner(Pushdown pushdown) {
     /** @param maxRows the caller reads no more */
     public Operator plan(Planning planning, Relation query, int maxRows) {
         RelNode node = planning.hasSeveralTables() ? Optimizer.optimize(query.node(), planning) : query.node();
-        return operator(node, maxRows);
+        return operator(Expansion.filterFirst(node), maxRows);
     }
 
     private Operator operator(RelNode node) {
@@ -69,9 +69,12 @@ public record OperatorPlanner(Pushdown pushdown) {
             case LogicalFilter filter -> new Filter(operator(filter.getInput()), filter.getCondition());
             case LogicalProject project -> project(project, maxRows);
             case LogicalSort sort -> sort(sort, maxRows);
-            case LogicalAggregate aggregate -> aggregate(aggregate).limitedTo(List.of(), maxRows);
+            case LogicalAggregate aggregate ->
+                NestedGroups.rewrite(aggregate)
+                        .map(this::operator)
+                        .orElseGet(() -> aggregate(aggregate).limitedTo(List.of(), maxRows));
             case LogicalJoin join -> Optimizer.swapped(join).map(this::operator).orElseGet(() -> join(join));
-            case Expansion expansion -> new Expand(operator(expansion.getInput()), expansion.column);
+            case Expansion expansion -> new Expand(operator(expansion.getInput()), expansion.column, expansion.isOuter);
             case SetOp set ->
                 new SetOperation(
                         set.kind,

@@ -76,7 +76,12 @@ public record QueryPlanner(Planning planning, Map<String, Supplier<Relation>> na
                         .get()
                         .named(table.alias().isEmpty() ? table.pattern() : table.alias());
             case Select.Derived derived -> plan(derived.query(), outer).named(derived.alias());
-            case Select.Join join -> join(join, from(join.left(), outer), from(join.right(), outer), outer);
+            case Select.Join join -> {
+                Relation left = from(join.left(), outer);
+                yield NestedTable.find(expressions(left.columns(), left.node().getRowType(), outer), join.right())
+                        .map(objects -> objects.join(left, join))
+                        .orElseGet(() -> join(join, left, from(join.right(), outer), outer));
+            }
         };
     }
 

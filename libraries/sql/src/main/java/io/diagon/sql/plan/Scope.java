@@ -114,6 +114,9 @@ public final class Scope {
             // An object of an index has a column for each of its fields, so another member is a mistake.
             String prefix = column < 0 ? "" : columns.get(column).name() + ".";
             if (column >= 0
+                    && columns.stream()
+                            .noneMatch(each -> prefix.equals(each.table() + ".")
+                                    && !each.table().equals(columns.get(column).table()))
                     && RelTypes.typeOf(reference(column)) == Type.STRUCT
                     && columns.stream().noneMatch(each -> each.name().startsWith(prefix))) {
                 String path = String.join(

@@ -21,12 +21,14 @@ public final class Trimmer extends RelFieldTrimmer {
 
     /** Trims a plan of one table. The optimizer trims the others. */
     public static RelNode trim(Planning planning, RelNode plan) {
-        return planning.hasSeveralTables()
-                ? plan
-                : new Trimmer(RelFactories.LOGICAL_BUILDER
-                                .create(plan.getCluster(), null)
-                                .transform(config -> config.withSimplify(false).withAggregateUnique(true)))
-                        .trim(plan);
+        return planning.hasSeveralTables() ? plan : trimAll(plan);
+    }
+
+    static RelNode trimAll(RelNode plan) {
+        return new Trimmer(RelFactories.LOGICAL_BUILDER
+                        .create(plan.getCluster(), null)
+                        .transform(config -> config.withSimplify(false).withAggregateUnique(true)))
+                .trim(plan);
     }
 
     /** Calcite would pass on the columns that only the condition reads, and a search with a limit would fetch them. */
@@ -48,6 +50,6 @@ public final class Trimmer extends RelFieldTrimmer {
     /** Calcite calls it by reflection. */
     public TrimResult trimFields(Expansion node, ImmutableBitSet used, Set<RelDataTypeField> extra) {
         TrimResult input = trimChild(node, node.getInput(), used.set(node.column), extra);
-        return result(new Expansion(input.left, input.right.getTarget(node.column)), input.right);
+        return result(new Expansion(input.left, input.right.getTarget(node.column), node.isOuter), input.right);
     }
 }

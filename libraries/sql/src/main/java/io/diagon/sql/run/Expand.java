@@ -1,24 +1,31 @@
 package io.diagon.sql.run;
 
 import io.diagon.sql.value.Values;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Makes a row for each value of a column. A row without a value is left out. */
-public record Expand(Operator input, int column) implements Operator.Unary {
+/**
+ * Makes a row for each value of a column.
+ *
+ * @param isOuter whether a row without a value stays
+ */
+public record Expand(Operator input, int column, boolean isOuter) implements Operator.Unary {
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
-        input.run(
-                execution,
-                row -> row[column] instanceof List<?> several
-                        ? Values.each(several).allMatch(value -> {
-                            execution.nextRow();
-                            Object[] copy = row.clone();
-                            copy[column] = value;
-                            return sink.test(copy);
-                        })
-                        : row[column] == null || sink.test(row));
+        input.run(execution, row -> {
+            List<Object> values = Values.each(row[column]).toList();
+            for (Object value : values.isEmpty() && isOuter ? Collections.singletonList(null) : values) {
+                execution.nextRow();
+                Object[] copy = row.clone();
+                copy[column] = value;
+                if (!sink.test(copy)) {
+                    return false;
+                }
+            }
+            return true;
+        });
     }
 
     @Override

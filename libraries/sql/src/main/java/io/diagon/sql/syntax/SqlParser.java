@@ -2,6 +2,7 @@ package io.diagon.sql.syntax;
 
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,7 @@ public final class SqlParser {
             "natural");
 
     private final Tokens tokens;
+    private final Set<String> tableNames = new HashSet<>();
     private final ExpressionParser expressions;
 
     private SqlParser(Tokens tokens) {
@@ -172,16 +174,24 @@ public final class SqlParser {
     }
 
     private Select.From from() {
-        Select.From left = joins();
+        Select.From left = joins(table());
         while (tokens.accept(",")) {
             tokens.descend();
-            left = new Select.Join("inner", left, joins(), null);
+            Select.From next = table();
+            // A field of an earlier table needs the rows of that table.
+            boolean isField = next instanceof Select.Table table
+                    && table.pattern().contains(".")
+                    && tableNames.contains(
+                            table.pattern().substring(0, table.pattern().indexOf('.')));
+            left = isField
+                    ? joins(new Select.Join("inner", left, next, null))
+                    : new Select.Join("inner", left, joins(next), null);
         }
         return left;
     }
 
-    private Select.From joins() {
-        Select.From left = table();
+    private Select.From joins(Select.From first) {
+        Select.From left = first;
         while (Stream.of("join", "inner", "cross", "left", "right", "full").anyMatch(tokens.peek()::is)) {
             tokens.descend();
             String type = tokens.peek().is("join")
@@ -196,8 +206,10 @@ public final class SqlParser {
 
     private Select.From table() {
         int offset = tokens.peek().start();
-        return tokens.peek().is("(")
-                ? new Select.Derived(parenthesized(), alias())
-                : new Select.Table(tokens.pattern(), alias(), offset);
+        Select query = tokens.peek().is("(") ? parenthesized() : null;
+        String pattern = query == null ? tokens.pattern() : "";
+        String alias = alias();
+        tableNames.add(alias.isEmpty() ? pattern : alias);
+        return query == null ? new Select.Table(pattern, alias, offset) : new Select.Derived(query, alias);
     }
 }
