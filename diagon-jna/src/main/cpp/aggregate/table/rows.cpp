@@ -7,8 +7,7 @@
 namespace diagon {
 namespace {
 
-// Returns a row for each match. Each segment is a table of its own, so texts need no global ordinals. Refuses a
-// source with an array at the field of a key, unless the key has each_value.
+// Returns a row for each match. Each segment is a table of its own, so texts need no global ordinals.
 class RowsAggregator final : public Aggregator {
  public:
   RowsAggregator(const v1::TableAggregation& spec, const AggregationContext& context)

@@ -127,8 +127,8 @@ class PplTest extends SharedClusterTest {
                 .doesNotContain("HashAggregate", "\"Filter\"");
         assertThat(query("explain source=calls | sort ms | head 3 | expand tags | fields id")
                         .toString())
-                .contains("size: 3")
-                .doesNotContain("\"Sort\"", "source: true");
+                .contains("size: 3", "source_filter")
+                .doesNotContain("\"Sort\"", "host");
     }
 
     @Test

@@ -11,7 +11,6 @@ import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.script.runtime.JsonMaps;
 import io.diagon.sql.value.Type;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -124,7 +123,9 @@ final class SourceReader {
 
     private static Number number(JsonParser json) {
         Number number = json.getNumberValue();
-        return number instanceof Integer || number instanceof Long ? (Number) number.longValue() : (Number) number.doubleValue();
+        return number instanceof Integer || number instanceof Long
+                ? (Number) number.longValue()
+                : (Number) number.doubleValue();
     }
 
     /** Dotted keys can name a field twice. Two objects then become one, and other values an array. */
