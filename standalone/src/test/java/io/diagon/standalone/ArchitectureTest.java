@@ -41,7 +41,7 @@ class ArchitectureTest {
             "cluster", Set.of("ingest"),
             "index", Set.of("tasks"),
             "lifecycle", Set.of("cluster", "snapshot", "tasks"),
-            "reindex", Set.of("tasks"),
+            "reindex", Set.of("search", "tasks"),
             "tasks", Set.of("cluster"));
 
     /** Without the generated messages. */

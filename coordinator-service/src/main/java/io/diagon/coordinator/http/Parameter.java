@@ -55,20 +55,26 @@ public final class Parameter<T> implements ParameterSet {
 
     /** A signed 64-bit integer. Reading any other value fails with {@code ILLEGAL_ARGUMENT}. */
     public static Parameter<Long> number(String name) {
-        return numeric(name, Long::valueOf);
+        return numeric(name, "integer", "int", Long::valueOf);
     }
 
     /** A signed 32-bit integer. Reading any other value fails with {@code ILLEGAL_ARGUMENT}. */
     public static Parameter<Integer> integer(String name) {
-        return numeric(name, Integer::valueOf);
+        return numeric(name, "integer", "int", Integer::valueOf);
     }
 
-    private static <T> Parameter<T> numeric(String name, Function<String, T> parser) {
-        return typed(name, "integer", text -> {
+    /** A number that may have a fraction. */
+    public static Parameter<Float> decimal(String name) {
+        return numeric(name, "number", "float", Float::valueOf);
+    }
+
+    private static <T> Parameter<T> numeric(String name, String type, String typeInErrors, Function<String, T> parser) {
+        return typed(name, type, text -> {
             try {
                 return parser.apply(text);
             } catch (NumberFormatException malformed) {
-                throw invalid("Failed to parse int parameter [" + name + "] with value [" + text + "]");
+                throw invalid(
+                        "Failed to parse " + typeInErrors + " parameter [" + name + "] with value [" + text + "]");
             }
         });
     }

@@ -46,6 +46,13 @@ public final class ParameterValues {
         return new ParameterValues(all);
     }
 
+    /** The values for a part of a request in which the parameter would mean something else. */
+    public ParameterValues without(Parameter<?> parameter) {
+        Map<String, String> rest = new HashMap<>(texts);
+        rest.remove(parameter.name());
+        return new ParameterValues(rest);
+    }
+
     @Nullable
     String variable(String name) {
         return texts.get(name);

@@ -12,7 +12,7 @@ public final class Scroll implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final RemoteCluster cluster;
-    private final String keepAlive;
+    private String keepAlive;
     private final long total;
     private String id;
     private List<Document> first;
@@ -32,6 +32,11 @@ public final class Scroll implements AutoCloseable {
     /** The number of hits on all pages, as the first response reports it. */
     public long total() {
         return total;
+    }
+
+    /** Applies from the next request on. */
+    public void setKeepAlive(Duration next) {
+        keepAlive = next.toMillis() + "ms";
     }
 
     /** Returns an empty list at the end. */

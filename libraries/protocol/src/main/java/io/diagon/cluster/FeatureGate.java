@@ -56,6 +56,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             // An older coordinator ignores them.
             Map.entry("diagon.v1.ShardsResponse.ShardResult.in_sync", 1),
             Map.entry("diagon.v1.ShardRecovery.restored_from", 1),
+            Map.entry("diagon.v1.SearchBody.phase_took", 1),
             Map.entry("diagon.v1.ExplainAllocationResponse.rebalancing_refused", 1),
             // An older master creates the index without its history. `diagon migrate` notices that, and stops.
             Map.entry("diagon.v1.CreateIndexCommand.history", 1),

@@ -109,6 +109,8 @@ public final class ClusterSettings {
             "true",
             ValueType.bool(),
             "whether searches may use queries that are slow by their kind");
+    public static final Setting<Boolean> PHASE_TOOK = ALL.dynamic(
+            "search.phase_took_enabled", "false", ValueType.bool(), "the default of the URL parameter `phase_took`");
     public static final Setting<Boolean> DERIVED_FIELDS = ALL.dynamic(
             "search.derived_field.enabled",
             "true",

@@ -1,10 +1,13 @@
 package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.testing.Poll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -52,7 +55,7 @@ class ByQueryTest extends SharedClusterTest {
                 .isEqualTo(2);
         assertBadRequest(
                 "POST", "/few/_update_by_query?max_docs=2", "{\"max_docs\": 3}", "two different values [3] and [2]");
-        assertBadRequest("POST", "/_reindex", body("", "\"max_docs\": 3,", "few"), "[max_docs] is not supported here");
+        assertBadRequest("POST", "/_reindex", body("", "\"max_docs\": 3,", "few"), "in [max_docs]");
     }
 
     @Test
@@ -99,7 +102,84 @@ class ByQueryTest extends SharedClusterTest {
                 () -> rest.get(task).at("/task/status/throttled_until_millis").asLong() > 0);
 
         assertThat(rest.get(task + "?human").get("task").has("running_time")).isTrue();
-        rest.post(task + "/_cancel", "");
+        assertBadRequest("POST", task + "/_cancel?actions=*byquery", "", "doesn't support this operation");
+        rest.post(task + "/_cancel?actions=*reindex", "");
         Poll.until("the run has ended", () -> rest.get(task).get("completed").asBoolean());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            sort=n:desc&max_docs=2&q=*                     | {}                                  | 0 1 2
+            sort=n&max_docs=1&q=*&stats=g&version=false    | {"sort": {"n": "desc"}}             | 0 1 2 3
+            terminate_after=3&scroll_size=2&q=*            | {}                                  | 3 4
+            q=n:1^9+n:2&search_type=dfs_query_then_fetch   | {"min_score": 5}                    | 0 2 3 4
+            q=*&_source=false&search_timeout=1m            | {"post_filter": {"term": {"n": 2}}} | 0 1 3 4
+            """)
+    void theOptionsOfASearchSelectTheDocuments(String url, String body, String kept) throws Exception {
+        fill("options", 0, 5);
+        rest.post("/options/_delete_by_query?refresh&" + url.replace("^", "%5E"), body);
+        assertThat(rest.get("/options/_search?sort=n").findValuesAsString("_id"))
+                .containsExactly(kept.split(" ", -1));
+    }
+
+    @Test
+    void optionsThatARunCannotObeyAreRefused() {
+        String update = "/source/_update_by_query";
+        assertBadRequest("POST", update + "?from=1", "", "from is not supported");
+        assertBadRequest("POST", update + "?stored_fields=n", "", "stored_fields is not supported");
+        assertBadRequest("POST", update, "{\"collapse\": {\"field\": \"n\"}}", "in a scroll context");
+        assertBadRequest("POST", update + "?slices=3&max_docs=2", "", "should be >= [slices]");
+        assertBadRequest("POST", update + "?slices=1025", "", "index.max_slices_per_scroll");
+    }
+
+    @Test
+    void aQueryInTheUrlKeepsTheSlice() throws Exception {
+        fill("halved", 0, 20);
+        assertThat(rest.post("/halved/_delete_by_query?q=*", "{\"slice\": {\"id\": 0, \"max\": 2}}")
+                        .get("deleted")
+                        .asInt())
+                .isBetween(1, 19);
+    }
+
+    @Test
+    void aReindexMayRequireAnAlias() {
+        assertThatThrownBy(() -> reindex("&require_alias", "", "", "named")).hasMessageContaining("is not an alias");
+        rest.put("/behind", "");
+        rest.put("/_aliases/named", "{\"index\": \"behind\"}");
+        assertThat(reindex("&require_alias", "", "", "named").get("created").asInt())
+                .isEqualTo(20);
+    }
+
+    @Test
+    void slicesThatWaitForAThreadDeleteNoLaterDocuments() throws Exception {
+        fill("sliced", 0, 500);
+        String id = rest.post(
+                        "/sliced/_delete_by_query?q=*&slices=130"
+                                + "&requests_per_second=0.001&refresh&wait_for_completion=false",
+                        "")
+                .get("task")
+                .asString();
+        await("/_tasks/" + id, "/task/status/batches", "100");
+        fill("sliced", 500, 600);
+
+        String rethrottle = "/_delete_by_query/" + id + "/_rethrottle?requests_per_second=-1&group_by=none";
+        assertThat(rest.post(rethrottle, "")
+                        .at("/tasks/0/status/requests_per_second")
+                        .asInt())
+                .isEqualTo(-1);
+        await("/_tasks/" + id, "/response/deleted", "500");
+        assertThat(rest.get("/sliced/_count").get("count").asInt()).isEqualTo(100);
+        assertThat(rest.post(rethrottle, "")
+                        .at("/node_failures/0/caused_by/reason")
+                        .asString())
+                .endsWith("is missing");
+    }
+
+    @Test
+    void aMissingIndexIsTheResultOfATaskInTheBackground() {
+        String id = rest.post("/absent/_update_by_query?wait_for_completion=false", "")
+                .get("task")
+                .asString();
+        await("/_tasks/" + id, "/error/type", "index_not_found_exception");
     }
 }

@@ -426,14 +426,12 @@ class IndexApisTest extends SharedClusterTest {
     }
 
     @Test
-    void aQueryThatIsTooLargeForAScrollDeletesNothing() throws Exception {
+    void aDeletionTakesAQueryThatIsTooLargeForAScrollId() throws Exception {
         send("PUT", "/spared/_doc/1?refresh=true", "{\"tag\": \"a\"}");
         StringBuilder query = new StringBuilder("{\"query\": {\"terms\": {\"tag.keyword\": [\"a\"");
         for (int i = 0; i < 20_000; i++) {
             query.append(",\"%0200d\"".formatted(i));
         }
-        assertThat(rest.send("POST", "/spared/_delete_by_query", query + "]}}}").status())
-                .isEqualTo(400);
-        assertThat(rest.get("/spared/_doc/1").get("found").asBoolean()).isTrue();
+        assertThat(send("POST", "/spared/_delete_by_query", query + "]}}}")).contains("\"deleted\":1,");
     }
 }

@@ -3,12 +3,53 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** URL parameters that change what a request does. */
 class UrlParametersTest extends SharedClusterTest {
     private static final String FIELD = "{\"properties\": {\"added\": {\"type\": \"long\"}}}";
+
+    @BeforeAll
+    static void fillWords() {
+        rest.put("/words", "{\"mappings\": {\"properties\": {\"n\": {\"type\": \"long\", \"store\": true}}}}");
+        rest.put("/words/_doc/1", "{\"text\": \"hello\", \"n\": 7}");
+        rest.put("/words/_doc/2?refresh", "{\"text\": \"hallo\", \"n\": 8}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            _count?min_score=2                                       | /count                         | 0
+            _count?terminate_after=1                                 | /terminated_early              | true
+            _search?suggest_field=text&suggest_text=hellp            | /suggest/text/0/options/0/text | hello
+            _search?suggest_field=text&q=hello&suggest_mode=always   | /suggest/text/0/options/0/text | hallo
+            _search?suggest_field=text&q=hello                       | /hits/hits/0/_id               | 1
+            _search?phase_took                                       | /phase_took/expand             | 0
+            _explain/1?q=*&stored_fields=n                           | /get/fields/n/0                | 7
+            _validate/query?explain&all_shards                       | /explanations/0/shard          | 0
+            _termvectors/1?version=1                                 | /found                         | true
+            _mtermvectors?ids=1&version=2 | /docs/0/error/type | version_conflict_engine_exception
+            """)
+    void aParameterChangesTheResponse(String request, String pointer, String value) {
+        assertThat(rest.get("/words/" + request).at(pointer).asString("")).isEqualTo(value);
+    }
+
+    @Test
+    void searchAfterFollowsTheSortOfTheUrl() {
+        assertThat(rest.post("/words/_search?sort=n:desc", "{\"search_after\": [8]}")
+                        .findValuesAsString("_id"))
+                .containsExactly("1");
+    }
+
+    @Test
+    void aSimulationWithCreateRefusesAKnownName() {
+        String template = "{\"index_patterns\": \"known\"}";
+        rest.put("/_index_template/known", template);
+        assertBadRequest("POST", "/_index_template/_simulate/known?create", template, "already exists");
+    }
 
     @Test
     void writeIndexOnlyChangesTheMappingOfOneIndex() throws Exception {

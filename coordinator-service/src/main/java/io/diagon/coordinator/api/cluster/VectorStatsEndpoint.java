@@ -10,6 +10,7 @@ import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
@@ -57,7 +58,7 @@ final class VectorStatsEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String path : List.of("/stats", "/stats/{stats}", "/{nodes}/stats", "/{nodes}/stats/{stats}")) {
-            routes.get("/_plugins/_knn" + path, Action.KNN_STATS, this::vectors);
+            routes.get("/_plugins/_knn" + path, Action.KNN_STATS, this::vectors, TimeoutParameters.UNUSED_TIMEOUT);
         }
         routes.get("/_plugins/_ml/stats", Action.EMBEDDING_STATS, _ -> embeddings());
     }

@@ -103,11 +103,17 @@ final class GetEndpoint implements RestEndpoint {
                 ErrorCode.RESOURCE_NOT_FOUND, part + " not found [" + result.index() + "]/[" + id + "]");
     }
 
-    private RestResponse read(RestRequest request, boolean includeSource, Function<GetResult, RestResponse> answer) {
-        GetRequest.Document.Builder document =
-                GetRequest.Document.newBuilder().setId(request.variable("id")).setSource(includeSource);
+    /** The document with this id, in the version that the URL asks for. */
+    static GetRequest.Document.Builder document(String id, RestRequest request) {
+        GetRequest.Document.Builder document = GetRequest.Document.newBuilder().setId(id);
         WriteParameters.setVersion(request, document::setVersion);
         request.find(WriteParameters.VERSION_TYPE).ifPresent(document::setVersionType);
+        return document;
+    }
+
+    private RestResponse read(RestRequest request, boolean includeSource, Function<GetResult, RestResponse> answer) {
+        GetRequest.Document.Builder document =
+                document(request.variable("id"), request).setSource(includeSource);
         GetItem item =
                 new GetItem(request.variable("index"), request.get(WriteParameters.ROUTING, ""), document.build());
         return new RestResponse.PendingResponse(

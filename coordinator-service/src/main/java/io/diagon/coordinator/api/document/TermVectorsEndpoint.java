@@ -4,6 +4,7 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.search.fanout.DocumentReader;
 import io.diagon.coordinator.core.search.fanout.DocumentReader.GetItem;
 import io.diagon.coordinator.core.search.fanout.DocumentReader.GetResult;
+import io.diagon.coordinator.core.write.WriteValidation;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -13,6 +14,7 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +32,8 @@ import tools.jackson.core.JsonGenerator;
 final class TermVectorsEndpoint implements RestEndpoint {
     private static final Parameter<List<String>> IDS = Parameter.list("ids");
 
-    private static final ParameterSet PARAMETERS = ParameterSet.of(GetEndpoint.READ, TermVectorOptions.PARAMETERS);
+    private static final ParameterSet PARAMETERS = ParameterSet.of(
+            GetEndpoint.READ, TermVectorOptions.PARAMETERS, WriteParameters.VERSION, WriteParameters.VERSION_TYPE);
 
     private final DocumentReader reader;
     private final TermVectors vectors;
@@ -52,12 +55,14 @@ final class TermVectorsEndpoint implements RestEndpoint {
      * The document of which terms are wanted.
      *
      * @param document given by the request; null: the stored one with the id
+     * @param version that the stored one must have; null: the URL decides
      */
     private record Item(
             String index,
             String id,
             String routing,
             @Nullable Json document,
+            @Nullable Long version,
             TermVectorOptions options) {}
 
     private RestResponse one(RestRequest request) {
@@ -71,13 +76,14 @@ final class TermVectorsEndpoint implements RestEndpoint {
         List<Item> items = new ArrayList<>();
         String index = request.variable("index", "");
         String routing = request.get(WriteParameters.ROUTING, "");
-        request.list(IDS).forEach(id -> items.add(new Item(index, id, routing, null, options)));
+        request.list(IDS).forEach(id -> items.add(new Item(index, id, routing, null, null, options)));
         Map<String, Json> members = request.optionalJson().members();
         Json parameters = members.get("parameters");
         TermVectorOptions shared = parameters == null ? options : options.with(parameters.members());
         members.forEach((name, value) -> {
             switch (name) {
-                case "ids" -> value.asTexts().forEach(id -> items.add(new Item(index, id, routing, null, shared)));
+                case "ids" ->
+                    value.asTexts().forEach(id -> items.add(new Item(index, id, routing, null, null, shared)));
                 case "docs" -> value.asList().forEach(doc -> items.add(item(doc.members(), request, shared)));
                 case "parameters" -> {}
                 default -> throw value.malformed("unknown parameter [" + name + "]");
@@ -105,6 +111,7 @@ final class TermVectorsEndpoint implements RestEndpoint {
         String id = request.variable("id", "");
         String routing = request.get(WriteParameters.ROUTING, "");
         Json document = null;
+        Long version = null;
         Map<String, Json> options = new LinkedHashMap<>();
         for (Map.Entry<String, Json> member : members.entrySet()) {
             Json value = member.getValue();
@@ -112,6 +119,8 @@ final class TermVectorsEndpoint implements RestEndpoint {
                 case "_index" -> index = value.asText();
                 case "_id" -> id = value.asText();
                 case "routing", "_routing" -> routing = value.asText();
+                case "version" -> version = value.asLong();
+                case "version_type" -> WriteValidation.parseVersionType(value.asText()); // all read alike
                 case "doc" -> document = value;
                 default -> options.put(member.getKey(), value);
             }
@@ -119,7 +128,7 @@ final class TermVectorsEndpoint implements RestEndpoint {
         if (id.isEmpty() == (document == null)) {
             throw SearchException.validation(id.isEmpty() ? "id or doc is missing" : "id and doc are both set");
         }
-        return new Item(index, id, routing, document, shared.with(options));
+        return new Item(index, id, routing, document, version, shared.with(options));
     }
 
     /** @param json null: the document does not exist */
@@ -127,7 +136,12 @@ final class TermVectorsEndpoint implements RestEndpoint {
             String index, long version, @Nullable Json json) {}
 
     private Source get(Item item, RestRequest request) {
-        GetItem get = GetItem.of(item.index, item.routing, item.id, true);
+        GetRequest.Document.Builder wanted =
+                GetEndpoint.document(item.id, request).setSource(true);
+        if (item.version != null) {
+            wanted.setVersion(item.version);
+        }
+        GetItem get = new GetItem(item.index, item.routing, wanted.build());
         GetResult result = reader.read(List.of(get), GetEndpoint.options(request), request.memory())
                 .getFirst();
         GetResponse.Document stored = result.orThrow();

@@ -65,8 +65,10 @@ final class AliasEndpoint implements RestEndpoint {
         for (String path : List.of("/_alias", "/_aliases", "/{index}/_alias", "/{index}/_aliases")) {
             routes.put(path, Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
         }
-        routes.put("/_alias/{name}", Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
-        routes.post("/_alias/{name}", Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
+        for (String path : List.of("/_alias/{name}", "/_aliases/{name}")) {
+            routes.put(path, Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
+            routes.post(path, Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
+        }
     }
 
     /** Waits for the shards too, because a query on {@code _index} matches aliases. */

@@ -36,8 +36,7 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
     private static final Parameter<Void> CAUSE = Parameter.withoutEffect("cause", "OpenSearch only logs it.");
     private static final ParameterSet PUT = ParameterSet.of(CREATE, ORDER, CAUSE, TimeoutParameters.CHANGE);
     private static final ParameterSet FIND = ParameterSet.of(TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
-    private static final ParameterSet SIMULATE = ParameterSet.of(
-            CAUSE, TimeoutParameters.UNUSED, Parameter.withoutEffect("create", "A simulation stores no template."));
+    private static final ParameterSet SIMULATE = ParameterSet.of(CAUSE, TimeoutParameters.UNUSED);
     private static final String SIMULATED = "simulated template";
 
     private final IndexCommands commands;
@@ -71,9 +70,14 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
                 Action.GET_COMPONENT_TEMPLATE,
                 Action.DELETE_COMPONENT_TEMPLATE);
         register(routes, "/_template", Kind.LEGACY, Action.PUT_TEMPLATE, Action.GET_TEMPLATE, Action.DELETE_TEMPLATE);
-        routes.post("/_index_template/_simulate_index/{name}", Action.SIMULATE_INDEX, this::simulateIndex, SIMULATE);
-        routes.post("/_index_template/_simulate", Action.SIMULATE_TEMPLATE, this::simulate, SIMULATE);
-        routes.post("/_index_template/_simulate/{name}", Action.SIMULATE_TEMPLATE, this::simulate, SIMULATE);
+        routes.post(
+                "/_index_template/_simulate_index/{name}",
+                Action.SIMULATE_INDEX,
+                this::simulateIndex,
+                SIMULATE,
+                ParameterSet.withoutEffect("The simulated template has no name.", CREATE));
+        routes.post("/_index_template/_simulate", Action.SIMULATE_TEMPLATE, this::simulate, SIMULATE, CREATE);
+        routes.post("/_index_template/_simulate/{name}", Action.SIMULATE_TEMPLATE, this::simulate, SIMULATE, CREATE);
     }
 
     private void register(RestRoutes routes, String path, Kind kind, Action put, Action get, Action delete) {
@@ -82,7 +86,8 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
         routes.post(named, put, request -> put(kind, request), PUT);
         ParameterSet flat = kind == Kind.LEGACY
                 ? ParameterSet.of(FLAT_SETTINGS)
-                : ParameterSet.withoutEffect("The settings of these templates are always nested.", FLAT_SETTINGS);
+                : ParameterSet.withoutEffect(
+                        "The settings of these templates are always nested, as in OpenSearch.", FLAT_SETTINGS);
         routes.get(path, get, request -> get(kind, request), FIND, flat);
         routes.get(named, get, request -> get(kind, request), FIND, flat);
         routes.on(
@@ -162,6 +167,12 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
     private RestResponse simulate(RestRequest request) {
         ClusterState state = commands.state();
         String name = request.variable("name", SIMULATED);
+        if (request.hasBody()
+                && request.get(CREATE, false)
+                && state.templates(Kind.COMPOSABLE).stream()
+                        .anyMatch(known -> known.getName().equals(name))) {
+            throw SearchException.invalid("index template [" + name + "] already exists");
+        }
         IndexTemplate template = request.hasBody()
                 ? TemplateJson.parse(Kind.COMPOSABLE, name, request.json())
                 : state.templates(Kind.COMPOSABLE).stream()

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.insights;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.cluster.RequestCost;
+import io.diagon.coordinator.core.cluster.TimedPhase;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.dsl.json.JsonMembers;
@@ -12,7 +13,6 @@ import io.diagon.tracing.Tracing;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -98,8 +98,8 @@ record RecordedSearch(
             json.writeStringProperty("source", source);
             json.writeBooleanProperty("source_truncated", isTruncated);
             json.writeObjectPropertyStart("phase_latency_map");
-            json.writeNumberProperty("query", TimeUnit.NANOSECONDS.toMillis(cost.queryNanos()));
-            json.writeNumberProperty("fetch", TimeUnit.NANOSECONDS.toMillis(cost.fetchNanos()));
+            json.writeNumberProperty("query", cost.millis(TimedPhase.QUERY) + cost.millis(TimedPhase.DFS_QUERY));
+            json.writeNumberProperty("fetch", cost.millis(TimedPhase.FETCH));
             json.writeEndObject();
         }
     }

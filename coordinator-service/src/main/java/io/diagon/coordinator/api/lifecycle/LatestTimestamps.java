@@ -16,7 +16,7 @@ import org.springframework.stereotype.Component;
 final class LatestTimestamps {
     private static final SearchOptions OPTIONS = SearchOptions.DEFAULT
             .withIndices(new IndexOptions(true, true, true, false, false))
-            .withPipeline(PipelineChoice.DEFAULT_FOR_REQUEST);
+            .withPipeline(PipelineChoice.DEFAULT.forRequest());
 
     private final Searches searches;
 

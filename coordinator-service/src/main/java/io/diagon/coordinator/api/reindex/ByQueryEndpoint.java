@@ -4,11 +4,14 @@ import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.ShardKey;
+import io.diagon.coordinator.api.search.ScrollRules;
+import io.diagon.coordinator.api.search.SearchParameters;
 import io.diagon.coordinator.api.tasks.TaskRunner;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.index.WriteTarget;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.Caller;
@@ -28,6 +31,7 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -47,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.Environment;
@@ -58,10 +63,9 @@ import org.springframework.stereotype.Component;
  */
 @Component
 final class ByQueryEndpoint implements RestEndpoint {
-    private static final Parameter<Long> SIZE = Parameter.number("size");
+
     private static final Parameter<Boolean> REFRESH = Parameter.flag("refresh");
-    private static final Parameter<Duration> SCROLL = Parameter.time("scroll");
-    private static final Parameter<String> REQUESTS_PER_SECOND = Parameter.text("requests_per_second");
+    private static final Parameter<Boolean> REQUIRE_ALIAS = Parameter.flag("require_alias");
 
     private static final long AUTOMATIC_SLICES = Long.MIN_VALUE;
     private static final Parameter<Long> SLICES = Parameter.number("slices").or("auto", AUTOMATIC_SLICES);
@@ -69,24 +73,19 @@ final class ByQueryEndpoint implements RestEndpoint {
 
     private static final ParameterSet RUN = ParameterSet.of(
             REFRESH,
-            REQUESTS_PER_SECOND,
-            SCROLL,
+            TaskRunner.REQUESTS_PER_SECOND,
+            SearchParameters.SCROLL,
             SLICES,
             RunLimits.MAX_DOCS,
             TimeoutParameters.TIMEOUT,
             TimeoutParameters.ACTIVE_SHARDS,
             TaskRunner.WAIT_FOR_COMPLETION);
-    private static final ParameterSet PARAMETERS = ParameterSet.of(
-            RUN,
-            SIZE,
-            RunLimits.CONFLICTS,
-            ByQuerySearch.PARAMETERS,
-            Parameter.withoutEffect(
-                    "search_timeout", "A run needs all hits of a page, so its searches have no timeout of their own."));
-    private static final String REINDEX = "indices:data/write/reindex";
+    private static final ParameterSet PARAMETERS = ParameterSet.of(RUN, RunLimits.CONFLICTS, ByQuerySearch.PARAMETERS);
+
     private static final int MAX_AUTOMATIC_SLICES = 20;
-    private static final int MAX_SLICES = 100;
-    private static final Duration KEEP_ALIVE = Duration.ofMinutes(5);
+
+    /** Bounds the counts of a run. The indices have a lower limit by default. */
+    private static final int MAX_SLICES = 10_000;
 
     private final ClusterStateWatcher watcher;
     private final ShardBroadcast broadcast;
@@ -120,9 +119,37 @@ final class ByQueryEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.post("/{index}/_delete_by_query", Action.DELETE_BY_QUERY, this::delete, PARAMETERS);
-        routes.post("/{index}/_update_by_query", Action.UPDATE_BY_QUERY, this::update, PARAMETERS, PIPELINE);
-        routes.post("/_reindex", Action.REINDEX, this::reindex, RUN);
+        routes.post(
+                "/{index}/_delete_by_query",
+                Action.DELETE_BY_QUERY,
+                request -> handle(request, Action.DELETE_BY_QUERY, this::delete),
+                PARAMETERS);
+        routes.post(
+                "/{index}/_update_by_query",
+                Action.UPDATE_BY_QUERY,
+                request -> handle(request, Action.UPDATE_BY_QUERY, this::update),
+                PARAMETERS,
+                PIPELINE);
+        routes.post(
+                "/_reindex",
+                Action.REINDEX,
+                request -> handle(request, Action.REINDEX, this::reindex),
+                RUN,
+                REQUIRE_ALIAS);
+    }
+
+    /** As in OpenSearch, a missing index is the result of the task, also if the client does not wait for it. */
+    private RestResponse handle(RestRequest request, Action action, Function<RestRequest, RestResponse> start) {
+        try {
+            return start.apply(request);
+        } catch (SearchException failure) {
+            if (failure.code() != ErrorCode.INDEX_NOT_FOUND) {
+                throw failure;
+            }
+            return tasks.run(request, action.permission(), "", _ -> {}, _ -> {
+                throw failure;
+            });
+        }
     }
 
     private RestResponse delete(RestRequest request) {
@@ -148,13 +175,12 @@ final class ByQueryEndpoint implements RestEndpoint {
 
     private RestResponse writeMatches(
             RestRequest request, Map<String, Json> body, WriteOperation.Type type, @Nullable Script script) {
-        RunLimits limits = RunLimits.take(request, body, request.find(SIZE));
+        RunLimits limits = RunLimits.take(
+                request, body, request.find(SearchParameters.SIZE).map(Long::valueOf));
         checkSlicing(request, body);
         SearchRequest search = search(request, request.variable("index"), body, type == WriteOperation.Type.INDEX);
         return run(
-                type == WriteOperation.Type.DELETE
-                        ? "indices:data/write/delete/byquery"
-                        : "indices:data/write/update/byquery",
+                type == WriteOperation.Type.DELETE ? Action.DELETE_BY_QUERY : Action.UPDATE_BY_QUERY,
                 type == WriteOperation.Type.DELETE ? Set.of(Outcome.CREATED, Outcome.UPDATED) : Set.of(Outcome.CREATED),
                 request,
                 new LocalSource(searches, search, lastSeqNos(search)),
@@ -186,11 +212,11 @@ final class ByQueryEndpoint implements RestEndpoint {
         }
     }
 
-    /** @param members of the body: the query and its order */
     private SearchRequest search(RestRequest request, String index, Map<String, Json> members, boolean withSource) {
         ByQuerySearch source = new ByQuerySearch(request, members, withSource);
         SearchRequest search =
                 searches.prepare(Caller.ofTask(request.access(), request.memory()), index, source, source.options());
+        ScrollRules.check(search);
         search.targets()
                 .forEach(target -> request.access()
                         .to(Action.SEARCH)
@@ -231,7 +257,14 @@ final class ByQueryEndpoint implements RestEndpoint {
         }
         RunLimits limits = RunLimits.take(
                 request, body, Optional.ofNullable(body.get("size")).map(Json::asLong));
-        ReindexDestination destination = ReindexDestination.parse(body.get("dest"));
+        ReindexDestination destination = ReindexDestination.parse(body.get("dest"), request.get(REQUIRE_ALIAS, false));
+        if (destination.requiresAlias()) {
+            // Fails unless the name is an alias.
+            var _ = WriteTarget.find(
+                    request.access().to(Action.INDEX).view(watcher.current()),
+                    request.access().inTenant(destination.index()),
+                    true);
+        }
         Script script = script(body.get("script"));
         checkSlicing(request, source);
         Json remote = source.remove("remote");
@@ -240,7 +273,7 @@ final class ByQueryEndpoint implements RestEndpoint {
             // The other cluster filters the fields.
             ByQueryOperations operations =
                     new ByQueryOperations(destination::item, SourceFilter.getDefaultInstance(), script, true, scripts);
-            return run(REINDEX, Set.of(), request, documents, limits, operations);
+            return run(Action.REINDEX, Set.of(), request, documents, limits, operations);
         }
         SearchRequest search = search(request, String.join(",", indices.asTexts()), source, true);
         if (search.targets().stream()
@@ -252,7 +285,7 @@ final class ByQueryEndpoint implements RestEndpoint {
                     "reindex cannot write into an index its reading from [" + destination.index() + "]");
         }
         return run(
-                REINDEX,
+                Action.REINDEX,
                 Set.of(),
                 request,
                 new LocalSource(searches, search, null),
@@ -260,9 +293,8 @@ final class ByQueryEndpoint implements RestEndpoint {
                 new ByQueryOperations(destination::item, search.body().getSource(), script, true, scripts));
     }
 
-    /** @param action the name of the task, as in OpenSearch */
     private RestResponse run(
-            String action,
+            Action action,
             Set<Outcome> impossible,
             RestRequest request,
             DocumentSource source,
@@ -278,14 +310,16 @@ final class ByQueryEndpoint implements RestEndpoint {
                 services,
                 new ByQueryRun.Options(
                         limits,
-                        documentsPerSecond(request),
-                        slices(request, source),
-                        request.get(SCROLL, KEEP_ALIVE),
+                        request.get(TaskRunner.REQUESTS_PER_SECOND, Double.POSITIVE_INFINITY),
+                        slices(request, source, limits),
+                        ByQuerySearch.keepAlive(request),
                         writes),
                 operations);
-        String description = action.substring(action.lastIndexOf('/') + 1) + " from " + source.describe();
-        Task.Status status = new ByQueryWriter(run, Set.of())::writeStatus;
-        return tasks.run(request, action, description, status, task -> run(run, source, task, refresh, impossible));
+        String name = action.permission();
+        String description = name.substring(name.lastIndexOf('/') + 1) + " from " + source.describe();
+        Task.Status status =
+                new Task.Throttled(new ByQueryWriter(run, Set.of())::writeStatus, run::setDocumentsPerSecond);
+        return tasks.run(request, name, description, status, task -> run(run, source, task, refresh, impossible));
     }
 
     private RestResponse.JsonResponse run(
@@ -301,11 +335,11 @@ final class ByQueryEndpoint implements RestEndpoint {
         }
         long took = Duration.ofNanos(System.nanoTime() - start).toMillis();
         int status =
-                run.failures().stream().mapToInt(ByQueryWriter::status).max().orElse(200);
+                run.failures().stream().mapToInt(ByQueryWriter::status).max().orElse(run.isTimedOut() ? 408 : 200);
         return RestResponse.object(status, json -> new ByQueryWriter(run, impossible).write(took, json));
     }
 
-    private static int slices(RestRequest request, DocumentSource source) {
+    private static int slices(RestRequest request, DocumentSource source, RunLimits limits) {
         long slices = request.get(SLICES, 1L);
         if (slices == AUTOMATIC_SLICES) {
             return Math.clamp(source.shards(), 1, MAX_AUTOMATIC_SLICES);
@@ -314,23 +348,10 @@ final class ByQueryEndpoint implements RestEndpoint {
             throw invalid("If slices is a number, it must be at least [1] and at most [" + MAX_SLICES + "], got ["
                     + slices + "]");
         }
-        return (int) slices;
-    }
-
-    private static double documentsPerSecond(RestRequest request) {
-        String text = request.get(REQUESTS_PER_SECOND, "-1");
-        try {
-            double value = Double.parseDouble(text);
-            if (value == -1) {
-                return Double.POSITIVE_INFINITY;
-            }
-            if (value > 0) {
-                return value;
-            }
-        } catch (NumberFormatException malformed) {
-            // reported below
+        if (limits.maxDocs() < slices) {
+            throw invalid("[max_docs] should be >= [slices]");
         }
-        throw invalid("[requests_per_second] must be a float greater than 0. Use -1 to disable throttling.");
+        return (int) slices;
     }
 
     private void refresh(Set<String> names) {

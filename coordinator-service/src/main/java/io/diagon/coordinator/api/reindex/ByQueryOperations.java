@@ -60,7 +60,7 @@ record ByQueryOperations(
         }
         WriteOperation part =
                 whole.toBuilder().setSource(filtering.apply(whole.getSource())).build();
-        return new BulkItem(item.index(), part, false, item.rejection(), item.pipeline());
+        return new BulkItem(item.index(), part, item.requireAlias(), item.rejection(), item.pipeline());
     }
 
     private Optional<BulkItem> scripted(FoundDocument hit, BulkItem item, Script present, UpdateScript page) {
@@ -102,7 +102,11 @@ record ByQueryOperations(
         }
         WriteOperation changed = write.build();
         return Optional.of(new BulkItem(
-                index, changed, false, WriteValidation.check(changed, index).orElse(null), item.pipeline()));
+                index,
+                changed,
+                item.requireAlias(),
+                WriteValidation.check(changed, index).orElse(null),
+                item.pipeline()));
     }
 
     private static void setVersion(@Nullable Object version, WriteOperation.Builder write) {

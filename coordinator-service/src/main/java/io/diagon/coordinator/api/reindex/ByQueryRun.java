@@ -20,14 +20,17 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +44,12 @@ final class ByQueryRun {
     private static final Logger LOG = LoggerFactory.getLogger(ByQueryRun.class);
     private static final long CANCELLATION_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long RESTART_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** As in OpenSearch. */
+    private static final long MAX_PAUSE_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    /** Further slices wait until one of these has ended. */
+    private static final int MAX_THREADS = 100;
+
     /** How long the run waits for other copies when a node is lost. */
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
     /** What a scroll fails with when its node is lost, or when the shard has no new primary yet. */
@@ -58,6 +67,7 @@ final class ByQueryRun {
     private final List<FailedWrite> failures = new CopyOnWriteArrayList<>();
     private final Set<String> writtenIndices = ConcurrentHashMap.newKeySet();
     private volatile boolean cancelled;
+    private volatile double documentsPerSecond;
 
     /** @param id null, like the index: the documents are unknown */
     record FailedWrite(@Nullable String index, @Nullable String id, Failure cause) {}
@@ -65,8 +75,8 @@ final class ByQueryRun {
     record Services(BulkExecutor writes, RequestBreaker breaker, TaskRegistry tasks) {}
 
     /**
-     * @param documentsPerSecond infinite: not limited
-     * @param slices how many parts of the documents are written in parallel
+     * @param documentsPerSecond at the start; infinite: not limited
+     * @param slices how many parts the documents have
      * @param keepAlive how long the scroll stays open between two pages
      */
     record Options(RunLimits limits, double documentsPerSecond, int slices, Duration keepAlive, BulkOptions writes) {}
@@ -75,30 +85,50 @@ final class ByQueryRun {
         this.services = services;
         this.options = options;
         this.operations = operations;
-        this.progress =
-                Stream.generate(SliceProgress::new).limit(options.slices()).toList();
+        this.documentsPerSecond = options.documentsPerSecond();
+        this.progress = IntStream.range(0, options.slices())
+                .mapToObj(id -> new SliceProgress(id, options.slices()))
+                .toList();
     }
 
     void run(DocumentSource source, Task task) {
-        int slices = options.slices();
-        if (slices == 1) {
-            new Slice(options.limits().maxDocs(), progress.getFirst()).run(source, task);
-            return;
+        try (RequestMemory memory = services.breaker().open();
+                DocumentSource.Readers readers = source.open(options.keepAlive(), memory)) {
+            if (options.slices() == 1) {
+                new Slice(progress.getFirst()).run(source, readers, task);
+            } else {
+                runSlices(source, readers, task);
+            }
         }
-        task.setThreads(slices);
+    }
+
+    private int threads() {
+        return Math.min(options.slices(), MAX_THREADS);
+    }
+
+    /** After a failure, the waiting slices do not start. */
+    private void runSlices(DocumentSource source, DocumentSource.Readers readers, Task task) {
+        task.setThreads(threads());
+        Queue<SliceProgress> waiting = new ConcurrentLinkedQueue<>(progress);
+        Runnable worker = () -> {
+            try {
+                for (SliceProgress next = waiting.poll(); next != null && failures.isEmpty(); next = waiting.poll()) {
+                    SliceProgress slice = next;
+                    services.tasks()
+                            .runPart(
+                                    task,
+                                    "slice [" + slice.id + "]",
+                                    json -> new ByQueryWriter(this, Set.of()).writeSlice(slice, json),
+                                    part -> new Slice(slice).run(source, readers, part));
+                }
+            } finally {
+                waiting.clear();
+            }
+        };
         List<Future<?>> running = new ArrayList<>();
         try (ExecutorService threads = CurrentUser.virtualThreads()) {
-            for (int id = 0; id < slices; id++) {
-                long limit = options.limits().maxDocs() / slices
-                        + (id < options.limits().maxDocs() % slices ? 1 : 0);
-                int number = id;
-                running.add(threads.submit(() -> services.tasks()
-                        .runPart(
-                                task,
-                                "slice [" + number + "]",
-                                json -> new ByQueryWriter(this, Set.of()).writeSlice(number, json),
-                                part -> new Slice(limit, progress.get(number))
-                                        .run(source.slice(number, slices), part))));
+            for (int i = 0; i < threads(); i++) {
+                running.add(threads.submit(worker));
             }
         }
         for (Future<?> slice : running) {
@@ -124,26 +154,29 @@ final class ByQueryRun {
         private long written;
         private boolean isRestarted;
 
-        Slice(long limit, SliceProgress counts) {
+        /** The pause after a page may become shorter than at this rate, but not longer: the scroll would expire. */
+        private double rateOfPage;
+
+        Slice(SliceProgress counts) {
             this.counts = counts;
-            this.limit = limit;
+            long maxDocs = options.limits().maxDocs();
+            this.limit = maxDocs / counts.slices + (counts.id < maxDocs % counts.slices ? 1 : 0);
         }
 
-        void run(DocumentSource source, Task task) {
+        void run(DocumentSource source, DocumentSource.Readers shared, Task task) {
             long lastProgress = System.nanoTime();
             while (true) {
                 long before = written;
-                try (RequestMemory memory = task.track(services.breaker().open())) {
-                    scroll(source, task, memory);
-                    if (isRestarted && source.isWrittenInPlace() && failures.isEmpty() && !cancelled) {
+                try (RequestMemory memory = task.track(services.breaker().open());
+                        DocumentSource.Readers own = isRestarted ? source.open(options.keepAlive(), memory) : null) {
+                    scroll(source, own == null ? shared : own, task, memory);
+                    if (isRestarted && source.isWrittenInPlace() && failures.isEmpty() && !cancelled && !isTimedOut()) {
                         countChangedDocuments();
                     }
                     return;
                 } catch (SearchException | SearchPhaseException failure) {
                     lastProgress = written > before ? System.nanoTime() : lastProgress;
-                    // A shard that is missing from the start fails the request at once.
-                    Set<ErrorCode> retried = written == 0 ? Set.of(ErrorCode.SEARCH_CONTEXT_MISSING) : LOST_NODE;
-                    if (!hasOnly(retried, failure)
+                    if (!hasOnly(LOST_NODE, failure)
                             || ((written > 0 || options.slices() > 1) && !source.isRestartable())
                             || System.nanoTime() - lastProgress > PATIENCE_NANOS) {
                         throw failure;
@@ -155,7 +188,8 @@ final class ByQueryRun {
                             task.id(),
                             written,
                             failure.toString());
-                    pause(RESTART_PAUSE_NANOS, task);
+                    long end = System.nanoTime() + RESTART_PAUSE_NANOS;
+                    pause(() -> end, task);
                 }
             }
         }
@@ -171,19 +205,30 @@ final class ByQueryRun {
             }
         }
 
-        private void scroll(DocumentSource source, Task task, RequestMemory firstMemory) {
-            // The scroll has to outlive the pause after a page.
-            Duration keepAlive = options.keepAlive().plusNanos(nanosFor(source.pageSize()));
-            try (DocumentSource.Pages pages = source.open(keepAlive, task, counts, firstMemory)) {
+        /** The scroll has to outlive the pause after the next page. */
+        private Duration nextKeepAlive(DocumentSource source) {
+            rateOfPage = documentsPerSecond;
+            return options.keepAlive().plusNanos(nanosFor(source.pageSize(), rateOfPage));
+        }
+
+        private void scroll(
+                DocumentSource source, DocumentSource.Readers readers, Task task, RequestMemory firstMemory) {
+            if (task.isCancelled()) {
+                cancelled = true;
+                return;
+            }
+            Duration keepAlive = nextKeepAlive(source);
+            try (DocumentSource.Pages pages = readers.scroll(counts, keepAlive, task, firstMemory)) {
                 long left = pages.total();
                 counts.total.compareAndSet(0, Math.min(limit, left));
                 boolean goesOn = true;
                 while (goesOn && left > 0 && !task.isCancelled()) {
                     // Each page has its own memory, so that a long run does not exceed the limit of one request.
                     try (RequestMemory memory = task.track(services.breaker().open())) {
-                        List<FoundDocument> page = pages.next(memory);
+                        List<FoundDocument> page = pages.next(keepAlive, memory);
                         left -= page.size();
                         goesOn = !page.isEmpty() && write(source, page, task);
+                        keepAlive = nextKeepAlive(source);
                     }
                 }
                 if (left > 0 && task.isCancelled()) {
@@ -237,7 +282,7 @@ final class ByQueryRun {
             if (written >= limit || !failures.isEmpty()) {
                 return false;
             }
-            throttle(start + nanosFor(hits.size()), counts, task);
+            throttle(() -> start + nanosFor(hits.size(), Math.max(rateOfPage, documentsPerSecond)), counts, task);
             return true;
         }
     }
@@ -276,24 +321,25 @@ final class ByQueryRun {
                 && ErrorCode.of(response.result().getFailure().getCode()) == ErrorCode.VERSION_CONFLICT;
     }
 
-    /** The time that one slice may take for this many documents at the allowed rate. */
-    private long nanosFor(int documents) {
-        return (long) (documents / (options.documentsPerSecond() / options.slices()) * TimeUnit.SECONDS.toNanos(1));
+    /** The time that one slice may take for this many documents at this rate of the whole run. */
+    private long nanosFor(int documents, double perSecond) {
+        return Math.min(MAX_PAUSE_NANOS, (long) (documents / (perSecond / threads()) * TimeUnit.SECONDS.toNanos(1)));
     }
 
-    private static void throttle(long end, SliceProgress counts, Task task) {
+    private static void throttle(LongSupplier end, SliceProgress counts, Task task) {
         long began = System.nanoTime();
         counts.pauseEnd = end;
-        pause(end - began, task);
-        counts.pauseEnd = System.nanoTime();
-        counts.throttledNanos.addAndGet(counts.pauseEnd - began);
+        pause(end, task);
+        counts.pauseEnd = System::nanoTime;
+        counts.throttledNanos.addAndGet(System.nanoTime() - began);
     }
 
     /** Waits, but not longer than until the task is cancelled. */
-    private static void pause(long nanos, Task task) {
-        long end = System.nanoTime() + nanos;
+    private static void pause(LongSupplier end, Task task) {
         try {
-            for (long left = nanos; left > 0 && !task.isCancelled(); left = end - System.nanoTime()) {
+            for (long left = end.getAsLong() - System.nanoTime();
+                    left > 0 && !task.isCancelled();
+                    left = end.getAsLong() - System.nanoTime()) {
                 TimeUnit.NANOSECONDS.sleep(Math.min(left, CANCELLATION_CHECK_NANOS));
             }
         } catch (InterruptedException interrupted) {
@@ -318,7 +364,17 @@ final class ByQueryRun {
 
     /** Infinite: not limited. */
     double documentsPerSecond() {
-        return options.documentsPerSecond();
+        return documentsPerSecond;
+    }
+
+    /** A higher rate applies at once, a lower one from the next page on. */
+    void setDocumentsPerSecond(double rate) {
+        documentsPerSecond = rate;
+    }
+
+    /** Whether a slice has ended early because of the timeout of its search. */
+    boolean isTimedOut() {
+        return progress.stream().anyMatch(slice -> slice.isTimedOut);
     }
 
     /** The operations that ended the run. */

@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes the counts and failures of a {@link ByQueryRun}, for its response and for {@code _tasks}. */
@@ -29,7 +28,7 @@ final class ByQueryWriter {
 
     void write(long took, JsonGenerator json) {
         json.writeNumberProperty("took", took);
-        json.writeBooleanProperty("timed_out", false);
+        json.writeBooleanProperty("timed_out", run.isTimedOut());
         writeStatus(json);
         if (run.isCancelled()) {
             json.writeStringProperty("canceled", "by user request");
@@ -41,18 +40,13 @@ final class ByQueryWriter {
     void writeStatus(JsonGenerator json) {
         writeSums(run.progress(), run.documentsPerSecond(), json);
         if (run.progress().size() > 1) {
-            List<Integer> ids =
-                    IntStream.range(0, run.progress().size()).boxed().toList();
-            JsonMembers.writeObjects(json, "slices", ids, id -> writeSlice(id, json));
+            JsonMembers.writeObjects(json, "slices", run.progress(), slice -> writeSlice(slice, json));
         }
     }
 
-    void writeSlice(int id, JsonGenerator json) {
-        json.writeNumberProperty("slice_id", id);
-        writeSums(
-                List.of(run.progress().get(id)),
-                run.documentsPerSecond() / run.progress().size(),
-                json);
+    void writeSlice(SliceProgress slice, JsonGenerator json) {
+        json.writeNumberProperty("slice_id", slice.id);
+        writeSums(List.of(slice), run.documentsPerSecond() / run.progress().size(), json);
     }
 
     private void writeSums(List<SliceProgress> slices, double perSecond, JsonGenerator json) {

@@ -7,15 +7,24 @@ import java.util.List;
 
 /** The documents that a {@link ByQueryRun} reads. Immutable. */
 sealed interface DocumentSource permits LocalSource, RemoteSource {
+    /** The documents at one time, for all slices. Thread-safe. */
+    interface Readers extends AutoCloseable {
+        /** @param memory counts the search and its first page */
+        Pages scroll(SliceProgress slice, Duration keepAlive, Task task, RequestMemory memory);
+
+        @Override
+        default void close() {}
+    }
+
     /** An open scroll. One thread uses it. */
     interface Pages extends AutoCloseable {
         long total();
 
         /** @param memory counts the page */
-        List<FoundDocument> next(RequestMemory memory);
+        List<FoundDocument> next(Duration keepAlive, RequestMemory memory);
 
         @Override
-        void close();
+        default void close() {}
     }
 
     /** For the description of the task. It has no credentials. */
@@ -44,8 +53,6 @@ sealed interface DocumentSource permits LocalSource, RemoteSource {
     /** The number for {@code slices=auto}. */
     int shards();
 
-    DocumentSource slice(int id, int slices);
-
-    /** @param memory counts the search and its first page */
-    Pages open(Duration keepAlive, Task task, SliceProgress counts, RequestMemory memory);
+    /** @param memory counts the request */
+    Readers open(Duration keepAlive, RequestMemory memory);
 }

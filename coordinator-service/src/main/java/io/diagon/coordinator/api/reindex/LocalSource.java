@@ -3,8 +3,7 @@ package io.diagon.coordinator.api.reindex;
 import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.model.Caller;
-import io.diagon.coordinator.core.search.model.ScrollPage;
-import io.diagon.coordinator.core.search.model.SearchOptions;
+import io.diagon.coordinator.core.search.model.SearchHits;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.tasks.Task;
@@ -14,6 +13,8 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchBody;
+import io.diagon.protocol.search.SearchContext;
+import io.diagon.protocol.search.SortKey;
 import io.diagon.settings.IndexSettings;
 import java.time.Duration;
 import java.util.List;
@@ -47,6 +48,9 @@ record LocalSource(
      */
     @Override
     public boolean isRestartable() {
+        if (search.body().getShard().getTerminateAfter() > 0) {
+            return false; // another copy may stop at other documents
+        }
         if (lastSeqNos == null) {
             return hasUniqueSeqNos();
         }
@@ -92,45 +96,73 @@ record LocalSource(
     }
 
     @Override
-    public DocumentSource slice(int id, int slices) {
-        SearchBody.Builder body = search.body().toBuilder();
-        body.getShardBuilder().setQuery(Queries.filtered(body.getShard().getQuery(), Queries.slice(id, slices, "")));
-        return new LocalSource(searches, search.withBody(body.build()), lastSeqNos);
-    }
-
-    @Override
-    public Pages open(Duration keepAlive, Task task, SliceProgress counts, RequestMemory firstMemory) {
-        ScrollPage first = searches.scroll(search.withMemory(firstMemory), keepAlive.toMillis());
-        return new Pages() {
-            private boolean isFirst = true;
-
+    public Readers open(Duration keepAlive, RequestMemory memory) {
+        SearchContext readers = searches.openReaders(request(search.body(), memory), keepAlive.toMillis());
+        return new Readers() {
             @Override
-            public long total() {
-                return first.response().hits().total();
-            }
-
-            @Override
-            public List<FoundDocument> next(RequestMemory memory) {
-                SearchResponse page = isFirst
-                        ? first.response()
-                        : searches.nextPage(
-                                Caller.ofTask(search.access(), memory),
-                                first.scrollId(),
-                                keepAlive.toMillis(),
-                                SearchOptions.ALL_SHARDS);
-                isFirst = false;
-                return page.hits().hits().stream()
-                        .map(hit -> {
-                            ShardId shard = hit.shardResult().shard().id();
-                            return new FoundDocument(shard.getIndexName(), shard, hit.document());
-                        })
-                        .toList();
+            public Pages scroll(SliceProgress slice, Duration pageKeepAlive, Task task, RequestMemory firstMemory) {
+                return new LocalPages(readers, slice, pageKeepAlive, firstMemory);
             }
 
             @Override
             public void close() {
-                searches.closeScroll(search.access(), first.scrollId());
+                searches.close(search.access(), readers);
             }
         };
+    }
+
+    /** Its time starts now. */
+    private SearchRequest request(SearchBody body, RequestMemory memory) {
+        return new SearchRequest(Caller.ofTask(search.access(), memory), search.targets(), body, search.options());
+    }
+
+    private final class LocalPages implements Pages {
+        private final SearchContext readers;
+        private final SliceProgress slice;
+        private final SearchBody body;
+        private final long total;
+        private SortKey after = SortKey.getDefaultInstance();
+        private @Nullable SearchHits first;
+
+        LocalPages(SearchContext readers, SliceProgress slice, Duration keepAlive, RequestMemory memory) {
+            this.readers = readers;
+            this.slice = slice;
+            SearchBody.Builder part = search.body().toBuilder();
+            if (slice.slices > 1) {
+                part.getShardBuilder()
+                        .setQuery(Queries.filtered(
+                                part.getShard().getQuery(), Queries.slice(slice.id, slice.slices, "")));
+            }
+            this.body = part.build();
+            this.first = page(keepAlive, memory);
+            this.total = first.total();
+        }
+
+        /** A page that has timed out ends the slice, because the next one would skip documents. */
+        private SearchHits page(Duration keepAlive, RequestMemory memory) {
+            SearchResponse page = searches.pageAfter(request(body, memory), readers, keepAlive.toMillis(), after);
+            slice.isTimedOut = page.timedOut();
+            return page.timedOut() ? page.hits().with(List.of()) : page.hits();
+        }
+
+        @Override
+        public long total() {
+            return total;
+        }
+
+        @Override
+        public List<FoundDocument> next(Duration keepAlive, RequestMemory memory) {
+            SearchHits page = first == null ? page(keepAlive, memory) : first;
+            first = null;
+            if (!page.hits().isEmpty()) {
+                after = Objects.requireNonNull(page.hits().getLast().sortKey());
+            }
+            return page.hits().stream()
+                    .map(hit -> {
+                        ShardId shard = hit.shardResult().shard().id();
+                        return new FoundDocument(shard.getIndexName(), shard, hit.document());
+                    })
+                    .toList();
+        }
     }
 }

@@ -22,8 +22,9 @@ record ReindexDestination(
         WriteOperation.Type type,
         VersionType versionType,
         String routing,
-        @Nullable String pipeline) {
-    static ReindexDestination parse(Json json) {
+        @Nullable String pipeline,
+        boolean requiresAlias) {
+    static ReindexDestination parse(Json json, boolean requiresAlias) {
         String index = "";
         WriteOperation.Type type = WriteOperation.Type.INDEX;
         VersionType versionType = VersionType.INTERNAL;
@@ -54,7 +55,7 @@ record ReindexDestination(
         if (!Set.of("keep", "discard").contains(routing) && !routing.startsWith("=")) {
             throw SearchException.validation("routing must be unset, [keep], [discard] or [=<some new value>]");
         }
-        return new ReindexDestination(index, type, versionType, routing, pipeline);
+        return new ReindexDestination(index, type, versionType, routing, pipeline, requiresAlias);
     }
 
     BulkItem item(FoundDocument hit) {
@@ -74,6 +75,6 @@ record ReindexDestination(
         }
         WriteOperation built = operation.build();
         return new BulkItem(
-                index, built, false, WriteValidation.check(built, index).orElse(null), pipeline);
+                index, built, requiresAlias, WriteValidation.check(built, index).orElse(null), pipeline);
     }
 }

@@ -67,19 +67,20 @@ record RemoteSource(RemoteHost host, List<String> indices, Json body) implements
         }
     }
 
-    @Override
-    public DocumentSource slice(int id, int slices) {
-        Json slice = Json.EMPTY_OBJECT.with("id", number(id)).with("max", number(slices));
-        return new RemoteSource(host, indices, body.with("slice", slice));
+    private Json bodyOf(SliceProgress slice) {
+        return slice.slices == 1
+                ? body
+                : body.with("slice", number(slice.id).under("id").with("max", number(slice.slices)));
     }
 
     private String path(String endpoint) {
         return indices.stream().map(RemoteCluster::escape).collect(Collectors.joining(",", "/", "/" + endpoint));
     }
 
+    /** Each slice has its own scroll in the other cluster. */
     @Override
-    public Pages open(Duration keepAlive, Task task, SliceProgress counts, RequestMemory memory) {
-        return new RemotePages(keepAlive, task, counts, memory);
+    public Readers open(Duration keepAlive, RequestMemory memory) {
+        return RemotePages::new;
     }
 
     private final class RemotePages implements Pages, RemoteCluster.Listener {
@@ -89,14 +90,14 @@ record RemoteSource(RemoteHost host, List<String> indices, Json body) implements
         private final Scroll scroll;
         private volatile RequestMemory memory;
 
-        RemotePages(Duration keepAlive, Task task, SliceProgress counts, RequestMemory memory) {
+        RemotePages(SliceProgress counts, Duration keepAlive, Task task, RequestMemory memory) {
             this.task = task;
             this.counts = counts;
             this.memory = memory;
             this.cluster = host.connect(this);
             try {
-                this.scroll = translated(() ->
-                        new Scroll(cluster, path("_search"), body.toBytes().toByteArray(), keepAlive));
+                this.scroll = translated(() -> new Scroll(
+                        cluster, path("_search"), bodyOf(counts).toBytes().toByteArray(), keepAlive));
             } catch (RuntimeException failure) {
                 cluster.close();
                 throw failure;
@@ -109,7 +110,8 @@ record RemoteSource(RemoteHost host, List<String> indices, Json body) implements
         }
 
         @Override
-        public List<FoundDocument> next(RequestMemory pageMemory) {
+        public List<FoundDocument> next(Duration keepAlive, RequestMemory pageMemory) {
+            scroll.setKeepAlive(keepAlive);
             memory = pageMemory;
             try {
                 return translated(scroll::next).stream()

@@ -5,21 +5,34 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * The counts of one slice of a {@link ByQueryRun}. The thread of the slice writes them, and any thread may read them.
  */
 final class SliceProgress {
+    final int id;
+
+    /** How many slices the run has. */
+    final int slices;
+
     final AtomicLong total = new AtomicLong();
     final AtomicLong conflicts = new AtomicLong();
     final AtomicLong batches = new AtomicLong();
     final AtomicLong searchRetries = new AtomicLong();
     final AtomicLong throttledNanos = new AtomicLong();
 
-    /** The {@link System#nanoTime} at which the current or the last pause ends. */
-    volatile long pauseEnd = System.nanoTime();
+    /** The {@link System#nanoTime} at which the current pause ends. It changes with the rate. */
+    volatile LongSupplier pauseEnd = System::nanoTime;
+
+    volatile boolean isTimedOut;
 
     private final Map<Outcome, Long> outcomes = new ConcurrentHashMap<>();
+
+    SliceProgress(int id, int slices) {
+        this.id = id;
+        this.slices = slices;
+    }
 
     void add(Outcome outcome) {
         outcomes.merge(outcome, 1L, Long::sum);
@@ -30,6 +43,6 @@ final class SliceProgress {
     }
 
     long remainingPauseMillis() {
-        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(pauseEnd - System.nanoTime()));
+        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(pauseEnd.getAsLong() - System.nanoTime()));
     }
 }

@@ -15,6 +15,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.Queries;
+import io.diagon.dsl.format.FieldValueWriter;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.query.IdsQuery;
@@ -31,7 +32,11 @@ import tools.jackson.core.JsonGenerator;
 @Component
 final class ExplainEndpoint implements RestEndpoint {
     private static final ParameterSet PARAMETERS = ParameterSet.of(
-            QueryStringParameters.ALL, SearchParameters.ROUTING, SearchParameters.PREFERENCE, SearchUrl.SOURCE_FILTER);
+            QueryStringParameters.ALL,
+            SearchParameters.ROUTING,
+            SearchParameters.PREFERENCE,
+            SearchUrl.SOURCE_FILTER,
+            SearchUrl.STORED_FIELDS);
 
     private final ClusterStateWatcher watcher;
     private final Searches searches;
@@ -73,7 +78,8 @@ final class ExplainEndpoint implements RestEndpoint {
                 .setSize(1);
         List<SearchHit> hits =
                 search(parsed.withBody(search.build()).inShard(target.index(), routing.isEmpty() ? id : routing));
-        boolean returnsDocument = SearchUrl.SOURCE_FILTER.parameters().stream().anyMatch(request::has);
+        boolean returnsDocument = request.has(SearchUrl.STORED_FIELDS)
+                || SearchUrl.SOURCE_FILTER.parameters().stream().anyMatch(request::has);
         return RestResponse.object(hits.isEmpty() ? 404 : 200, json -> {
             json.writeStringProperty("_index", target.index().getName());
             json.writeStringProperty("_id", id);
@@ -108,6 +114,7 @@ final class ExplainEndpoint implements RestEndpoint {
             RawJson.write(
                     json.writeName("_source"), new SourceFiltering(search.getSource()).apply(document.getSource()));
         }
+        new FieldValueWriter(json).write(document.getFieldsList());
         json.writeEndObject();
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param json null: the request has no body
  */
-record JsonSearch(@Nullable Json json, SearchParameters parameters) implements SearchSource {
+public record JsonSearch(@Nullable Json json, SearchParameters parameters) implements SearchSource {
     /** Fails if the body has any member but {@code query}. */
     static JsonSearch ofQuery(RestRequest request, SearchParameters parameters) {
         Json json = request.hasBody() ? request.json() : null;
@@ -26,6 +26,15 @@ record JsonSearch(@Nullable Json json, SearchParameters parameters) implements S
             });
         }
         return new JsonSearch(json, parameters);
+    }
+
+    private Json members() {
+        return parameters.addTo(json == null ? Json.EMPTY_OBJECT : json);
+    }
+
+    /** Whether the body or the URL names an order. */
+    public boolean isSorted() {
+        return members().find("sort").isPresent();
     }
 
     boolean has(String member) {
@@ -45,12 +54,11 @@ record JsonSearch(@Nullable Json json, SearchParameters parameters) implements S
         if (parameters.requiresExactTotal()) {
             SearchBodyParser.trackTotalHits(-1, body);
         }
-        if (json != null) {
-            SearchBodyParser.parse(json, body, context);
-            Json boosts = json.members().get("indices_boost");
-            if (boosts != null) {
-                body.putAllIndexBoosts(IndexBoosts.parse(boosts, context.state(), parameters.indexOptions()));
-            }
+        Json members = members();
+        SearchBodyParser.parse(members, body, context);
+        Json boosts = members.members().get("indices_boost");
+        if (boosts != null) {
+            body.putAllIndexBoosts(IndexBoosts.parse(boosts, context.state(), parameters.indexOptions()));
         }
         parameters.apply(body, context);
     }

@@ -5,8 +5,8 @@ import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
-import io.diagon.coordinator.core.search.model.SearchLimits;
 import io.diagon.coordinator.core.search.model.SearchRequest;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.QueryStringParameters;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -25,8 +25,9 @@ import org.springframework.stereotype.Component;
 /** {@code _search}, {@code _search/template} and {@code _count}. */
 @Component
 class SearchEndpoint implements RestEndpoint {
+    private static final Parameter<Float> MIN_SCORE = Parameter.decimal("min_score");
     private static final ParameterSet COUNT_PARAMETERS =
-            ParameterSet.of(QueryStringParameters.ALL, SearchParameters.SHARDS, SearchUrl.TERMINATE_AFTER);
+            ParameterSet.of(QueryStringParameters.ALL, SearchParameters.SHARDS, SearchUrl.TERMINATE_AFTER, MIN_SCORE);
 
     private final Searches searches;
     private final SearchTemplates templates;
@@ -75,40 +76,10 @@ class SearchEndpoint implements RestEndpoint {
                     .then(response -> SearchResponseWriter.render(response, parameters.style(""), isTemplate)));
         }
         long keepAlive = TimeValues.millis(scroll, "scroll");
-        requireScrollable(search);
+        ScrollRules.check(search);
         return new RestResponse.PendingResponse(PendingResult.blocking(() -> searches.scroll(search, keepAlive))
                 .then(page ->
                         SearchResponseWriter.render(page.response(), parameters.style(page.scrollId()), isTemplate)));
-    }
-
-    private static void requireScrollable(SearchRequest search) {
-        SearchBody body = search.body();
-        if (body.getFrom() > 0) {
-            throw SearchException.validation("using [from] is not allowed in a scroll context");
-        }
-        if (body.getShard().getTrackTotalHitsUpTo() >= 0) {
-            throw SearchException.validation("disabling [track_total_hits] is not allowed in a scroll context");
-        }
-        if (body.getShard().getSize() == 0) {
-            throw SearchException.validation("[size] cannot be [0] in a scroll context");
-        }
-        if (!body.getShard().getCollapseField().isEmpty()) {
-            throw SearchException.validation("cannot use `collapse` in a scroll context");
-        }
-        if (body.getShard().getSearchAfterCount() > 0) {
-            throw SearchException.validation("`search_after` cannot be used in a scroll context");
-        }
-        if (body.getShard().getRescoresCount() > 0) {
-            throw SearchException.validation("using [rescore] is not allowed in a scroll context");
-        }
-        if (Boolean.TRUE.equals(search.options().requestCache())) {
-            throw SearchException.validation("[request_cache] cannot be used in a scroll context");
-        }
-        if (!body.getPitId().isEmpty()) {
-            throw SearchException.validation("using [point in time] is not allowed in a scroll context");
-        }
-        search.targets()
-                .forEach(target -> SearchLimits.checkScroll(body.getShard().getSize(), target.index()));
     }
 
     private RestResponse count(RestRequest request) {
@@ -118,17 +89,19 @@ class SearchEndpoint implements RestEndpoint {
                 caller,
                 parameters.indices(),
                 JsonSearch.ofQuery(request, parameters),
-                parameters.options(null).withPipeline(PipelineChoice.DEFAULT_FOR_REQUEST));
-        return new RestResponse.PendingResponse(searches.start(countOnly(search))
+                parameters.options(null).withPipeline(PipelineChoice.DEFAULT.forRequest()));
+        return new RestResponse.PendingResponse(searches.start(countOnly(search, request))
                 .then(response -> RestResponse.object(json -> {
+                    SearchResponseWriter.writeTerminatedEarly(response, json);
                     json.writeNumberProperty("count", response.hits().total());
                     SearchResponseWriter.writeShards(response, json);
                 })));
     }
 
-    private static SearchRequest countOnly(SearchRequest search) {
+    private static SearchRequest countOnly(SearchRequest search, RestRequest request) {
         SearchBody.Builder body = search.body().toBuilder();
         body.getShardBuilder().setSize(0).setTrackTotalHitsUpTo(-1);
+        request.find(MIN_SCORE).ifPresent(body.getShardBuilder()::setMinScore);
         return search.withBody(body.build());
     }
 }

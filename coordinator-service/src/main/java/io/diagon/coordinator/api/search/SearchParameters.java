@@ -21,10 +21,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The parameters of a search from its URL, or from its header in {@code _msearch}. */
-final class SearchParameters {
+public final class SearchParameters {
     static final Parameter<String> ROUTING = Parameter.text("routing");
     static final Parameter<String> PREFERENCE = Parameter.text("preference");
-    static final Parameter<String> SCROLL = Parameter.text("scroll");
+    public static final Parameter<String> SCROLL = Parameter.text("scroll");
     static final Parameter<Boolean> TOTAL_AS_INTEGER = Parameter.flag("rest_total_hits_as_int");
     static final Parameter<Boolean> TYPED_KEYS = Parameter.flag("typed_keys");
     static final Parameter<String> SEARCH_TYPE = Parameter.text("search_type");
@@ -36,18 +36,15 @@ final class SearchParameters {
     private static final Parameter<Integer> CONCURRENT_SHARDS = Parameter.integer("max_concurrent_shard_requests");
     private static final Parameter<Duration> CANCEL_AFTER = Parameter.time("cancel_after_time_interval");
 
+    private static final Parameter<Void> ROUND_TRIPS =
+            Parameter.withoutEffect("ccs_minimize_roundtrips", "There are no remote clusters.");
+
     /** They select the shards and their copies. */
     static final ParameterSet SHARDS = ParameterSet.of(IndexParameters.OPTIONS, ROUTING, PREFERENCE);
 
     /** Those in the URL of {@code _msearch}, for all of its searches. */
     static final ParameterSet SHARED = ParameterSet.of(
-            SEARCH_TYPE,
-            TOTAL_AS_INTEGER,
-            TYPED_KEYS,
-            PRE_FILTER_SIZE,
-            CONCURRENT_SHARDS,
-            CANCEL_AFTER,
-            Parameter.withoutEffect("ccs_minimize_roundtrips", "There are no remote clusters."));
+            SEARCH_TYPE, TOTAL_AS_INTEGER, TYPED_KEYS, PRE_FILTER_SIZE, CONCURRENT_SHARDS, CANCEL_AFTER, ROUND_TRIPS);
 
     static final ParameterSet ALL = ParameterSet.of(
             SearchUrl.ALL,
@@ -58,15 +55,34 @@ final class SearchParameters {
             PARTIAL_RESULTS,
             REQUEST_CACHE,
             REDUCE_SIZE,
-            Parameter.withoutEffect(
-                    "phase_took", "Only metrics have the times of the phases, for all searches together."));
+            SearchUrl.PHASE_TOOK);
+
+    /** Those of {@code _update_by_query} and {@code _delete_by_query}. */
+    public static final ParameterSet BY_QUERY = ParameterSet.of(
+            SearchUrl.ALL,
+            SHARDS,
+            SEARCH_TYPE,
+            PRE_FILTER_SIZE,
+            CONCURRENT_SHARDS,
+            PIPELINE,
+            REQUEST_CACHE,
+            REDUCE_SIZE,
+            ROUND_TRIPS,
+            ParameterSet.withoutEffect(
+                    "A run needs all shards, and only `search_timeout` limits its searches.",
+                    PARTIAL_RESULTS,
+                    CANCEL_AFTER),
+            ParameterSet.withoutEffect("A run does not return its searches.", TOTAL_AS_INTEGER, SearchUrl.PHASE_TOOK));
+
+    /** The number of hits. A run by query takes it as the old name of {@code max_docs}. */
+    public static final Parameter<Integer> SIZE = SearchUrl.SIZE;
 
     private final String indices;
     private final ParameterValues values;
     private final FanOutOptions fanOut;
 
     /** @param indices the index expression in the path; empty: all indices */
-    SearchParameters(String indices, ParameterValues values) {
+    public SearchParameters(String indices, ParameterValues values) {
         this.indices = indices;
         this.values = values;
         FanOutOptions defaults = FanOutOptions.DEFAULT;
@@ -92,7 +108,7 @@ final class SearchParameters {
     }
 
     /** @param body may name a pipeline */
-    SearchOptions options(@Nullable Json body) {
+    public SearchOptions options(@Nullable Json body) {
         return new SearchOptions(
                 indexOptions(),
                 routing(),
@@ -148,6 +164,10 @@ final class SearchParameters {
     /** Whether the total must be exact, so that the search counts all hits by default. */
     boolean requiresExactTotal() {
         return totalAsInteger() || scroll() != null;
+    }
+
+    Json addTo(Json body) {
+        return SearchUrl.addTo(body, values);
     }
 
     void apply(SearchBody.Builder body, QueryContext context) {

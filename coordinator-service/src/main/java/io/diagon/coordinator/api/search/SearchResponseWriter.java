@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.search;
 
+import io.diagon.coordinator.core.cluster.RequestCost;
+import io.diagon.coordinator.core.cluster.TimedPhase;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.SearchResponse;
@@ -11,6 +13,7 @@ import io.diagon.protocol.search.InnerHits;
 import io.diagon.protocol.search.SearchBody;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes the response to a search. */
@@ -41,10 +44,11 @@ final class SearchResponseWriter {
         JsonMembers.writeIfAny(json, "_scroll_id", style.scrollId());
         JsonMembers.writeIfAny(json, "pit_id", body.getPitId());
         json.writeNumberProperty("took", response.tookMillis());
-        json.writeBooleanProperty("timed_out", response.timedOut());
-        if (body.getShard().getTerminateAfter() > 0) {
-            json.writeBooleanProperty("terminated_early", response.terminatedEarly());
+        if (body.getPhaseTook()) {
+            writePhaseTook(response.plan().request().cancellation().cost(), json);
         }
+        json.writeBooleanProperty("timed_out", response.timedOut());
+        writeTerminatedEarly(response, json);
         if (response.reducePhases() > 1) {
             json.writeNumberProperty("num_reduce_phases", response.reducePhases());
         }
@@ -60,6 +64,20 @@ final class SearchResponseWriter {
         new SuggestWriter(style.typedKeys(), writer, json).write(body.getShard(), response.suggestions());
         if (body.getShard().getProfile()) {
             new ProfileWriter(json).write(response.profiles());
+        }
+    }
+
+    private static void writePhaseTook(RequestCost cost, JsonGenerator json) {
+        json.writeObjectPropertyStart("phase_took");
+        for (TimedPhase phase : TimedPhase.values()) {
+            json.writeNumberProperty(phase.name().toLowerCase(Locale.ROOT), cost.millis(phase));
+        }
+        json.writeEndObject();
+    }
+
+    static void writeTerminatedEarly(SearchResponse response, JsonGenerator json) {
+        if (response.plan().body().getShard().getTerminateAfter() > 0) {
+            json.writeBooleanProperty("terminated_early", response.terminatedEarly());
         }
     }
 

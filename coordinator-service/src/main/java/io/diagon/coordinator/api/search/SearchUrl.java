@@ -1,27 +1,37 @@
 package io.diagon.coordinator.api.search;
 
+import io.diagon.coordinator.core.search.model.SearchSlice;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.ParameterValues;
 import io.diagon.coordinator.http.QueryStringParameters;
 import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.Queries;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.declaration.QueryParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
-import io.diagon.dsl.search.SortParser;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.FieldAndFormat;
 import io.diagon.protocol.search.SearchBody;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The URL parameters of a search that override members of its body. */
 final class SearchUrl {
     static final Parameter<Integer> TERMINATE_AFTER = Parameter.integer("terminate_after");
     static final Parameter<Boolean> EXPLAIN = Parameter.flag("explain");
     private static final Parameter<Integer> FROM = Parameter.integer("from");
-    private static final Parameter<Integer> SIZE = Parameter.integer("size");
-    private static final Parameter<String> SORT = Parameter.text("sort");
-    private static final Parameter<List<String>> STORED_FIELDS = Parameter.list("stored_fields");
+    static final Parameter<Integer> SIZE = Parameter.integer("size");
+    private static final Parameter<List<String>> SORT = Parameter.list("sort");
+    private static final Parameter<String> SUGGEST_FIELD = Parameter.text("suggest_field");
+    private static final Parameter<String> SUGGEST_TEXT = Parameter.text("suggest_text");
+    private static final Parameter<String> SUGGEST_MODE = Parameter.text("suggest_mode");
+    private static final Parameter<Integer> SUGGEST_SIZE = Parameter.integer("suggest_size");
+    static final Parameter<Boolean> PHASE_TOOK = Parameter.flag("phase_took");
+    static final Parameter<List<String>> STORED_FIELDS = Parameter.list("stored_fields");
     private static final Parameter<List<String>> DOCVALUE_FIELDS = Parameter.list("docvalue_fields");
     private static final Parameter<List<String>> STATS = Parameter.list("stats");
     private static final Parameter<Boolean> TRACK_SCORES = Parameter.flag("track_scores");
@@ -46,6 +56,10 @@ final class SearchUrl {
             FROM,
             SIZE,
             SORT,
+            SUGGEST_FIELD,
+            SUGGEST_TEXT,
+            SUGGEST_MODE,
+            SUGGEST_SIZE,
             STORED_FIELDS,
             DOCVALUE_FIELDS,
             STATS,
@@ -60,12 +74,57 @@ final class SearchUrl {
 
     private SearchUrl() {}
 
+    /** Adds the parameters on which other members of the body depend. {@link #apply} has the rest. */
+    static Json addTo(Json body, ParameterValues url) {
+        Json all = body;
+        if (url.has(QueryStringParameters.QUERY) && body.find("query").isEmpty()) {
+            all = all.with("query", Json.EMPTY_OBJECT.under("match_all")); // more than suggestions are wanted
+        }
+        if (!url.list(SORT).isEmpty()) {
+            List<Json> keys =
+                    new ArrayList<>(body.find("sort").map(Json::asList).orElse(List.of()));
+            url.list(SORT).forEach(key -> keys.add(sortKey(key)));
+            all = all.with("sort", new Json(Json.Kind.ARRAY, Map.of(), keys, "", 0, 0));
+        }
+        if (url.has(SUGGEST_FIELD) || url.has(SUGGEST_TEXT) || url.has(SUGGEST_MODE) || url.has(SUGGEST_SIZE)) {
+            all = all.with("suggest", suggester(url));
+        }
+        return all;
+    }
+
+    /** @param key such as {@code field:desc} */
+    private static Json sortKey(String key) {
+        int colon = key.lastIndexOf(':');
+        return colon < 0
+                ? json(key.trim())
+                : json(key.substring(colon + 1)).under(key.substring(0, colon).trim());
+    }
+
+    private static Json suggester(ParameterValues url) {
+        String field = url.find(SUGGEST_FIELD).orElseThrow(() -> SearchException.invalid("[suggest_field] is missing"));
+        return json(field)
+                .under("field")
+                .with("size", url.find(SUGGEST_SIZE).map(SearchUrl::json).orElse(null))
+                .with(
+                        "suggest_mode",
+                        url.find(SUGGEST_MODE).map(SearchUrl::json).orElse(null))
+                .under("term")
+                .with("text", json(url.get(SUGGEST_TEXT, url.get(QueryStringParameters.QUERY, ""))))
+                .under(field);
+    }
+
+    private static void replaceQuery(Query query, SearchBody.Builder body) {
+        Query sliced = SearchSlice.of(body.getShard().getQuery())
+                .map(slice -> Queries.filtered(query, Queries.slice(slice.id(), slice.max(), slice.field())))
+                .orElse(query);
+        body.getShardBuilder().setQuery(sliced);
+    }
+
     static void apply(ParameterValues url, SearchBody.Builder body, QueryContext context) {
-        QueryStringParameters.parse(url, context)
-                .ifPresent(query -> body.getShardBuilder().setQuery(query));
+        QueryStringParameters.parse(url, context).ifPresent(query -> replaceQuery(query, body));
         url.find(FROM).ifPresent(from -> SearchBodyParser.readMember("from", json(from), body, context));
         url.find(SIZE).ifPresent(size -> SearchBodyParser.readMember("size", json(size), body, context));
-        url.find(SORT).ifPresent(sort -> body.getShardBuilder().clearSort().addAllSort(SortParser.parse(sort)));
+        url.find(PHASE_TOOK).ifPresent(body::setPhaseTook);
         url.find(STATS).ifPresent(groups -> body.clearStatsGroups().addAllStatsGroups(groups));
         url.find(TRACK_SCORES).ifPresent(isOn -> body.getShardBuilder().setTrackScores(isOn));
         url.find(TRACK_TOTAL_HITS).ifPresent(limit -> {
@@ -110,5 +169,9 @@ final class SearchUrl {
 
     private static Json json(int number) {
         return Json.scalar(Json.Kind.INTEGER, Integer.toString(number));
+    }
+
+    private static Json json(String text) {
+        return Json.scalar(Json.Kind.STRING, text);
     }
 }

@@ -16,7 +16,6 @@ import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
-import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.Failure;
@@ -31,12 +30,9 @@ final class ValidateQueryEndpoint implements RestEndpoint {
     /** The same as {@code explain}, because the explanation is always the query as the shards get it. */
     private static final Parameter<Boolean> REWRITE = Parameter.flag("rewrite");
 
-    private static final ParameterSet PARAMETERS = ParameterSet.of(
-            IndexParameters.OPTIONS,
-            QueryStringParameters.ALL,
-            SearchUrl.EXPLAIN,
-            Parameter.withoutEffect("all_shards", "Every shard checks the query."),
-            REWRITE);
+    private static final Parameter<Boolean> ALL_SHARDS = Parameter.flag("all_shards");
+    private static final ParameterSet PARAMETERS =
+            ParameterSet.of(IndexParameters.OPTIONS, QueryStringParameters.ALL, SearchUrl.EXPLAIN, ALL_SHARDS, REWRITE);
 
     private final Searches searches;
 
@@ -64,7 +60,7 @@ final class ValidateQueryEndpoint implements RestEndpoint {
         try {
             SearchResponse response = searches.start(search).finish();
             return response.failures().isEmpty()
-                    ? valid(explains, search, response)
+                    ? valid(explains, request.get(ALL_SHARDS, false), search, response)
                     : invalid(explains, reason(response.failures()));
         } catch (SearchPhaseException failure) {
             return invalid(explains, reason(failure.failures()));
@@ -91,18 +87,27 @@ final class ValidateQueryEndpoint implements RestEndpoint {
         return failures.getFirst().failure();
     }
 
-    private static RestResponse valid(boolean explains, SearchRequest search, SearchResponse response) {
+    private static RestResponse valid(
+            boolean explains, boolean listsShards, SearchRequest search, SearchResponse response) {
         return RestResponse.object(json -> {
             SearchResponseWriter.writeShards(
                     response.plan().totalShards(), response.successfulShards(), /* skipped= */ 0, List.of(), json);
             json.writeBooleanProperty("valid", true);
             if (explains) {
-                JsonMembers.writeObjects(json, "explanations", search.targets(), target -> {
-                    json.writeStringProperty("index", target.index().getName());
-                    json.writeBooleanProperty("valid", true);
-                    json.writeStringProperty(
-                            "explanation", explanation(search.body().getShard().getQuery()));
-                });
+                String explanation = explanation(search.body().getShard().getQuery());
+                json.writeArrayPropertyStart("explanations");
+                for (SearchRequest.Target target : search.targets()) {
+                    for (int shard = 0; shard < (listsShards ? target.index().getNumberOfShards() : 1); shard++) {
+                        json.writeStartObject()
+                                .writeStringProperty("index", target.index().getName());
+                        if (listsShards) {
+                            json.writeNumberProperty("shard", shard);
+                        }
+                        json.writeBooleanProperty("valid", true);
+                        json.writeStringProperty("explanation", explanation).writeEndObject();
+                    }
+                }
+                json.writeEndArray();
             }
         });
     }

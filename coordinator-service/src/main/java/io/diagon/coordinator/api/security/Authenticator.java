@@ -48,7 +48,12 @@ public final class Authenticator implements AutoCloseable {
     private static final Identity COORDINATOR = Identity.of(
             "node",
             "coordinator",
-            Privileges.of(Set.of(Action.LIST_TASKS, Action.CANCEL_TASKS, Action.NODES_STATS, Action.TOP_QUERIES)));
+            Privileges.of(Set.of(
+                    Action.LIST_TASKS,
+                    Action.CANCEL_TASKS,
+                    Action.RETHROTTLE,
+                    Action.NODES_STATS,
+                    Action.TOP_QUERIES)));
 
     /** The users of one version of the resources. */
     private record Logins(

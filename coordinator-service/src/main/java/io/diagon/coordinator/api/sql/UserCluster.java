@@ -40,7 +40,7 @@ import java.util.function.Supplier;
 final class UserCluster implements Cluster, AutoCloseable {
     private static final long KEEP_ALIVE_MILLIS = Duration.ofMinutes(1).toMillis();
     private static final SearchOptions OPTIONS =
-            SearchOptions.ALL_SHARDS.withPipeline(PipelineChoice.DEFAULT_FOR_REQUEST);
+            SearchOptions.ALL_SHARDS.withPipeline(PipelineChoice.DEFAULT.forRequest());
 
     private static final int MAX_ATTEMPTS = 3;
 

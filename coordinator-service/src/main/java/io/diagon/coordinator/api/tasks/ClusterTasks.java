@@ -16,6 +16,8 @@ import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.Node;
@@ -43,8 +45,10 @@ public final class ClusterTasks {
     public static final Parameter<Boolean> DETAILED = Parameter.flag("detailed");
     private static final Parameter<String> PARENT_TASK_ID = Parameter.text("parent_task_id");
 
+    static final ParameterSet FILTER = ParameterSet.of(ACTIONS, PARENT_TASK_ID);
+
     /** The URL parameters of {@link #select}. */
-    public static final ParameterSet SELECTION = ParameterSet.of(NODES, ACTIONS, DETAILED, PARENT_TASK_ID);
+    public static final ParameterSet SELECTION = ParameterSet.of(NODES, DETAILED, FILTER);
 
     private final ClusterStateWatcher watcher;
     private final TaskRegistry tasks;
@@ -72,7 +76,7 @@ public final class ClusterTasks {
                 nodes.stream().anyMatch(node -> node.getRolesList().contains(NodeRole.DATA));
         List<Task> recoveries = hasDataNodes && !cancels && selects(request, Task.RECOVERY)
                 ? recoveries().stream()
-                        .filter(task -> isSelected(task, request))
+                        .filter(task -> isSelected(task.action(), task.parentId(), request))
                         .toList()
                 : List.of();
         for (Node node : nodes) {
@@ -104,17 +108,18 @@ public final class ClusterTasks {
     }
 
     private Map<String, Json> local(RestRequest request, boolean cancels) {
-        List<Task> selected =
-                tasks.all().stream().filter(task -> isSelected(task, request)).toList();
+        List<Task> selected = tasks.all().stream()
+                .filter(task -> isSelected(task.action(), task.parentId(), request))
+                .toList();
         if (cancels) {
             selected.forEach(task -> task.cancellation().cancel());
         }
         return describe(selected.stream(), request);
     }
 
-    private static boolean isSelected(Task task, RestRequest request) {
+    private static boolean isSelected(String action, String parentId, RestRequest request) {
         String parent = request.get(PARENT_TASK_ID, "");
-        return (parent.isEmpty() || parent.equals(task.parentId())) && selects(request, task.action());
+        return (parent.isEmpty() || parent.equals(parentId)) && selects(request, action);
     }
 
     private static boolean selects(RestRequest request, String action) {
@@ -177,31 +182,66 @@ public final class ClusterTasks {
                         .get(id);
     }
 
-    /** Cancels a running task. Returns its description; null if it has ended. */
-    public @Nullable Json cancel(String id) {
+    /** Cancels a running task, if the request selects it. Returns its description; null if it has ended. */
+    public @Nullable Json cancel(String id, RestRequest request) {
+        Json running = find(id);
+        if (running != null
+                && !(running.required("cancellable").asBoolean()
+                        && isSelected(
+                                running.required("action").asText(), running.textOr("parent_task_id", ""), request))) {
+            throw unsupported(id);
+        }
         Task here = tasks.find(id);
         if (here != null) {
             here.cancellation().cancel();
             return describe(here, true);
         }
-        Json running = find(id);
         Node node = nodeOf(id);
-        if (running != null && !running.required("cancellable").asBoolean()) {
-            throw invalid("task [" + id + "] doesn't support this operation");
-        }
         if (running != null && node != null) {
             peers.ask(node, "POST", "/_tasks/" + id + "/_cancel");
         }
         return running;
     }
 
-    /** The other coordinator that runs the task; null if there is none. */
-    private @Nullable Node nodeOf(String taskId) {
+    /** Changes the rate of a run by query, and returns its description. Fails for any other task. */
+    Json rethrottle(String id, double perSecond) {
+        Task here = tasks.find(id);
+        if (here != null && here.rethrottle(perSecond)) {
+            return describe(here, true);
+        }
+        Node node = nodeOf(id);
+        if (node != null && node.getRolesList().contains(NodeRole.COORDINATOR)) {
+            Json answer = peers.ask(
+                    node, "POST", "/_reindex/" + encoded(id) + "/_rethrottle?requests_per_second=" + perSecond);
+            if (answer == null) {
+                throw new SearchException(
+                        ErrorCode.NODE_NOT_CONNECTED, "coordinator does not answer [" + node.getName() + "]");
+            }
+            Json changed = tasksOf(answer).get(id);
+            if (changed != null) {
+                return changed;
+            }
+        }
+        throw find(id) == null
+                ? new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "task [" + id + "] is missing")
+                : unsupported(id);
+    }
+
+    private static SearchException unsupported(String id) {
+        return invalid("task [" + id + "] doesn't support this operation");
+    }
+
+    static String nodeId(String taskId) {
         int colon = taskId.lastIndexOf(':');
         if (colon < 0) {
             throw invalid("malformed task id " + taskId);
         }
-        String id = taskId.substring(0, colon);
+        return taskId.substring(0, colon);
+    }
+
+    /** The other coordinator that runs the task; null if there is none. */
+    private @Nullable Node nodeOf(String taskId) {
+        String id = nodeId(taskId);
         return id.equals(tasks.node()) ? null : watcher.current().node(id);
     }
 

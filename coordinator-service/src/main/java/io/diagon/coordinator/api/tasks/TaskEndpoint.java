@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.tasks;
 
+import static io.diagon.coordinator.api.tasks.ClusterTasks.nodeId;
+
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.api.cluster.NodeWriter;
@@ -9,6 +11,7 @@ import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -27,7 +30,7 @@ import java.util.Map;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code _tasks}: lists, shows and cancels the tasks of all coordinators. */
+/** {@code _tasks}: lists, shows, cancels and rethrottles the tasks of all coordinators. */
 @Component
 final class TaskEndpoint implements RestEndpoint {
     private static final Parameter<String> GROUP_BY = Parameter.text("group_by");
@@ -74,15 +77,30 @@ final class TaskEndpoint implements RestEndpoint {
                 "/_tasks/{task_id}/_cancel",
                 Action.CANCEL_TASKS,
                 this::cancel,
+                ClusterTasks.FILTER,
+                GROUP_BY,
                 WAIT,
                 Parameter.withoutEffect("nodes", "The id of the task names its node."));
+        for (String run : List.of("/_reindex", "/_update_by_query", "/_delete_by_query")) {
+            routes.post(
+                    run + "/{task_id}/_rethrottle",
+                    Action.RETHROTTLE,
+                    this::rethrottle,
+                    TaskRunner.REQUESTS_PER_SECOND,
+                    GROUP_BY);
+        }
     }
 
-    private RestResponse list(RestRequest request, boolean cancels) {
+    private static String grouping(RestRequest request) {
         String grouping = request.get(GROUP_BY, "nodes");
         if (!List.of("nodes", "parents", "none").contains(grouping)) {
             throw SearchException.invalid("[group_by] must be [nodes, parents, none], got [" + grouping + "]");
         }
+        return grouping;
+    }
+
+    private RestResponse list(RestRequest request, boolean cancels) {
+        String grouping = grouping(request);
         Map<Node, Map<String, Json>> byNode = tasks.select(request, cancels);
         long start = System.nanoTime();
         byNode.values()
@@ -185,17 +203,41 @@ final class TaskEndpoint implements RestEndpoint {
 
     private RestResponse cancel(RestRequest request) {
         String id = request.variable("task_id");
-        Json task = tasks.cancel(id);
+        String grouping = grouping(request);
+        Json task = tasks.cancel(id, request);
         Node node = watcher.current().node(nodeId(id));
         if (task == null || node == null) {
             throw missing(id);
         }
         await(id, request, System.nanoTime());
-        return RestResponse.object(json -> write(watcher.current(), Map.of(node, Map.of(id, task)), "nodes", json));
+        return RestResponse.object(json -> write(watcher.current(), Map.of(node, Map.of(id, task)), grouping, json));
     }
 
-    private static String nodeId(String taskId) {
-        return taskId.substring(0, taskId.lastIndexOf(':'));
+    /** As in OpenSearch, the status is 200 also if the task has ended. */
+    private RestResponse rethrottle(RestRequest request) {
+        double rate = request.find(TaskRunner.REQUESTS_PER_SECOND)
+                .orElseThrow(() -> SearchException.invalid("requests_per_second is a required parameter"));
+        String grouping = grouping(request);
+        String id = request.variable("task_id");
+        ClusterState state = watcher.current();
+        Node node = state.node(nodeId(id));
+        try {
+            if (node == null) {
+                throw missing(id);
+            }
+            Json task = tasks.rethrottle(id, rate);
+            return RestResponse.object(json -> write(state, Map.of(node, Map.of(id, task)), grouping, json));
+        } catch (SearchException failure) {
+            return RestResponse.object(json -> {
+                JsonMembers.writeObjects(json, "node_failures", List.of(failure.toFailure()), cause -> {
+                    json.writeStringProperty("type", "failed_node_exception");
+                    json.writeStringProperty("reason", "Failed node [" + nodeId(id) + "]");
+                    json.writeStringProperty("node_id", nodeId(id));
+                    JsonMembers.writeObject(json, "caused_by", () -> RestErrors.writeFailure(cause, json));
+                });
+                write(state, Map.of(), grouping, json);
+            });
+        }
     }
 
     private SearchException missing(String id) {

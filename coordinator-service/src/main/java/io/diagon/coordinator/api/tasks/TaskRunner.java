@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.tasks;
 
+import com.google.common.primitives.Doubles;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
@@ -11,6 +12,7 @@ import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.GrpcFailures;
+import io.diagon.error.SearchException;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -23,12 +25,24 @@ public final class TaskRunner {
 
     public static final Parameter<Duration> EXECUTION_TIMEOUT = Parameter.time("task_execution_timeout");
 
+    /** Infinite: not limited. */
+    public static final Parameter<Double> REQUESTS_PER_SECOND = Parameter.of("requests_per_second", TaskRunner::rate);
+
     private final TaskRegistry tasks;
     private final TaskResults results;
 
     TaskRunner(TaskRegistry tasks, TaskResults results) {
         this.tasks = tasks;
         this.results = results;
+    }
+
+    private static double rate(String text) {
+        Double value = Doubles.tryParse(text);
+        if (value != null && (value == -1 || value > 0)) {
+            return value > 0 ? value : Double.POSITIVE_INFINITY;
+        }
+        throw SearchException.invalid(
+                "[requests_per_second] must be a float greater than 0. Use -1 to disable throttling.");
     }
 
     /** How long a task may wait for shards. */

@@ -109,6 +109,7 @@ public enum Action {
     GET_TASK(Scope.CLUSTER, "cluster:monitor/task/get"),
     LIST_TASKS(Scope.CLUSTER, "cluster:monitor/tasks/lists"),
     CANCEL_TASKS(Scope.CLUSTER, "cluster:admin/tasks/cancel"),
+    RETHROTTLE(Scope.CLUSTER, "cluster:admin/reindex/rethrottle"),
     MANAGE_SEARCH_CONTEXTS(Scope.CLUSTER, "cluster:admin/search_contexts"),
     PUT_CLUSTER_SETTINGS(Scope.CLUSTER, "cluster:admin/settings/update"),
     REROUTE(Scope.CLUSTER, "cluster:admin/reroute"),

@@ -1,14 +1,17 @@
 package io.diagon.coordinator.core.cluster;
 
 import io.diagon.protocol.node.ShardResult;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The work that data nodes have done for a search so far, and the time of its phases. Thread-safe. */
 public final class RequestCost {
     private long engineNanos;
     private long cpuNanos;
     private long allocatedBytes;
-    private long queryNanos;
-    private long fetchNanos;
+    private final Map<TimedPhase, Long> phaseNanos = new EnumMap<>(TimedPhase.class);
 
     /** Adds the engine time, the CPU time and the allocated bytes that the shard reports. */
     public synchronized void add(ShardResult shard) {
@@ -17,10 +20,17 @@ public final class RequestCost {
         allocatedBytes += shard.getAllocatedBytes();
     }
 
-    /** Adds the elapsed times of both phases, in nanoseconds. */
-    public synchronized void addPhases(long query, long fetch) {
-        queryNanos += query;
-        fetchNanos += fetch;
+    /** Adds elapsed time on the coordinator. */
+    public synchronized void add(TimedPhase phase, long nanos) {
+        phaseNanos.merge(phase, nanos, Long::sum);
+    }
+
+    /** Runs a phase that blocks, and adds its time. */
+    public <T> T measure(TimedPhase phase, Supplier<T> work) {
+        long start = System.nanoTime();
+        T result = work.get();
+        add(phase, System.nanoTime() - start);
+        return result;
     }
 
     /** The sum of the elapsed times of the shards. */
@@ -38,13 +48,8 @@ public final class RequestCost {
         return allocatedBytes;
     }
 
-    /** Elapsed time on the coordinator; 0 before {@link #addPhases}. */
-    public synchronized long queryNanos() {
-        return queryNanos;
-    }
-
-    /** Elapsed time on the coordinator; 0 before {@link #addPhases}. */
-    public synchronized long fetchNanos() {
-        return fetchNanos;
+    /** Elapsed time on the coordinator; 0 if the phase has not run. */
+    public synchronized long millis(TimedPhase phase) {
+        return TimeUnit.NANOSECONDS.toMillis(phaseNanos.getOrDefault(phase, 0L));
     }
 }

@@ -33,21 +33,28 @@ final class Scrolls {
         this.phases = phases;
     }
 
-    ScrollPage start(SearchRequest request, long keepAliveMillis) {
+    SearchContext openReaders(SearchRequest request, long keepAliveMillis) {
         if (request.body().hasFusion()) {
             throw SearchException.invalid("Scroll operation is not supported in hybrid query");
         }
-        PointsInTime.Opened opened = pointsInTime.open(request, keepAliveMillis, ByteString.EMPTY);
+        return pointsInTime.open(request, keepAliveMillis, ByteString.EMPTY).context();
+    }
+
+    ScrollPage start(SearchRequest request, long keepAliveMillis) {
         SearchBody body = request.body();
         int sortFields = body.getShard().getSortCount();
-        SearchContext context = opened.context().toBuilder()
+        SearchContext context = openReaders(request, keepAliveMillis).toBuilder()
                 .setBody(withTieBreaker(body))
                 .setSortFields(sortFields)
                 .setScoresWanted(sortFields == 0 || body.getShard().getTrackScores())
                 .build();
         SearchContext.Builder next = context.toBuilder();
-        // Only the first page contains aggregations.
-        next.getBodyBuilder().clearAggregations().getShardBuilder().clearAggregations();
+        // Only the first page contains aggregations and the times of the phases.
+        next.getBodyBuilder()
+                .clearPhaseTook()
+                .clearAggregations()
+                .getShardBuilder()
+                .clearAggregations();
         try {
             SearchResponse first = page(request, context, keepAliveMillis, SortKey.getDefaultInstance());
             return new ScrollPage(
@@ -63,7 +70,16 @@ final class Scrolls {
         return page(request, context, keepAliveMillis, pointsInTime.scrollPosition(context));
     }
 
-    private SearchResponse page(SearchRequest request, SearchContext context, long keepAliveMillis, SortKey after) {
+    /** For a caller that keeps the position itself: the sort key of the last hit. */
+    SearchResponse pageAfter(SearchRequest request, SearchContext readers, long keepAliveMillis, SortKey after) {
+        return search(
+                request,
+                readers.toBuilder().setBody(withTieBreaker(request.body())).build(),
+                keepAliveMillis,
+                after);
+    }
+
+    private SearchResponse search(SearchRequest request, SearchContext context, long keepAliveMillis, SortKey after) {
         SearchBody.Builder body = context.getBody().toBuilder().setPitKeepAliveMillis(keepAliveMillis);
         body.getShardBuilder().clearSearchAfter().addAllSearchAfter(after.getValuesList());
         SearchResponse response = phases.start(request.part(body.build()), paged -> pointsInTime.plan(paged, context))
@@ -72,6 +88,11 @@ final class Scrolls {
             // All later pages would lack this shard too.
             throw new SearchPhaseException("query", "Partial shards failure", response.failures());
         }
+        return response;
+    }
+
+    private SearchResponse page(SearchRequest request, SearchContext context, long keepAliveMillis, SortKey after) {
+        SearchResponse response = search(request, context, keepAliveMillis, after);
         List<SearchHit> hits = response.hits().hits();
         SortKey last = hits.isEmpty() ? null : hits.getLast().sortKey();
         if (last != null) {

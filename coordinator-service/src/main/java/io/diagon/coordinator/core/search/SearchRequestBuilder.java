@@ -93,6 +93,7 @@ final class SearchRequestBuilder {
         SearchBody.Builder search = SearchBodyParser.defaults(nowMillis);
         search.setTimeoutMillis(
                 Math.max(0, ClusterSettings.SEARCH_TIMEOUT.in(now.settings()).toMillis()));
+        search.setPhaseTook(ClusterSettings.PHASE_TOOK.in(now.settings()));
         source.writeTo(search, context);
         SearchSteps steps =
                 pipelines.start(options.pipeline(), expression.isEmpty() ? List.of() : indices, search, context);

@@ -23,6 +23,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.SearchContext;
+import io.diagon.protocol.search.SortKey;
 import io.diagon.protocol.search.TermStatistics;
 import java.time.Duration;
 import java.util.List;
@@ -145,11 +146,19 @@ public final class Searches {
             throw failure;
         }
         listener.onEnd(task, first.response());
-        if (search.caller().isTask()) {
-            // The id contains the query and can be too long. An operation has to learn that before it writes.
-            contexts.decode(first.scrollId(), Kind.SCROLL);
-        }
         return first;
+    }
+
+    /** Opens the readers of a scroll that has no id. Any number of slices may read them by {@link #pageAfter}. */
+    public SearchContext openReaders(SearchRequest search, long keepAliveMillis) {
+        return scrolls.openReaders(search, keepAliveMillis);
+    }
+
+    /** @param after the sort key of the last hit of the page before; empty for the first page */
+    public SearchResponse pageAfter(SearchRequest search, SearchContext readers, long keepAliveMillis, SortKey after) {
+        Function<SearchRequest, PendingResult<SearchResponse>> page =
+                task -> PendingResult.blocking(() -> scrolls.pageAfter(task, readers, keepAliveMillis, after));
+        return (after.getValuesCount() == 0 ? observe(search, page) : page.apply(search)).finish();
     }
 
     /** @param keepAliveMillis null: the default of the cluster */
@@ -158,17 +167,19 @@ public final class Searches {
         SearchContext context = contexts.decode(scrollId, Kind.SCROLL);
         SearchRequest page = new SearchRequest(caller, List.of(), context.getBody(), options);
         return scrolls.next(
-                caller.isTask()
-                        ? page
-                        : page.withCancellation(tasks.registerScroll(scrollId, caller.memory(), caller.parent())
-                                .cancellation()),
+                page.withCancellation(tasks.registerScroll(scrollId, caller.memory(), caller.parent())
+                        .cancellation()),
                 context,
                 keepAliveMillis == null ? pointsInTime.defaultKeepAliveMillis() : keepAliveMillis);
     }
 
     /** Fails unless this user has opened the scroll. */
     public void closeScroll(Access access, String scrollId) {
-        SearchContext context = contexts.decode(scrollId, Kind.SCROLL);
+        close(access, contexts.decode(scrollId, Kind.SCROLL));
+    }
+
+    /** The same for the result of {@link #openReaders}. */
+    public void close(Access access, SearchContext context) {
         access.checkOwner(context);
         pointsInTime.close(List.of(context));
     }

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -33,6 +34,18 @@ public final class Task implements RunningSearch {
     @FunctionalInterface
     public interface Status {
         void write(JsonGenerator json);
+    }
+
+    /**
+     * The status of an operation whose rate users may change.
+     *
+     * @param setRate takes documents per second; infinite: not limited
+     */
+    public record Throttled(Status progress, DoubleConsumer setRate) implements Status {
+        @Override
+        public void write(JsonGenerator json) {
+            progress.write(json);
+        }
     }
 
     /**
@@ -108,6 +121,15 @@ public final class Task implements RunningSearch {
     @Override
     public void cancel(String reason) {
         cancellation.cancel();
+    }
+
+    /** Changes the rate. Returns false if the operation is not {@link Throttled}. */
+    public boolean rethrottle(double perSecond) {
+        if (status instanceof Throttled throttled) {
+            throttled.setRate().accept(perSecond);
+            return true;
+        }
+        return false;
     }
 
     /** Tells how many threads work for the operation. */

@@ -215,7 +215,7 @@ public final class SearchBodyParser {
     }
 
     /** Returns the query for the documents of {@code {"id": 0, "max": 2}}. */
-    public static Query slice(Json definition) {
+    private static Query slice(Json definition) {
         SliceQuery.Builder slice = SliceQuery.newBuilder();
         definition.members().forEach((key, value) -> {
             switch (key) {

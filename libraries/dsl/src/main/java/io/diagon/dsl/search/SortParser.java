@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Parses {@code sort}, in the body and in the URL. */
+/** Parses {@code sort}. */
 public final class SortParser {
     private SortParser() {}
 
@@ -40,21 +40,6 @@ public final class SortParser {
                 throw element.invalid(
                         "malformed sort format, within the sort array, an object, or an actual string are allowed");
             }
-        }
-        return withoutDefault(fields);
-    }
-
-    /** Parses the form of the URL: {@code field:desc,other}. */
-    public static List<SortField> parse(String parameter) {
-        List<SortField> fields = new ArrayList<>();
-        for (String part : parameter.split(",", -1)) {
-            int colon = part.lastIndexOf(':');
-            String name = colon < 0 ? part : part.substring(0, colon);
-            SortField.Builder field = key(name.trim());
-            if (colon >= 0) {
-                field.setDescending(descending(part.substring(colon + 1)));
-            }
-            fields.add(field.build());
         }
         return withoutDefault(fields);
     }

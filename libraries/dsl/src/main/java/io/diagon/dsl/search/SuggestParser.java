@@ -13,8 +13,11 @@ final class SuggestParser {
     private SuggestParser() {}
 
     static void parse(Json body, ShardSearchRequest.Builder search, QueryContext context) {
-        Json common = body.members().get("text");
-        String text = common == null ? "" : common.asText();
+        // A suggester may have the name "text" too.
+        String text = body.find("text")
+                .filter(common -> !common.isObject())
+                .map(Json::asText)
+                .orElse("");
         body.members().forEach((name, value) -> {
             Map<String, Json> members = value.members();
             Json given = members.getOrDefault("text", members.get("prefix"));
@@ -24,7 +27,7 @@ final class SuggestParser {
             } else if (members.containsKey("phrase")) {
                 search.addPhraseSuggesters(
                         SpellingParser.phrase(name, required(corrected, value), members.get("phrase"), context));
-            } else if (!name.equals("text")) {
+            } else if (!name.equals("text") || value.isObject()) {
                 search.addSuggesters(completion(name, value, text));
             }
         });

@@ -36,8 +36,4 @@ public record Caller(
     public Caller withParent(Task task) {
         return new Caller(access, memory, nanoTime, source, task, isTask);
     }
-
-    Caller withMemory(RequestMemory other) {
-        return new Caller(access, other, nanoTime, source, parent, isTask);
-    }
 }

@@ -15,9 +15,11 @@ public record PipelineChoice(
         @Nullable String name, @Nullable Json inBody, boolean changesHits) {
     public static final PipelineChoice DEFAULT = new PipelineChoice(null, null, true);
 
-    /** For callers that need the documents that a search finds, but as they are stored. */
-    public static final PipelineChoice DEFAULT_FOR_REQUEST = new PipelineChoice(null, null, false);
-
     /** For APIs that use a search but are none. */
     public static final PipelineChoice NONE = new PipelineChoice(IndexSettings.NO_PIPELINE, null, false);
+
+    /** For callers that need the documents that a search finds, but as they are stored. */
+    public PipelineChoice forRequest() {
+        return new PipelineChoice(name, inBody, false);
+    }
 }

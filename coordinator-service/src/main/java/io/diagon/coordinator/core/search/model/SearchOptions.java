@@ -83,12 +83,6 @@ public record SearchOptions(
                 cancelAfter);
     }
 
-    /** A copy with this preference, in OpenSearch's syntax; empty: none. */
-    public SearchOptions withPreference(String other) {
-        return new SearchOptions(
-                indices, routing, other, statistics, allowPartialResults, requestCache, fanOut, pipeline, cancelAfter);
-    }
-
     /** A copy with this value of {@code allow_partial_search_results}. */
     public SearchOptions withPartialResults(boolean allowed) {
         return new SearchOptions(

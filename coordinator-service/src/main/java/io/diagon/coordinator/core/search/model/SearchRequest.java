@@ -60,11 +60,6 @@ public record SearchRequest(
         return new SearchRequest(caller, targets, other, options, cancellation, steps);
     }
 
-    /** A copy that charges its heap to another account. It shares the cancellation. */
-    public SearchRequest withMemory(RequestMemory other) {
-        return new SearchRequest(caller.withMemory(other), targets, body, options, cancellation, steps);
-    }
-
     /** A copy for the indices of an earlier search of the same user. */
     public SearchRequest withTargets(List<Target> other) {
         return new SearchRequest(caller, other, body, options, cancellation, steps);

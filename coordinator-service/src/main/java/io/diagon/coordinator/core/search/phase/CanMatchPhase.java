@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.search.phase;
 
 import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.cluster.PendingResult;
+import io.diagon.coordinator.core.cluster.TimedPhase;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.dsl.reduce.TermsKind;
@@ -28,7 +29,10 @@ final class CanMatchPhase {
     }
 
     PendingResult<SearchRun> start(SearchRun run) {
-        return isUseful(run.plan()) ? PendingResult.blocking(() -> run.with(skipShards(run))) : PendingResult.done(run);
+        return isUseful(run.plan())
+                ? PendingResult.blocking(
+                        () -> run.with(run.cost().measure(TimedPhase.CAN_MATCH, () -> skipShards(run))))
+                : PendingResult.done(run);
     }
 
     private static boolean isUseful(SearchPlan plan) {

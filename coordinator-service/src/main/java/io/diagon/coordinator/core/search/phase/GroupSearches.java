@@ -1,6 +1,8 @@
 package io.diagon.coordinator.core.search.phase;
 
 import io.diagon.coordinator.core.cluster.PendingResult;
+import io.diagon.coordinator.core.cluster.RequestCost;
+import io.diagon.coordinator.core.cluster.TimedPhase;
 import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
@@ -28,9 +30,10 @@ final class GroupSearches {
     /** @param start starts a search without waiting */
     static PendingResult<SearchResponse> start(
             SearchResponse response, Function<SearchRequest, PendingResult<SearchResponse>> start) {
+        RequestCost cost = response.plan().request().cancellation().cost();
         return response.plan().body().getGroupSearchesCount() == 0
                 ? PendingResult.done(response)
-                : PendingResult.blocking(() -> addTo(response, start));
+                : PendingResult.blocking(() -> cost.measure(TimedPhase.EXPAND, () -> addTo(response, start)));
     }
 
     private static SearchResponse addTo(

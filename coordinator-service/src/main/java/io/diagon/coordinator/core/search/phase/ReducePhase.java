@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.search.phase;
 
 import io.diagon.coordinator.core.cluster.PendingResult;
+import io.diagon.coordinator.core.cluster.TimedPhase;
 import io.diagon.coordinator.core.search.fanout.SearchMetrics;
 import io.diagon.coordinator.core.search.fanout.SearchMetrics.Phase;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
@@ -56,7 +57,8 @@ final class ReducePhase {
         SearchHits hits = TopHitsReducer.reduce(run.plan(), HybridReducer.reduce(body, results.shardResults()));
         List<PartialAggregation> aggregations =
                 reduceAggregations(body, results, hasScripts, run.request().memory());
-        run.request().cancellation().cost().addPhases(start - queried.startNanos(), 0);
+        TimedPhase query = run.request().options().statistics() ? TimedPhase.DFS_QUERY : TimedPhase.QUERY;
+        run.cost().add(query, start - queried.startNanos());
         Trace.current().child("reduce", start).end();
         return new SearchRun.Reduced(run, results, hits, aggregations, metrics.phase(Phase.REDUCE, start));
     }

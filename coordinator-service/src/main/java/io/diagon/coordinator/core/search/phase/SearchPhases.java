@@ -6,6 +6,7 @@ import io.diagon.coordinator.core.cluster.CrashingRequests;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.cluster.RequestFingerprint;
+import io.diagon.coordinator.core.cluster.TimedPhase;
 import io.diagon.coordinator.core.cluster.TrackedRequest;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.fanout.Deadline;
@@ -136,7 +137,7 @@ public final class SearchPhases {
         return PendingResult.blocking(() -> {
             long start = System.nanoTime();
             SearchPlan scored = run.plan().withStatistics(statistics(run));
-            metrics.phase(Phase.STATISTICS, start);
+            run.cost().add(TimedPhase.DFS_PRE_QUERY, metrics.phase(Phase.STATISTICS, start) - start);
             return run.with(scored);
         });
     }
@@ -162,7 +163,7 @@ public final class SearchPhases {
                 .then(fetched -> {
                     run.tracked().requireAllowed();
                     long end = metrics.phase(Phase.FETCH, reduced.endNanos());
-                    run.request().cancellation().cost().addPhases(0, end - reduced.endNanos());
+                    run.cost().add(TimedPhase.FETCH, end - reduced.endNanos());
                     if (shouldRetry(run, fetched.failures())) {
                         throw new CopyLostException();
                     }

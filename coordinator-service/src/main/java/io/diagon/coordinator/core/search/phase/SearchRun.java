@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.search.phase;
 
+import io.diagon.coordinator.core.cluster.RequestCost;
 import io.diagon.coordinator.core.cluster.TrackedRequest;
 import io.diagon.coordinator.core.search.fanout.Deadline;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
@@ -29,6 +30,10 @@ record SearchRun(SearchPlan plan, Deadline deadline, TrackedRequest tracked, int
 
     SearchRequest request() {
         return plan.request();
+    }
+
+    RequestCost cost() {
+        return request().cancellation().cost();
     }
 
     SearchRun with(SearchPlan other) {

@@ -105,7 +105,16 @@ class QueryPhaseTest {
     }
 
     private static SearchRequest request(String preference) {
-        return request(SearchOptions.DEFAULT.withPreference(preference));
+        return request(new SearchOptions(
+                IndexOptions.SEARCH,
+                Set.of(),
+                preference,
+                false,
+                null,
+                null,
+                FanOutOptions.DEFAULT,
+                PipelineChoice.DEFAULT,
+                null));
     }
 
     private static SearchRequest request(SearchOptions options) {
