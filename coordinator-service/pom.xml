@@ -47,7 +47,7 @@
       <groupId>io.diagon</groupId>
       <artifactId>diagon-console</artifactId>
     </dependency>
-    <!-- Security: password hashes, JSON Web Tokens, JSON Patch and caches of logins -->
+    <!-- Security: password hashes, JSON Web Tokens, SAML, JSON Patch and caches of logins -->
     <dependency>
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-crypto</artifactId>
@@ -55,6 +55,10 @@
     <dependency>
       <groupId>com.nimbusds</groupId>
       <artifactId>nimbus-jose-jwt</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.codelibs</groupId>
+      <artifactId>java-saml-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.eclipse.parsson</groupId>

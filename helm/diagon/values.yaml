@@ -436,6 +436,11 @@ security:
     existingSecret: ""
     # -- Name that `helm test` and gateways expect in the certificate. Required with `existingSecret`. Default: the name of the service
     hostname: ""
+    clientCertificates:
+      # -- Secret with the authorities whose certificates can log in, see docs/guides/security.md. Coordinators read it when they start
+      existingSecret: ""
+      # -- Key of the authorities in the Secret. Pods get no other key
+      key: ca.crt
     backendTLSPolicy:
       # -- With a `route`, create a BackendTLSPolicy, so that the gateway connects with TLS
       enabled: true

@@ -61,6 +61,9 @@ http:
   {{- if $security.http.existingSecret }}
   directory: /etc/diagon-secrets/http
   {{- end }}
+  {{- if dig "clientCertificates" "existingSecret" "" $security.http }}
+  client-authorities: /etc/diagon-secrets/clients/ca.crt
+  {{- end }}
 {{- with $security.trustedProxies }}
 trusted-proxies: {{ toJson . }}
 {{- end }}
@@ -80,6 +83,11 @@ transport:
 admin:
   secretName: {{ include "diagon.security.adminSecret" .root }}
   items: [{key: {{ quote $security.admin.passwordKey }}, path: password}]
+{{- with dig "clientCertificates" "existingSecret" "" $security.http }}
+clients:
+  secretName: {{ . }}
+  items: [{key: {{ $security.http.clientCertificates.key | default "ca.crt" | quote }}, path: ca.crt}]
+{{- end }}
 {{- with $security.http.existingSecret }}
 http:
   secretName: {{ . }}

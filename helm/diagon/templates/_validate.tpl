@@ -217,6 +217,9 @@
 {{- if and $security.http.existingSecret (not $security.http.tls) -}}
 {{- $problems = append $problems "security.http.existingSecret needs security.http.tls: set tls, or leave the Secret empty" -}}
 {{- end -}}
+{{- if and (dig "clientCertificates" "existingSecret" "" $security.http) (not $security.http.tls) -}}
+{{- $problems = append $problems "security.http.clientCertificates needs security.http.tls: set tls, or leave the Secret empty" -}}
+{{- end -}}
 {{- if and $security.http.existingSecret (not $security.http.hostname) -}}
 {{- $problems = append $problems "security.http.existingSecret needs a name that its certificate contains: set security.http.hostname" -}}
 {{- end -}}

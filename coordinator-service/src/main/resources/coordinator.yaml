@@ -59,6 +59,8 @@ logging:
     root: info
     org.springframework: warn
     org.apache: warn
+    org.apache.xml.security: "off" # anybody can send a SAML response; the coordinator logs one short line for a refused one
+    org.codelibs.saml2: "off"
     "[reactor.netty.http.server.HttpServerOperations]": error # would log the headers of every malformed request
     org.springframework.cloud.kubernetes: error # the caller logs a failed read, once
     # For logs with one JSON object per line: --logging.structured.format.console=ecs

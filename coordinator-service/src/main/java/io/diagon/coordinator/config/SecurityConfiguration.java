@@ -11,6 +11,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.api.security.Authenticator;
 import io.diagon.coordinator.api.security.Passwords;
 import io.diagon.coordinator.api.security.RequestLogins;
+import io.diagon.coordinator.api.security.SamlLogins;
 import io.diagon.coordinator.core.access.AuditLog;
 import io.diagon.coordinator.core.access.resources.SecuritySource;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
@@ -26,6 +27,7 @@ import io.diagon.tls.Certificates;
 import io.diagon.tls.NetworkSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
@@ -54,7 +56,7 @@ import org.springframework.context.annotation.Import;
 
 /** TLS for the REST API, logins and the audit log. */
 @Configuration(proxyBeanMethods = false)
-@Import(SecurityStore.class)
+@Import({SecurityStore.class, SamlLogins.class})
 @ConditionalOnBooleanProperty(NetworkSettings.SECURITY)
 @EnableConfigurationProperties(SecurityProperties.class)
 class SecurityConfiguration {
@@ -70,11 +72,18 @@ class SecurityConfiguration {
 
     @Bean
     @ConditionalOnBooleanProperty(name = "diagon.security.http.tls", matchIfMissing = true)
-    WebServerFactoryCustomizer<NettyReactiveWebServerFactory> https(Certificates httpCertificates) throws SSLException {
-        SslContext tls = SslContextBuilder.forServer(httpCertificates.keys())
+    WebServerFactoryCustomizer<NettyReactiveWebServerFactory> https(
+            SecurityProperties properties, Certificates httpCertificates) throws SSLException {
+        SslContextBuilder builder = SslContextBuilder.forServer(httpCertificates.keys())
                 .protocols("TLSv1.3", "TLSv1.2")
-                .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
-                .build();
+                .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE);
+        String authorities = properties.http().clientAuthorities();
+        if (!authorities.isEmpty()) {
+            // Read once: only a restart ends the connections and TLS sessions that a removed authority has vouched for.
+            builder.clientAuth(ClientAuth.OPTIONAL)
+                    .trustManager(Path.of(authorities).toFile());
+        }
+        SslContext tls = builder.build();
         return factory -> factory.addServerCustomizers(server -> server.secure(spec -> spec.sslContext(tls)));
     }
 
@@ -137,17 +146,18 @@ class SecurityConfiguration {
 
     @Bean
     Authenticator authenticator(SecuritySource source, Passwords passwords) {
-        return new Authenticator(source::current, passwords, System::currentTimeMillis);
+        return new Authenticator(source::rules, passwords, System::currentTimeMillis);
     }
 
     @Bean
     RestSecurity restSecurity(
             Authenticator authenticator,
+            SamlLogins saml,
             SecurityStore store,
             ClusterStateWatcher watcher,
             AuditLog audit,
             SecurityProperties properties) {
-        return new RequestLogins(authenticator, store, watcher::current, audit, properties.trustedProxies());
+        return new RequestLogins(authenticator, saml, store, watcher::current, audit, properties.trustedProxies());
     }
 
     @Bean

@@ -15,10 +15,19 @@ public record SecurityProperties(
     /**
      * @param tls false: plain text, for a proxy or a service mesh that encrypts
      * @param directory has the certificate of the REST API; empty: that of the transport
+     * @param clientAuthorities a file in PEM with the issuers of client certificates; empty: clients are not asked for
+     *     one
      */
     public record Http(
             @DefaultValue("true") boolean tls,
-            @DefaultValue("") String directory) {}
+            @DefaultValue("") String directory,
+            @DefaultValue("") String clientAuthorities) {
+        public Http {
+            if (!tls && !clientAuthorities.isEmpty()) {
+                throw new IllegalArgumentException("diagon.security.http.client-authorities needs TLS");
+            }
+        }
+    }
 
     /**
      * @param passwordFile has the first password of the user {@code admin}

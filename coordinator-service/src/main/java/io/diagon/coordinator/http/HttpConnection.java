@@ -173,12 +173,12 @@ final class HttpConnection extends ChannelDuplexHandler {
         if (queued.isEmpty() && !context().channel().config().isAutoRead()) {
             context().channel().config().setAutoRead(true); // Spring Boot's server turns it off for its own requests
         }
-        if (login.refusal() == null) {
+        if (login.refusal() == null && !login.isGuest()) {
             hasLoggedIn = true;
             headBytes().clear();
         }
         isRefused = !hasLoggedIn;
-        Incoming started = new Incoming(request, login, connections.bodies().open(login.user()), lastRead);
+        Incoming started = new Incoming(request, login, connections.openBody(login), lastRead);
         incoming = started;
         try {
             if (request.decoderResult().isFailure()) {
@@ -206,7 +206,9 @@ final class HttpConnection extends ChannelDuplexHandler {
                     throw invalid("the request body is not valid");
                 }
                 if (current.login().refusal() == null) {
-                    headBytes().clear(); // of the chunked encoding
+                    if (!current.login().isGuest()) {
+                        headBytes().clear(); // of the chunked encoding
+                    }
                     current.body().add(part.content());
                 }
             } catch (SearchException rejected) {
@@ -230,7 +232,11 @@ final class HttpConnection extends ChannelDuplexHandler {
     private void process(Incoming current, @Nullable Exception rejection) {
         isProcessing = true;
         processed = current.body().memory();
-        boolean keepAlive = rejection == null && !connections.stopping() && HttpUtil.isKeepAlive(current.request());
+        // The heads of a guest count towards the limit of RequestHeads until its connection ends.
+        boolean keepAlive = rejection == null
+                && (hasLoggedIn || !current.login().isGuest())
+                && !connections.stopping()
+                && HttpUtil.isKeepAlive(current.request());
         HttpResponseStream response = new HttpResponseStream(this, current.request(), keepAlive);
         connections
                 .dispatcher()

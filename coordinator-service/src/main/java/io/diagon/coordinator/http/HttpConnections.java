@@ -32,6 +32,7 @@ final class HttpConnections implements SmartLifecycle {
     private final RestDispatcher dispatcher;
     private final RestSecurity security;
     private final RequestBodies bodies;
+    private final RequestBodies guestBodies;
     private final RequestHeads heads;
     private final ConnectionStats stats;
     private final Limits limits;
@@ -55,6 +56,7 @@ final class HttpConnections implements SmartLifecycle {
         this.dispatcher = dispatcher;
         this.security = security;
         this.bodies = bodies;
+        this.guestBodies = bodies.ofGuests();
         this.stats = stats;
         this.heads = new RequestHeads(limits.headBytes());
         this.limits = limits;
@@ -97,6 +99,10 @@ final class HttpConnections implements SmartLifecycle {
 
     RequestHeads heads() {
         return heads;
+    }
+
+    RequestBodies.Body openBody(RestSecurity.Login login) {
+        return (login.isGuest() ? guestBodies : bodies).open(login.user());
     }
 
     RequestBodies bodies() {

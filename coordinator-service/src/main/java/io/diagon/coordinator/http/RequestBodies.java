@@ -22,6 +22,8 @@ import java.util.Arrays;
  */
 final class RequestBodies {
     private static final int FIRST_BYTES = 8 << 10;
+    private static final int MAX_GUEST_BYTES = 256 << 10;
+    private static final int MAX_GUEST_IN_FLIGHT_BYTES = 8 << 20;
     private static final byte[] EMPTY = new byte[0];
 
     private final long maxBytes;
@@ -139,6 +141,11 @@ final class RequestBodies {
         return new SearchException(
                 ErrorCode.CONTENT_TOO_LONG,
                 "entity content is longer than the configured buffer limit [" + maxBytes + "]");
+    }
+
+    /** The bodies of requests without a login, such as SAML responses. Their limits are small, and their own. */
+    RequestBodies ofGuests() {
+        return new RequestBodies(Math.min(maxBytes, MAX_GUEST_BYTES), MAX_GUEST_IN_FLIGHT_BYTES, breaker);
     }
 
     Body open(String user) {

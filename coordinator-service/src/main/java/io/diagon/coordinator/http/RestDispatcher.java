@@ -145,6 +145,9 @@ final class RestDispatcher {
                 trace = tracing.begin(() -> method + " " + route.path(), request.headers()::get);
                 parameters.computeIfPresent("index", (_, indices) -> access.inTenant(indices));
                 BodyDecoder decoder = BodyDecoder.of(request, body.size(), route.otherContentType());
+                if (login.isGuest() && decoder.isNeeded()) {
+                    throw SearchException.invalid("a request without a login must have plain JSON");
+                }
                 Runnable work = () -> handle(route, decoder, new Target(method, path, parameters, access));
                 if (route.isNonBlocking() && !decoder.isNeeded() && EventLoops.isShortWork(body.size())) {
                     work.run();
@@ -271,7 +274,8 @@ final class RestDispatcher {
                             new ParameterValues(target.parameters()),
                             content,
                             body.memory(),
-                            target.access()));
+                            target.access(),
+                            login.peer()));
         }
 
         private RestResponse onFailure(Throwable failure) {
@@ -302,8 +306,8 @@ final class RestDispatcher {
         private void write(RestResponse response) throws IOException {
             // The challenge would open the login dialog of the browser in front of that of the console.
             if (response.status() == ErrorCode.UNAUTHENTICATED.status()
-                    && !request.headers().contains("x-diagon-console")) {
-                out.header(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"Diagon Search\"");
+                    && !request.headers().contains(RestSecurity.CONSOLE_HEADER)) {
+                out.header(HttpHeaderNames.WWW_AUTHENTICATE, login.challenge());
             }
             RestResponse written = response;
             try {

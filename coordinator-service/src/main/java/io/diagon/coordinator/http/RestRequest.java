@@ -26,7 +26,8 @@ public record RestRequest(
         ParameterValues parameters,
         ByteString body,
         RequestMemory memory,
-        Access access) {
+        Access access,
+        Peer peer) {
 
     /** The state with only the indices that this request may use. */
     public ClusterState view(ClusterState state) {

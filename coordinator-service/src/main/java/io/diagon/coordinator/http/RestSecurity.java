@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 @FunctionalInterface
 public interface RestSecurity {
+    String BASIC_CHALLENGE = "Basic realm=\"Diagon Search\"";
+
+    /** Marks the requests of the console, which has a login form and wants no challenge. */
+    String CONSOLE_HEADER = "x-diagon-console";
+
     RestSecurity OFF = (_, _) -> Login.UNRESTRICTED;
 
     /** Must not block. The result never fails. */
@@ -39,6 +44,21 @@ public interface RestSecurity {
         /** The name of the user, for the {@link FairShare} of memory and queues. */
         default String user() {
             return FairShare.NO_USER;
+        }
+
+        /** Whether the request goes to a route that needs no login. Its client keeps the limits of strangers. */
+        default boolean isGuest() {
+            return false;
+        }
+
+        /** The {@code WWW-Authenticate} header of a response with status 401. */
+        default String challenge() {
+            return BASIC_CHALLENGE;
+        }
+
+        /** The client's address and TLS session. */
+        default Peer peer() {
+            return Peer.UNKNOWN;
         }
 
         default void answered(int status) {}

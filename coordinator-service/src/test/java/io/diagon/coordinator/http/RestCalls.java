@@ -67,7 +67,8 @@ public final class RestCalls {
                             new ParameterValues(parameters),
                             bytes,
                             new RequestBreaker(() -> Long.MAX_VALUE).open(),
-                            Access.UNRESTRICTED));
+                            Access.UNRESTRICTED,
+                            Peer.UNKNOWN));
             return answer instanceof RestResponse.PendingResponse waiting
                     ? waiting.pending().finish()
                     : answer;

@@ -46,7 +46,7 @@ public final class PluginFeatures {
             new Feature("security-analytics", "", "", ".opensearch-sap-detectors-config"),
             new Feature("watches", "", "", ".watches"));
 
-    private static final Set<String> MISSING_LOGINS = Set.of("saml", "kerberos", "clientcert", "proxy");
+    private static final Set<String> MISSING_LOGINS = Set.of("kerberos", "proxy");
 
     private PluginFeatures() {}
 

@@ -76,6 +76,22 @@ class LoginTest extends SecureClusterTest {
     }
 
     @Test
+    void healthAndWhoamiNeedNoLoginAndOpenNothingElse() {
+        assertThat(STRANGER.ok("GET", "/_plugins/_security/health?mode=strict", "")
+                        .path("status")
+                        .asString())
+                .isEqualTo("UP");
+        assertThat(STRANGER.ok("POST", "/_plugins/_security/whoami", "")
+                        .path("dn")
+                        .isNull())
+                .isTrue();
+        assertThat(Stream.of("/_plugins/_security/health/../api/roles", "/_search?q=/_plugins/_security/health"))
+                .allMatch(path -> STRANGER.status("GET", path, "") == 401);
+        assertThat(STRANGER.status("POST", "/_plugins/_security/health", " ".repeat(300_000)))
+                .isEqualTo(413);
+    }
+
+    @Test
     void plainTextPortsHaveOnlyProbesAndMetrics() throws Exception {
         RestClient metrics =
                 new RestClient("http://127.0.0.1:" + addresses.ports().get(6));

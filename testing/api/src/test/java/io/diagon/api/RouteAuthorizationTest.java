@@ -88,7 +88,12 @@ class RouteAuthorizationTest extends SecureClusterTest {
 
     @Test
     void theTableHasEveryRoute() {
-        assertThat(rows.stream().map(row -> row.request.route())).containsExactlyInAnyOrderElementsOf(routes(true));
+        Stream<String> withoutLogin = Stream.of(
+                        "<GET|POST> /_plugins/_security/<health|whoami>", "POST " + API + "authtoken")
+                .flatMap(RouteAuthorizationTest::requests)
+                .map(Request::route);
+        assertThat(Stream.concat(withoutLogin, rows.stream().map(row -> row.request.route())))
+                .containsExactlyInAnyOrderElementsOf(routes(true));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.URL;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,6 +52,7 @@ abstract class SecureClusterTest {
 
     private static StandaloneApplication start() {
         Certificates.issue(directory);
+        Certificates.issue(directory.resolve("clients"));
         try {
             return StandaloneApplication.start(addresses.arguments(
                     "--diagon.security.enabled=true",
@@ -57,6 +60,7 @@ abstract class SecureClusterTest {
                     "--diagon.security.admin.password-file="
                             + Files.writeString(directory.resolve("password"), PASSWORD),
                     "--diagon.security.audit.file=" + directory.resolve("audit.json"),
+                    "--diagon.security.http.client-authorities=" + directory.resolve("clients/ca/ca.crt"),
                     "--reindex.remote.whitelist=127.0.0.1:*",
                     "--reindex.ssl.certificate_authorities=" + directory.resolve("ca/ca.crt"),
                     "--diagon.security.trusted-proxies=127.0.0.1/32",
@@ -91,6 +95,19 @@ abstract class SecureClusterTest {
         ADMIN.ok("PUT", API + "internalusers/" + name, """
             {"password": "%s", "opendistro_security_roles": ["%s"]}""".formatted(PASSWORD, name));
         return Client.basic(name, PASSWORD);
+    }
+
+    /** Adds or replaces a domain of logins that needs no backend. Returns the response. */
+    static HttpResponse<String> putAuthenticator(String type, Map<String, ?> config) {
+        String json = JSON.writeValueAsString(config);
+        return ADMIN.send("PATCH", API + "securityconfig", """
+            [{"op": "add", "path": "/config/dynamic/authc/%1$s", "value": {"authentication_backend": {"type": "noop"},
+              "http_authenticator": {"type": "%1$s", "config": %2$s}}}]""".formatted(type, json));
+    }
+
+    static void removeAuthenticator(String type) {
+        ADMIN.ok("PATCH", API + "securityconfig", """
+            [{"op": "remove", "path": "/config/dynamic/authc/%s"}]""".formatted(type));
     }
 
     /** @param headers alternating names and values */

@@ -42,6 +42,16 @@ class SecurityTest {
     }
 
     @Test
+    void coordinatorsGetOnlyTheCertificateOfTheAuthorityOfClients() {
+        Render render =
+                Render.with(NEWEST, "security: {http: {clientCertificates: {existingSecret: staff, key: tls.crt}}}");
+        assertThat(configuration(render, COORDINATOR, "diagon.security.http.client-authorities"))
+                .isEqualTo("/etc/diagon-secrets/clients/ca.crt");
+        assertThat(render.one("Deployment", COORDINATOR).text("spec.template.spec"))
+                .contains("secretName=staff", "[{key=tls.crt, path=ca.crt}]", "mountPath=/etc/diagon-secrets/clients");
+    }
+
+    @Test
     void theJobReadsOnlyItsOwnSecrets() {
         Render render =
                 Render.with(NEWEST, "security: {admin: {existingSecret: own}, certificates: {authorities: [2, 1]}}");

@@ -83,6 +83,9 @@ class ValidationTest {
                 Arguments.of("security: {certificates: {existingSecrets: {master: a}}}", "source to existing"),
                 Arguments.of("security: {certificates: {issuerRef: {name: a}}}", "source to cert-manager"),
                 Arguments.of("security: {http: {tls: false, existingSecret: a}}", "needs security.http.tls"),
+                Arguments.of(
+                        "security: {http: {tls: false, clientCertificates: {existingSecret: a}}}",
+                        "clientCertificates needs security.http.tls"),
                 Arguments.of("security: {http: {existingSecret: a}}", "set security.http.hostname"),
                 Arguments.of("rbac: {create: false}", "the Job that creates Secrets needs rbac.create"),
                 Arguments.of("image: {tag: latest}", "set a version"),

@@ -10,6 +10,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -23,7 +24,7 @@ public final class Certificates {
     }
 
     /** A client context that trusts the authorities of the directory. */
-    public static SSLContext trusting(Path directory) {
+    public static SSLContext trusting(Path directory, KeyManager... own) {
         try (InputStream authorities = Files.newInputStream(directory.resolve("ca/ca.crt"))) {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
@@ -33,7 +34,7 @@ public final class Certificates {
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(store);
             SSLContext tls = SSLContext.getInstance("TLS");
-            tls.init(null, trust.getTrustManagers(), null);
+            tls.init(own, trust.getTrustManagers(), null);
             return tls;
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException(e);

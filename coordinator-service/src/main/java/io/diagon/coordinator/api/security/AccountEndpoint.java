@@ -8,6 +8,7 @@ import io.diagon.coordinator.core.access.Tenants;
 import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -32,28 +33,58 @@ final class AccountEndpoint implements RestEndpoint {
     /** Each change is an entry in the Raft log and empties the caches of logins, and any user can make one. */
     private static final Duration CHANGE_INTERVAL = Duration.ofSeconds(10);
 
+    private static final Parameter<Void> VERBOSE =
+            Parameter.withoutEffect("verbose", "Users are not sent between nodes, so they have no serialized size.");
+
     record PasswordChange(String currentPassword, String password) {}
 
     private final SecurityStore store;
     private final Passwords passwords;
+    private final SamlLogins saml;
     private final Cache<String, Boolean> recentlyChanged =
             Caffeine.newBuilder().expireAfterWrite(CHANGE_INTERVAL).build();
 
-    AccountEndpoint(SecurityStore store, Passwords passwords) {
+    AccountEndpoint(SecurityStore store, Passwords passwords, SamlLogins saml) {
         this.store = store;
         this.passwords = passwords;
+        this.saml = saml;
     }
 
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            SecurityApi.on(routes, method, SecurityApi.ROOT + "/authinfo", Action.ACCOUNT, AccountEndpoint::describe);
+            SecurityApi.on(
+                    routes,
+                    method,
+                    SecurityApi.ROOT + "/authinfo",
+                    Action.ACCOUNT,
+                    this::describeLogin,
+                    SecurityApi.AUTH_TYPE,
+                    VERBOSE);
         }
-        SecurityApi.on(routes, RestMethod.GET, SecurityApi.PATH + "account", Action.ACCOUNT, AccountEndpoint::describe);
+        SecurityApi.on(
+                routes, RestMethod.GET, SecurityApi.PATH + "account", Action.ACCOUNT, AccountEndpoint::describeAccount);
         SecurityApi.on(routes, RestMethod.PUT, SecurityApi.PATH + "account", Action.ACCOUNT, this::changePassword);
     }
 
-    private static RestResponse describe(RestRequest request) {
+    private RestResponse describeLogin(RestRequest request) {
+        Map<String, @Nullable Object> body = describe(request);
+        body.put("user", request.access().user().toString());
+        body.put("remote_address", request.peer().address());
+        body.putAll(ConnectionEndpoint.describe(request.peer()));
+        body.put("sso_logout_url", saml.logoutUrl(request.access().user()));
+        return SecurityApi.json(200, body);
+    }
+
+    private static RestResponse describeAccount(RestRequest request) {
+        Map<String, @Nullable Object> body = describe(request);
+        body.put("is_reserved", false);
+        body.put("is_hidden", false);
+        body.put("is_internal_user", request.access().user().realm().equals(Identity.INTERNAL));
+        return SecurityApi.json(200, body);
+    }
+
+    private static Map<String, @Nullable Object> describe(RestRequest request) {
         Identity user = request.access().user();
         Tenants tenants = user.privileges().tenants();
         Map<String, Boolean> mayWrite = new TreeMap<>(tenants.mayWrite());
@@ -61,11 +92,9 @@ final class AccountEndpoint implements RestEndpoint {
             mayWrite.putIfAbsent(user.name(), true);
         }
         Map<String, @Nullable Object> body = new LinkedHashMap<>();
-        body.put("user", user.toString());
+
         body.put("user_name", user.name());
-        body.put("is_reserved", false);
-        body.put("is_hidden", false);
-        body.put("is_internal_user", user.realm().equals(Identity.INTERNAL));
+
         body.put(
                 "user_requested_tenant",
                 request.access().tenant().isEmpty() ? null : request.access().tenant());
@@ -73,7 +102,7 @@ final class AccountEndpoint implements RestEndpoint {
         body.put("custom_attribute_names", user.attributes().keySet());
         body.put("roles", user.roles());
         body.put("tenants", mayWrite);
-        return SecurityApi.json(200, body);
+        return body;
     }
 
     private RestResponse changePassword(RestRequest request) {

@@ -11,19 +11,22 @@ import io.diagon.coordinator.core.access.Tenants;
 import io.diagon.coordinator.core.access.resources.AuthenticationConfig;
 import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
+import io.diagon.coordinator.core.access.resources.SamlSettings;
 import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
 import io.diagon.coordinator.core.access.resources.UserVariables;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.FairShare;
 import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -36,12 +39,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Finds the user of an {@code Authorization} header. Never blocks; the result is complete at once if the credentials
- * were checked before. Thread-safe.
+ * Finds the user of an {@code Authorization} header or of a client certificate. Never blocks; the result is complete at
+ * once if the credentials were checked before. Thread-safe.
  */
 public final class Authenticator implements AutoCloseable {
     private static final int CACHED = 10_000;
-    private static final int MAX_DIRECTORY_LOGINS = 128;
+
     private static final int MAX_BASIC_LENGTH = 1024;
     private static final Duration RECHECK = Duration.ofMinutes(5);
     private static final Duration NODE_SIGNATURE_LIFETIME = Duration.ofMinutes(1);
@@ -60,7 +63,8 @@ public final class Authenticator implements AutoCloseable {
             SecuritySnapshot resources,
             Supplier<AuthenticationConfig.Domains> domains,
             Supplier<LdapLogins> ldap,
-            Cache<String, Login> cache) {
+            Supplier<Optional<CertificateNames>> certificates,
+            Cache<Object, Login> cache) {
         Identity get(String key, Supplier<Identity> create) {
             return cache.get(key, _ -> new Login(create.get(), Long.MAX_VALUE)).user;
         }
@@ -72,9 +76,7 @@ public final class Authenticator implements AutoCloseable {
     private final Passwords passwords;
     private final LongSupplier clock;
     private final ExecutorService tokenThread = Passwords.threads("token-checks", 1, 1024);
-    private final ExecutorService directoryThreads = Passwords.threads("ldap", 8, MAX_DIRECTORY_LOGINS);
-    /** By address, so that one client can not fill the queue. */
-    private final FairShare directoryLogins = new FairShare();
+    private final LoginQueue directories = new LoginQueue("ldap", 8);
 
     /** Used only by the token thread. */
     private final Map<AuthenticationConfig.Issuer, JwtVerifier> verifiers = new HashMap<>();
@@ -111,6 +113,49 @@ public final class Authenticator implements AutoCloseable {
         }
     }
 
+    /** @param certificate which the TLS handshake has verified */
+    CompletableFuture<Identity> authenticate(X509Certificate certificate, String address) {
+        return CompletableFuture.completedFuture(certificate).thenCompose(_ -> {
+            Logins current = logins();
+            CertificateNames names = current.certificates.get().orElseThrow(Authenticator::unauthorized);
+            // A connection can outlive its certificate.
+            long expiry = certificate.getNotAfter().toInstant().toEpochMilli();
+            return cached(current, certificate, () -> {
+                if (expiry <= clock.getAsLong() || names.isSkipped(certificate)) {
+                    throw unauthorized();
+                }
+                return withGroups(
+                        "certificate",
+                        new Subject(
+                                names.user(certificate), names.backendRoles(certificate), Map.of(), Set.of(), expiry),
+                        current,
+                        address);
+            });
+        });
+    }
+
+    /** Whether the certificate stands for a user. Otherwise its client has sent no credentials. */
+    boolean isUser(X509Certificate certificate) {
+        try {
+            Logins current = logins();
+            return current.cache.getIfPresent(certificate) != null
+                    || current.certificates
+                            .get()
+                            .filter(names -> !names.isSkipped(certificate))
+                            .isPresent();
+        } catch (SearchException refused) {
+            return true; // the login reports it
+        }
+    }
+
+    /** Null unless SAML is enabled. */
+    @Nullable
+    SamlSettings saml() {
+        return resources.get().version() == 0
+                ? null
+                : logins().domains.get().saml().orElse(null);
+    }
+
     @SuppressWarnings("ReferenceEquality") // a snapshot is an immutable object
     private Logins logins() {
         SecuritySnapshot now = resources.get();
@@ -126,6 +171,7 @@ public final class Authenticator implements AutoCloseable {
                     now,
                     domains,
                     SingletonSupplier.of(() -> new LdapLogins(domains.get()))::obtain,
+                    SingletonSupplier.of(() -> domains.get().certificates().map(CertificateNames::new))::obtain,
                     Caffeine.newBuilder()
                             .maximumSize(CACHED)
                             .executor(Runnable::run)
@@ -146,7 +192,10 @@ public final class Authenticator implements AutoCloseable {
             Supplier<Login> check =
                     () -> new Login(current.ldap.get().login(name, basic[1], current.resources), recheckMillis());
             return passwords.checkElsewhere(
-                    address, name, basic[1], key -> cached(current, "ldap " + key, () -> atDirectory(address, check)));
+                    address,
+                    name,
+                    basic[1],
+                    key -> cached(current, "ldap " + key, () -> directories.submit(address, check)));
         }
         return passwords
                 .check(address, name, basic[1], user == null ? null : user.hash())
@@ -210,7 +259,7 @@ public final class Authenticator implements AutoCloseable {
                                 current.resources)));
     }
 
-    private CompletableFuture<Identity> cached(Logins current, String key, Supplier<CompletableFuture<Login>> check) {
+    private CompletableFuture<Identity> cached(Logins current, Object key, Supplier<CompletableFuture<Login>> check) {
         Login known = current.cache.getIfPresent(key);
         if (known != null && clock.getAsLong() < known.expiresMillis) {
             return CompletableFuture.completedFuture(known.user);
@@ -219,14 +268,6 @@ public final class Authenticator implements AutoCloseable {
             current.cache.put(key, login);
             return login.user;
         });
-    }
-
-    private CompletableFuture<Login> atDirectory(String address, Supplier<Login> check) {
-        if (!directoryLogins.tryAcquire(address, 1, MAX_DIRECTORY_LOGINS)) {
-            return CompletableFuture.failedFuture(Passwords.tooMany());
-        }
-        return CompletableFuture.supplyAsync(check, directoryThreads)
-                .whenComplete((_, _) -> directoryLogins.release(address, 1));
     }
 
     private long recheckMillis() {
@@ -242,34 +283,44 @@ public final class Authenticator implements AutoCloseable {
     }
 
     private CompletableFuture<Login> verify(String token, Logins current, String address) {
-        Map<String, AuthenticationConfig.Issuer> issuers = current.domains.get().issuers();
+        Map<String, AuthenticationConfig.Issuer> issuers = new LinkedHashMap<>();
+        current.domains
+                .get()
+                .saml()
+                .ifPresent(saml -> issuers.put(saml.realm(), new SamlTokens(saml, current.resources).issuer()));
+        current.domains.get().issuers().forEach((name, issuer) -> issuers.put("jwt:" + name, issuer));
         verifiers.keySet().retainAll(issuers.values());
         for (Map.Entry<String, AuthenticationConfig.Issuer> domain : issuers.entrySet()) {
-            JwtVerifier.Subject subject = verifiers
+            Subject subject = verifiers
                     .computeIfAbsent(domain.getValue(), JwtVerifier::new)
                     .verify(token)
                     .orElse(null);
             if (subject != null) {
-                Function<List<String>, Login> withRoles = roles -> new Login(
-                        Identity.of(
-                                "jwt:" + domain.getKey(),
-                                subject.name(),
-                                roles,
-                                List.of(),
-                                subject.attributes(),
-                                subject.lists(),
-                                current.resources),
-                        Math.min(subject.expiresMillis(), recheckMillis()));
-                return current.domains.get().groups().isEmpty()
-                        ? CompletableFuture.completedFuture(withRoles.apply(subject.backendRoles()))
-                        : atDirectory(
-                                address,
-                                () -> withRoles.apply(current.ldap
-                                        .get()
-                                        .withGroups(subject.backendRoles(), subject.name(), subject.name(), "")));
+                return withGroups(domain.getKey(), subject, current, address);
             }
         }
         throw unauthorized();
+    }
+
+    /** Adds the backend roles that directories have for the name. */
+    private CompletableFuture<Login> withGroups(String realm, Subject subject, Logins current, String address) {
+        Function<List<String>, Login> withRoles = roles -> new Login(
+                Identity.of(
+                        realm,
+                        subject.name(),
+                        roles,
+                        List.of(),
+                        subject.attributes(),
+                        subject.lists(),
+                        current.resources),
+                Math.min(subject.expiresMillis(), recheckMillis()));
+        return current.domains.get().groups().isEmpty()
+                ? CompletableFuture.completedFuture(withRoles.apply(subject.backendRoles()))
+                : directories.submit(
+                        address,
+                        () -> withRoles.apply(current.ldap
+                                .get()
+                                .withGroups(subject.backendRoles(), subject.name(), subject.name(), "")));
     }
 
     /**
@@ -307,6 +358,6 @@ public final class Authenticator implements AutoCloseable {
     @Override
     public void close() {
         tokenThread.shutdownNow();
-        directoryThreads.shutdownNow();
+        directories.close();
     }
 }

@@ -24,10 +24,6 @@ import io.diagon.coordinator.core.access.resources.AuthenticationConfig;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.error.SearchException;
 import java.io.IOException;
-import java.net.MalformedURLException;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.net.URL;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyFactory;
@@ -53,6 +49,9 @@ import org.slf4j.LoggerFactory;
  * thread.
  */
 public final class JwtVerifier {
+    /** The prefix of the attributes of a user that hold claims. */
+    static final String CLAIM = "attr.jwt.";
+
     private static final Logger LOG = LoggerFactory.getLogger(JwtVerifier.class);
     private static final DefaultResourceRetriever HTTP = new DefaultResourceRetriever(3000, 3000, 1 << 20);
     private static final Duration DISCOVERY_PAUSE = Duration.ofSeconds(10);
@@ -64,17 +63,6 @@ public final class JwtVerifier {
     private @Nullable JWSKeySelector<SecurityContext> published;
     private long nextDiscovery = System.nanoTime();
 
-    /**
-     * @param lists the names of the attributes whose claims are arrays
-     * @param expiresMillis since the epoch
-     */
-    record Subject(
-            String name,
-            List<String> backendRoles,
-            Map<String, String> attributes,
-            Set<String> lists,
-            long expiresMillis) {}
-
     /** Fails if the settings are not valid. */
     public JwtVerifier(AuthenticationConfig.Issuer issuer) {
         this.issuer = issuer;
@@ -85,7 +73,7 @@ public final class JwtVerifier {
             throw invalid("an authenticator needs one of [signing_key, jwks_uri, openid_connect_url]");
         }
         if (issuer.signingKey().isEmpty()) {
-            var _ = url(issuer.jwksUri() + issuer.openidConnectUrl());
+            var _ = TrustedServers.url(issuer.jwksUri() + issuer.openidConnectUrl());
             processor.setJWSKeySelector((header, context) -> publishedKeys().selectJWSKeys(header, context));
         } else {
             List<Key> keys =
@@ -136,15 +124,14 @@ public final class JwtVerifier {
                 };
         Map<String, String> attributes = new TreeMap<>();
         json.forEach((claim, value) -> attributes.put(
-                "attr.jwt." + claim,
-                value instanceof String text ? text : ResourceKind.JSON.writeValueAsString(value)));
+                CLAIM + claim, value instanceof String text ? text : ResourceKind.JSON.writeValueAsString(value)));
         return Optional.of(new Subject(
                 name,
                 roles,
                 attributes,
                 json.keySet().stream()
                         .filter(claim -> json.get(claim) instanceof List)
-                        .map(claim -> "attr.jwt." + claim)
+                        .map(claim -> CLAIM + claim)
                         .collect(Collectors.toSet()),
                 claims.getExpirationTime() == null
                         ? Long.MAX_VALUE
@@ -166,13 +153,14 @@ public final class JwtVerifier {
             try {
                 String keys = issuer.jwksUri().isEmpty()
                         ? JSONObjectUtils.getString(
-                                JSONObjectUtils.parse(HTTP.retrieveResource(url(issuer.openidConnectUrl()))
-                                        .getContent()),
+                                JSONObjectUtils.parse(
+                                        HTTP.retrieveResource(TrustedServers.url(issuer.openidConnectUrl()))
+                                                .getContent()),
                                 "jwks_uri")
                         : issuer.jwksUri();
                 published = new JWSVerificationKeySelector<>(
                         JWSAlgorithm.Family.SIGNATURE,
-                        JWKSourceBuilder.create(url(String.valueOf(keys)), HTTP)
+                        JWKSourceBuilder.create(TrustedServers.url(String.valueOf(keys)), HTTP)
                                 .refreshAheadCache(false)
                                 .outageTolerant(true)
                                 .build());
@@ -184,21 +172,6 @@ public final class JwtVerifier {
             throw new KeySourceException("the keys of the issuer are not known yet");
         }
         return published;
-    }
-
-    /** Whoever can change the keys on their way can log in as anybody. */
-    private static URL url(String text) {
-        try {
-            URL url = new URI(text).toURL();
-            if (url.getProtocol().equals("https")
-                    || (url.getProtocol().equals("http")
-                            && List.of("localhost", "127.0.0.1").contains(url.getHost()))) {
-                return url;
-            }
-        } catch (URISyntaxException | MalformedURLException | IllegalArgumentException malformed) {
-            // reported below
-        }
-        throw invalid("keys must come from an https URL [" + text + "]");
     }
 
     /** A public key must never serve as an HMAC secret, so the type of the key decides on the algorithm. */

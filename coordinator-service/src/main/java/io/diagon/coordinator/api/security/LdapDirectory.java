@@ -18,7 +18,6 @@ import com.unboundid.util.ssl.HostNameSSLSocketVerifier;
 import io.diagon.coordinator.core.access.resources.LdapSettings;
 import io.diagon.error.SearchException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,10 +29,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
-import org.springframework.boot.ssl.SslBundle;
-import org.springframework.boot.ssl.pem.PemContent;
-import org.springframework.boot.ssl.pem.PemSslStore;
-import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 
 /**
  * The servers of one LDAP backend. Each login opens its own connection, because logins are cached and rare.
@@ -70,7 +65,7 @@ final class LdapDirectory {
         if (settings.verifyHostnames()) {
             options.setSSLSocketVerifier(new HostNameSSLSocketVerifier(true));
         }
-        SSLSocketFactory tls = tls();
+        SSLSocketFactory tls = TrustedServers.tls(settings.pemtrustedcasFilepath(), settings.pemtrustedcasContent());
         List<ServerSet> hosts = new ArrayList<>();
         for (String host : settings.hosts()) {
             LDAPURL url = new LDAPURL((settings.enableSsl() ? "ldaps://" : "ldap://") + host);
@@ -88,21 +83,6 @@ final class LdapDirectory {
         FailoverServerSet failover = new FailoverServerSet(hosts);
         failover.setReOrderOnFailover(true);
         return failover;
-    }
-
-    /** Trusts the given authorities, or else those of the JDK. */
-    private SSLSocketFactory tls() throws GeneralSecurityException, IOException {
-        try {
-            PemContent pem = settings.pemtrustedcasFilepath().isEmpty()
-                    ? PemContent.of(settings.pemtrustedcasContent())
-                    : PemContent.load(Path.of(settings.pemtrustedcasFilepath()));
-            var stores = pem != null && !pem.toString().isEmpty()
-                    ? new PemSslStoreBundle(null, PemSslStore.of(pem.getCertificates(), null))
-                    : null;
-            return SslBundle.of(stores).createSslContext().getSocketFactory();
-        } catch (IllegalStateException malformed) {
-            throw new GeneralSecurityException("the trusted authorities are no certificates in PEM", malformed);
-        }
     }
 
     /** Bound as {@code bind_dn}, to the first host that works. */

@@ -10,6 +10,7 @@ import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.access.resources.Tenancy;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.http.Peer;
 import io.diagon.coordinator.http.RestSecurity;
 import io.diagon.error.SearchException;
 import io.netty.channel.Channel;
@@ -17,6 +18,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.ipfilter.IpFilterRuleType;
 import io.netty.handler.ipfilter.IpSubnetFilterRule;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,7 +29,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Authenticates and authorizes each request, and reports it to the audit log. */
@@ -36,11 +40,18 @@ public final class RequestLogins implements RestSecurity {
      * Wrong credentials are answered this long after their arrival. So a client that tries again at once makes few
      * requests, and does not see how long the check took.
      */
-    private static final long FAILURE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long FAILURE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int MAX_LOGGED_DENIALS = 10;
 
+    /** The routes of {@link Action#LOGIN}. A request logs in before it has a route. */
+    private static final Predicate<String> IS_FOR_GUESTS = securityUri("health|whoami|api/authtoken");
+
+    /** Dashboards begins a SAML login with this request. Other clients wait for the basic challenge. */
+    private static final Predicate<String> BEGINS_SAML = securityUri("authinfo");
+
     private final Authenticator authenticator;
+    private final SamlLogins saml;
     private final SecurityStore store;
     private final Supplier<ClusterState> state;
     private final AuditLog audit;
@@ -49,11 +60,13 @@ public final class RequestLogins implements RestSecurity {
     /** @param trustedProxies the networks, in CIDR notation, whose {@code X-Forwarded-For} is believed */
     public RequestLogins(
             Authenticator authenticator,
+            SamlLogins saml,
             SecurityStore store,
             Supplier<ClusterState> state,
             AuditLog audit,
             List<String> trustedProxies) {
         this.authenticator = authenticator;
+        this.saml = saml;
         this.store = store;
         this.state = state;
         this.audit = audit;
@@ -62,20 +75,73 @@ public final class RequestLogins implements RestSecurity {
                 .toList();
     }
 
+    private static Predicate<String> securityUri(String paths) {
+        Pattern pattern = Pattern.compile("/_(plugins|opendistro)/_security/(" + paths + ")/?(\\?.*)?");
+        return uri -> uri.contains("/_security/") && pattern.matcher(uri).matches();
+    }
+
     @Override
     public CompletableFuture<Login> login(HttpRequest request, Channel channel) {
-        String header = request.headers().get(HttpHeaderNames.AUTHORIZATION);
-        if (header == null) { // no failed login: many clients wait for this challenge
-            return CompletableFuture.completedFuture(new Refused(Authenticator.unauthorized()));
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        Peer peer = new Peer(
+                clientAddress(request, channel),
+                tls == null ? null : tls.engine().getSession());
+        if (IS_FOR_GUESTS.test(request.uri())) {
+            return CompletableFuture.completedFuture(new Guest(peer));
         }
-        AuditLog.Request logged = new AuditLog.Request(
-                clientAddress(request, channel), request.method().name(), request.uri());
+        // The header comes first, because a proxy with a certificate passes on the credentials of its users.
+        String header = request.headers().get(HttpHeaderNames.AUTHORIZATION);
+        if (header != null) {
+            return login(
+                    request,
+                    channel,
+                    peer,
+                    () -> authenticator.authenticate(header, peer.address(), request.uri()),
+                    () -> Authenticator.claimedName(header));
+        }
+        return peer.certificates().stream()
+                .findFirst()
+                .filter(authenticator::isUser)
+                .map(certificate -> login(
+                        request,
+                        channel,
+                        peer,
+                        () -> authenticator.authenticate(certificate, peer.address()),
+                        () -> certificate.getSubjectX500Principal().getName()))
+                .orElseGet(() -> challenge(request, peer));
+    }
+
+    /** This is no failed login: many clients wait for a challenge. */
+    private CompletableFuture<Login> challenge(HttpRequest request, Peer peer) {
+        return (BEGINS_SAML.test(request.uri()) && !request.headers().contains(CONSOLE_HEADER) && saml.isEnabled()
+                        ? saml.challenge(peer.address())
+                        : CompletableFuture.completedFuture(BASIC_CHALLENGE))
+                .handle((challenge, failure) -> failure == null
+                        ? new Refused(Authenticator.unauthorized(), challenge)
+                        : new Refused(refusal(failure), BASIC_CHALLENGE));
+    }
+
+    /** The error that the client may see. */
+    static SearchException refusal(Throwable failure) {
+        Throwable reason = failure instanceof CompletionException ? failure.getCause() : failure;
+        return reason instanceof SearchException known && known.code().status() > 401
+                ? known
+                : Authenticator.unauthorized();
+    }
+
+    private CompletableFuture<Login> login(
+            HttpRequest request,
+            Channel channel,
+            Peer peer,
+            Supplier<CompletableFuture<Identity>> authenticate,
+            Supplier<String> claimedName) {
+        AuditLog.Request logged =
+                new AuditLog.Request(peer.address(), request.method().name(), request.uri());
         CompletableFuture<Login> login = new CompletableFuture<>();
         long refuseAt = System.nanoTime() + FAILURE_DELAY_NANOS;
         String tenant =
                 request.headers().get("securitytenant", request.headers().get("security_tenant", ""));
-        Supplier<CompletableFuture<Identity>> authenticate =
-                () -> authenticator.authenticate(header, logged.address(), request.uri());
+
         var _ = authenticate
                 .get()
                 .thenCompose(user -> needsPrivateTenant(user, tenant)
@@ -86,19 +152,14 @@ public final class RequestLogins implements RestSecurity {
                         : CompletableFuture.completedFuture(user))
                 .whenComplete((user, failure) -> {
                     if (failure == null) {
-                        login.complete(new Accepted(user, tenant, logged));
+                        login.complete(new Accepted(user, tenant, logged, peer));
                         return;
                     }
-                    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                    SearchException refusal =
-                            cause instanceof SearchException known ? known : Authenticator.unauthorized();
-                    audit.failedLogin(
-                            logged,
-                            Authenticator.claimedName(header),
-                            refusal.code().status());
+                    SearchException refusal = refusal(failure);
+                    audit.failedLogin(logged, claimedName.get(), refusal.code().status());
                     var _ = channel.eventLoop()
                             .schedule(
-                                    () -> login.complete(new Refused(refusal)),
+                                    () -> login.complete(new Refused(refusal, BASIC_CHALLENGE)),
                                     refuseAt - System.nanoTime(),
                                     TimeUnit.NANOSECONDS);
                 });
@@ -149,7 +210,27 @@ public final class RequestLogins implements RestSecurity {
         }
     }
 
-    private record Refused(SearchException refusal) implements Login {
+    private record Guest(Peer peer) implements Login {
+        @Override
+        public Access authorize(Action action, String indices) {
+            if (action.scope() != Action.Scope.GUEST) {
+                throw Authenticator.unauthorized();
+            }
+            return Access.GUEST;
+        }
+
+        @Override
+        public boolean isGuest() {
+            return true;
+        }
+
+        @Override
+        public String user() {
+            return "guest:" + peer.address();
+        }
+    }
+
+    private record Refused(SearchException refusal, String challenge) implements Login {
         @Override
         public Access authorize(Action action, String indices) {
             throw refusal;
@@ -160,6 +241,7 @@ public final class RequestLogins implements RestSecurity {
         private final Identity user;
         private final String tenant;
         private final AuditLog.Request request;
+        private final Peer peer;
         private final Set<String> denials = new CopyOnWriteArraySet<>();
 
         /** Null if the request has no route. */
@@ -167,7 +249,8 @@ public final class RequestLogins implements RestSecurity {
 
         private final Set<String> matched = new ConcurrentSkipListSet<>();
 
-        Accepted(Identity user, String tenant, AuditLog.Request request) {
+        Accepted(Identity user, String tenant, AuditLog.Request request, Peer peer) {
+            this.peer = peer;
             this.tenant = tenant;
             this.user = user;
             this.request = request;
@@ -197,6 +280,11 @@ public final class RequestLogins implements RestSecurity {
         @Override
         public String user() {
             return user.name();
+        }
+
+        @Override
+        public Peer peer() {
+            return peer;
         }
 
         @Override

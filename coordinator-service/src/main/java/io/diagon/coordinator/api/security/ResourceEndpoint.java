@@ -144,7 +144,7 @@ final class ResourceEndpoint implements RestEndpoint {
     }
 
     /** @param definition null: removes the resource */
-    private static <T extends Resource> SecurityResource change(
+    private <T extends Resource> SecurityResource change(
             ResourceKind<T> kind, String name, @Nullable Json definition, SecuritySnapshot known) {
         if (kind.builtIn().containsKey(name) || (definition == null && kind.equals(ResourceKind.CONFIG))) {
             throw new SearchException(ErrorCode.FORBIDDEN, "Resource '" + name + "' is reserved.");
@@ -172,6 +172,11 @@ final class ResourceEndpoint implements RestEndpoint {
             AuthenticationConfig.Domains domains = config.domains();
             domains.issuers().values().forEach(JwtVerifier::new);
             var _ = new LdapLogins(domains);
+            domains.saml().ifPresent(SamlProvider::new);
+            domains.certificates().ifPresent(CertificateNames::new);
+            if (domains.saml().isPresent() || domains.certificates().isPresent()) {
+                store.requireUpgrade("logins by SAML and by client certificate");
+            }
         }
         return kind.change(name, resource);
     }

@@ -2,6 +2,8 @@ package io.diagon.coordinator.api.security;
 
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestHandler;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -18,18 +20,34 @@ final class SecurityApi {
     static final String ROOT = "/_plugins/_security";
     static final String PATH = ROOT + "/api/";
 
+    static final Parameter<Void> AUTH_TYPE =
+            Parameter.withoutEffect("auth_type", "There are no anonymous logins to tell from the others.");
+
     private static final int MAX_BODY_BYTES = 4 << 20;
 
     private SecurityApi() {}
 
-    static void on(RestRoutes routes, RestMethod method, String path, Action action, RestHandler handler) {
-        routes.onContent("application/json-patch+json", method, path, action, request -> {
-            try {
-                return handler.handle(request);
-            } catch (SearchException failure) {
-                return status(failure.code().status(), failure.toFailure().getReason());
-            }
-        });
+    static void on(
+            RestRoutes routes,
+            RestMethod method,
+            String path,
+            Action action,
+            RestHandler handler,
+            ParameterSet... parameters) {
+        routes.onContent(
+                "application/json-patch+json",
+                method,
+                path,
+                action,
+                request -> {
+                    try {
+                        return handler.handle(request);
+                    } catch (SearchException failure) {
+                        return status(
+                                failure.code().status(), failure.toFailure().getReason());
+                    }
+                },
+                parameters);
     }
 
     static Json body(RestRequest request) {

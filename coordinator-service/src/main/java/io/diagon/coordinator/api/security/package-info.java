@@ -1,6 +1,6 @@
 /**
- * Logins by password, API token and JSON Web Token, and OpenSearch's {@code _plugins/_security} API. They exist only
- * with security.
+ * Logins by password, API token, JSON Web Token, SAML and client certificate, and OpenSearch's {@code
+ * _plugins/_security} API. They exist only with security.
  */
 @NullMarked
 package io.diagon.coordinator.api.security;

@@ -26,6 +26,10 @@ public record Access(Identity user, String tenant, Action action, Consumer<Strin
     /** For what the coordinator does on its own. */
     public static final Access UNRESTRICTED = new Access(Identity.UNRESTRICTED, "", Action.SEARCH, _ -> {}, _ -> {});
 
+    /** For a request without a login. It permits nothing. */
+    public static final Access GUEST =
+            new Access(Identity.of("guest", "", Privileges.of(Set.of())), "", Action.LOGIN, _ -> {}, _ -> {});
+
     /** Fails unless the user may use a route with this action. */
     public static Access toRoute(
             Identity user, String tenant, Action action, Consumer<String> denials, Consumer<String> targets) {

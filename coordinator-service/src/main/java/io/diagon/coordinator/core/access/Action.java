@@ -161,6 +161,8 @@ public enum Action {
     MANAGE_AUTHENTICATION(Scope.SECURITY, "restapi:admin/config/update"),
     GET_CERTIFICATES(Scope.SECURITY, "restapi:admin/ssl/certs/info"),
     RELOAD_CERTIFICATES(Scope.SECURITY, "restapi:admin/ssl/certs/reload"),
+    WHO_AM_I(Scope.CLUSTER, "security:whoamiprotected"),
+    LOGIN(Scope.GUEST, "user:login"),
     ACCOUNT(Scope.ANY_USER, "user:account"),
     CONSOLE(Scope.ANY_USER, "user:console"),
     UNSUPPORTED(Scope.ANY_USER, "user:unsupported");
@@ -175,7 +177,9 @@ public enum Action {
          */
         SECURITY,
         /** Needs no role. */
-        ANY_USER
+        ANY_USER,
+        /** Needs no login, and ignores credentials. */
+        GUEST
     }
 
     private final Scope scope;

@@ -158,6 +158,7 @@ public final class Privileges {
     public boolean permits(Action action) {
         return switch (action.scope()) {
             case ANY_USER -> true;
+            case GUEST -> false; // its requests never reach a user, whose bodies may be large
             case CLUSTER, SECURITY -> cluster.contains(action);
             case INDEX -> somewhere.contains(action);
         };

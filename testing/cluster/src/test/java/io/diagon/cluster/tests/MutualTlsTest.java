@@ -14,6 +14,7 @@ import io.diagon.protocol.cluster.RegisterRequest;
 import io.diagon.protocol.cluster.WatchStateRequest;
 import io.diagon.protocol.security.SecurityChange;
 import io.diagon.testing.Certificates;
+import io.diagon.testing.IdentityProvider;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
@@ -40,6 +41,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
@@ -49,6 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A cluster with security, which it gets after its data in the full suite: the roles of certificates, their rotation,
@@ -241,6 +245,34 @@ class MutualTlsTest {
                 .get("_scroll_id")
                 .asString();
         other.post("/_search/scroll", "{\"scroll_id\": \"" + scroll + "\"}");
+    }
+
+    @Test
+    @Order(2)
+    @Tag("full")
+    void aSamlAssertionLogsInOnOnlyOneCoordinator() {
+        IdentityProvider provider = new IdentityProvider(otherCluster);
+        rest.ok("PATCH", "/_plugins/_security/api/securityconfig", """
+            [{"op": "add", "path": "/config/dynamic/authc/sso", "value": {"authentication_backend": {"type": "noop"},
+              "http_authenticator": {"type": "saml", "config": %s}}}]""".formatted(
+                        JsonMapper.shared().writeValueAsString(provider.settings())));
+        List<RestClient> both = List.of(reader("coordinator-0"), reader("coordinator-1"));
+        String path = "/_plugins/_security/api/authtoken";
+        Supplier<String> login =
+                () -> IdentityProvider.exchange(IdentityProvider.response(provider.sign(IdentityProvider.assertion())));
+        both.forEach(one -> Poll.until(
+                "it knows the provider",
+                () -> one.send("POST", path, login.get()).status() == 200));
+        for (int round = 0; round < 5; round++) {
+            String body = login.get();
+            assertThat(both.stream()
+                            .map(one -> CompletableFuture.supplyAsync(
+                                    () -> one.send("POST", path, body).status(), Thread::startVirtualThread))
+                            .toList())
+                    .map(CompletableFuture::join)
+                    .containsExactlyInAnyOrder(200, 401);
+            assertThat(both).allMatch(one -> one.send("POST", path, body).status() == 401);
+        }
     }
 
     private static RestClient reader(String coordinator) {

@@ -6,11 +6,12 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import tools.jackson.core.io.NumberInput;
 
 /**
- * OpenSearch's {@code config.yml}. It adds issuers of JSON Web Tokens and LDAP directories; internal users and API
- * tokens always work.
+ * OpenSearch's {@code config.yml}. It adds issuers of JSON Web Tokens, LDAP directories, SAML and client certificates;
+ * internal users and API tokens always work.
  *
  * @param dynamic as the user sent it, because such files usually have many parts that are turned off
  */
@@ -42,13 +43,24 @@ public record AuthenticationConfig(Json dynamic) implements Resource {
             String jwtUrlParameter) {}
 
     /**
+     * The {@code config} of a {@code clientcert} authenticator.
+     *
+     * @param skipUsers patterns of the subjects that do not log in
+     */
+    public record ClientCertificates(String usernameAttribute, String rolesAttribute, List<String> skipUsers) {}
+
+    /**
      * The enabled domains by name, in their {@code order}.
      *
      * @param directories check passwords
-     * @param groups give backend roles to the users of directories and issuers
+     * @param groups give backend roles to the users of all these domains
      */
     public record Domains(
-            Map<String, Issuer> issuers, Map<String, LdapSettings> directories, List<LdapSettings> groups) {}
+            Map<String, Issuer> issuers,
+            Map<String, LdapSettings> directories,
+            Optional<SamlSettings> saml,
+            Optional<ClientCertificates> certificates,
+            List<LdapSettings> groups) {}
 
     /** Fails if anything is enabled that is not supported. */
     public Domains domains() {
@@ -60,6 +72,8 @@ public record AuthenticationConfig(Json dynamic) implements Resource {
                 !listeners.members().isEmpty() || !listeners.elements().isEmpty(), "auth_failure_listeners");
         Map<String, Issuer> issuers = new LinkedHashMap<>();
         Map<String, LdapSettings> directories = new LinkedHashMap<>();
+        List<SamlSettings> saml = new ArrayList<>();
+        List<ClientCertificates> certificates = new ArrayList<>();
         boolean hasBasic = false;
         for (Map.Entry<String, Json> domain : enabled("authc")) {
             Json authenticator = domain.getValue().at("http_authenticator");
@@ -71,17 +85,27 @@ public record AuthenticationConfig(Json dynamic) implements Resource {
                     directories.put(
                             domain.getKey(), LdapSettings.of(domain.getValue().at("authentication_backend", "config")));
                 case "jwt noop", "openid noop" -> issuers.put(domain.getKey(), issuer(authenticator.at("config")));
+                case "saml noop" -> saml.add(SamlSettings.of(domain.getKey(), authenticator.at("config")));
+                case "clientcert noop" ->
+                    certificates.add(ResourceKind.read(
+                            authenticator.find("config").orElse(Json.EMPTY_OBJECT), ClientCertificates.class));
                 default -> ResourceRules.refuseIf(true, type + " authenticator with " + backend + " backend");
             }
         }
         ResourceRules.refuseIf(!hasBasic, "authc without internal users");
+        ResourceRules.refuseIf(saml.size() > 1 || certificates.size() > 1, "a second saml or clientcert authenticator");
         List<LdapSettings> groups = new ArrayList<>();
         for (Map.Entry<String, Json> domain : enabled("authz")) {
             Json backend = domain.getValue().at("authorization_backend");
             ResourceRules.refuseIf(!backend.textOr("type", "").equals("ldap"), "authz without an ldap backend");
             groups.add(LdapSettings.of(backend.at("config")));
         }
-        return new Domains(issuers, directories, groups);
+        return new Domains(
+                issuers,
+                directories,
+                saml.stream().findFirst(),
+                certificates.stream().findFirst(),
+                groups);
     }
 
     private List<Map.Entry<String, Json>> enabled(String part) {

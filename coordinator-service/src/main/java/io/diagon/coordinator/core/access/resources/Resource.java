@@ -18,6 +18,7 @@ public sealed interface Resource
                 Resource.Tenant,
                 Resource.PrivateTenant,
                 Resource.AuditFilter,
+                Resource.UsedAssertion,
                 AuthenticationConfig {
     /** @param hash of the password, by bcrypt */
     record User(
@@ -89,6 +90,14 @@ public sealed interface Resource
      * the same alias.
      */
     record PrivateTenant(String principal) implements Resource {}
+
+    /**
+     * A SAML assertion that has logged in, stored under the SHA-256 of its id.
+     *
+     * @param user the SHA-256 of the name
+     * @param version of the resources in which it first appears
+     */
+    record UsedAssertion(String user, long expiresAt, long version) implements Resource {}
 
     /**
      * The events that the audit log leaves out.

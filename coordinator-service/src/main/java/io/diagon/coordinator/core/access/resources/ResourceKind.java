@@ -51,8 +51,20 @@ public record ResourceKind<T extends Resource>(String path, Class<T> type, Map<S
     public static final ResourceKind<Resource.AuditFilter> AUDIT =
             new ResourceKind<>("audit", Resource.AuditFilter.class, Map.of());
 
-    static final List<ResourceKind<?>> ALL =
-            List.of(USERS, ROLES, MAPPINGS, ACTION_GROUPS, API_TOKENS, CONFIG, TENANTS, PRIVATE_TENANTS, AUDIT);
+    static final ResourceKind<Resource.UsedAssertion> USED_ASSERTIONS =
+            new ResourceKind<>("usedassertions", Resource.UsedAssertion.class, Map.of());
+
+    static final List<ResourceKind<?>> ALL = List.of(
+            USERS,
+            ROLES,
+            MAPPINGS,
+            ACTION_GROUPS,
+            API_TOKENS,
+            CONFIG,
+            TENANTS,
+            PRIVATE_TENANTS,
+            AUDIT,
+            USED_ASSERTIONS);
 
     public static final JsonMapper JSON = JsonMapper.builder()
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)

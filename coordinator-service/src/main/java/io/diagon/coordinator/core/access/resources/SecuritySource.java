@@ -24,6 +24,7 @@ public final class SecuritySource implements ClusterStateWatcher.Source, AutoClo
     private final LeaderClient masters;
     private final AtomicBoolean hasFailed = new AtomicBoolean();
     private volatile SecuritySnapshot current = new SecuritySnapshot(SecurityState.getDefaultInstance());
+    private volatile SecuritySnapshot rules = current;
     private String clusterUuid = "";
 
     public SecuritySource(LeaderClient masters) {
@@ -33,6 +34,11 @@ public final class SecuritySource implements ClusterStateWatcher.Source, AutoClo
     /** At least as new as the cluster state. */
     public SecuritySnapshot current() {
         return current;
+    }
+
+    /** Like {@link #current}, but stays the same object after a SAML login, so that the caches of logins stay too. */
+    public SecuritySnapshot rules() {
+        return rules;
     }
 
     @Override
@@ -64,7 +70,11 @@ public final class SecuritySource implements ClusterStateWatcher.Source, AutoClo
     /** A late response must not bring back a deleted user. */
     private synchronized void accept(String cluster, SecurityState next) {
         if (next.getVersion() > current.version() || !cluster.equals(clusterUuid)) {
-            current = new SecuritySnapshot(next);
+            SecuritySnapshot changed = new SecuritySnapshot(next);
+            if (!cluster.equals(clusterUuid) || !UsedAssertions.areOnlyChanges(current, changed)) {
+                rules = changed;
+            }
+            current = changed;
             clusterUuid = cluster;
         }
     }

@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.access.resources;
 import static io.diagon.error.SearchException.invalid;
 
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.error.ErrorCode;
@@ -111,6 +112,14 @@ public final class SecurityStore {
                     ? List.of()
                     : List.of(ResourceKind.PRIVATE_TENANTS.change(alias, new Resource.PrivateTenant(principal)));
         });
+    }
+
+    /** Fails while the cluster may have coordinators of version 1.0, which lack the feature. */
+    public void requireUpgrade(String feature) {
+        if (watcher.current().featureLevel() < FeatureLevels.VERSION_1_1) {
+            throw new SearchException(
+                    ErrorCode.UNSUPPORTED_OPERATION, "finish the upgrade first: older nodes lack " + feature);
+        }
     }
 
     /** Stores resources of a snapshot. */
