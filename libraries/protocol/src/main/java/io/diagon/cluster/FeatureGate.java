@@ -69,6 +69,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.ShardSearchRequest.alias_filter", 1),
             Map.entry("diagon.v1.GeoDistance.plane", 1),
             Map.entry("diagon.v1.NodeQueryRequest.source", 1),
+Map.entry("diagon.v1.NodeBulkRequest.write_timeout_millis", 1),
             Map.entry("diagon.v1.WriteBatch.returns_definitions", 2),
             Map.entry("diagon.v1.WriteOperation.definition", 2),
             Map.entry("diagon.v1.WriteResult.definition", 2),

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.write;
 
+import com.google.common.collect.Comparators;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.core.index.IndexCommands;
@@ -17,13 +18,16 @@ import java.time.Duration;
 
 /** Creates the index that a write names and that does not exist. */
 record AutoCreation(ClusterStateWatcher watcher, MasterClient master) {
+/** A healthy cluster needs time for a new index, which a short timeout of a write must not cut off. */
+private static final Duration MIN_LIMIT = Duration.ofSeconds(30);
 
     /**
      * Returns when the primaries have started, or after the limit.
      *
      * @param isTenant whether the name is the alias of a tenant of OpenSearch Dashboards
      */
-    void create(String index, boolean isTenant, Duration limit) {
+    void create(String index, boolean isTenant, Duration timeout) {
+Duration limit = Comparators.max(timeout, MIN_LIMIT);
         CreateIndexCommand.Builder command = isTenant ? tenantIndex(index) : autoCreated(index);
         master.execute(
                 ClusterCommand.newBuilder()

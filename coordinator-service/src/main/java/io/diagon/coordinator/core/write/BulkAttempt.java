@@ -42,6 +42,9 @@ final class BulkAttempt {
     /** Time for the response, in addition to the time that the data node may wait. */
     private static final Duration ANSWER_TIME = Duration.ofSeconds(30);
 
+    /** A data node may learn later than this coordinator that its primary is active. */
+    private static final long MIN_TIMEOUT_MILLIS = 1000;
+
     /** How many requests the operations that a node has crashed on are divided into. */
     private static final int MAX_PARTS = 16;
     /**
@@ -162,7 +165,7 @@ final class BulkAttempt {
         }
         Map<Node, NodeBulkRequest> requests = new LinkedHashMap<>();
         itemsByNode.forEach((node, byShard) -> requests.put(node, request(byShard)));
-        client.callAll(requests, ShardWriteServiceGrpc.getBulkMethod(), timeout.plus(ANSWER_TIME))
+        client.callAll(requests, ShardWriteServiceGrpc.getBulkMethod(), options.writeTimeout().plus(ANSWER_TIME))
                 .forEach((node, outcome) -> {
                     Collection<List<RoutedItem>> shards =
                             itemsByNode.getOrDefault(node, Map.of()).values();
@@ -181,7 +184,7 @@ final class BulkAttempt {
         NodeBulkRequest.Builder request = NodeBulkRequest.newBuilder()
                 .setUser(CurrentUser.name())
                 .setRefresh(options.refresh())
-                .setTimeoutMillis(Math.max(1, timeout.toMillis()));
+                .setTimeoutMillis(Math.max(MIN_TIMEOUT_MILLIS, timeout.toMillis())).setWriteTimeoutMillis(options.writeTimeout().toMillis());
         shards.forEach((key, items) -> {
             IndexMetadata index = items.getFirst().index();
             ShardBulk.Builder shard = request.addShardsBuilder()

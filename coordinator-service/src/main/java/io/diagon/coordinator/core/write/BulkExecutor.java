@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.write;
 
+import com.google.common.collect.Comparators;
 import io.diagon.cluster.ClusterBlocks;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
@@ -130,17 +131,11 @@ public final class BulkExecutor {
     }
 
     private List<BulkItemResponse> executeAll(List<BulkItem> items, BulkOptions options) {
-        long end = System.nanoTime() + options.timeout().toNanos();
         BulkItemResponse[] responses = new BulkItemResponse[items.size()];
         try (RequestMemory added = breaker.open()) {
             List<RoutedItem> routed = route(items, responses, options, added.inSteps());
-            long start = System.nanoTime();
             List<RoutedItem> embedded = new SemanticDocuments(embeddings, breaker, added).embed(routed, responses);
-            send(
-                    embedded,
-                    responses,
-                    options,
-                    end + (System.nanoTime() - start)); // the timeout is for primaries, not for models
+            send(embedded, responses, options);
             for (BulkItemResponse response : responses) {
                 metrics.recordWrite(response.result().getOutcome());
             }
@@ -173,8 +168,8 @@ public final class BulkExecutor {
         }
     }
 
-    /** @param end when retries stop, as {@link System#nanoTime} */
-    private void send(List<RoutedItem> items, BulkItemResponse[] responses, BulkOptions options, long end) {
+    private void send(List<RoutedItem> items, BulkItemResponse[] responses, BulkOptions options) {
+long end = System.nanoTime() + options.timeout().toNanos();
         List<RoutedItem> pending = items;
         for (int round = 1; !pending.isEmpty(); round++) {
             ClusterState state = watcher.current();
@@ -186,7 +181,8 @@ public final class BulkExecutor {
                             : pending.stream().map(item -> item.after(state)).toList());
             awaitState(attempt);
             long remaining = end - System.nanoTime();
-            if (!toRetry.isEmpty() && remaining <= 0) {
+            // A first attempt that has waited for a handoff is repeated on the new primary, even after the timeout.
+if (!toRetry.isEmpty() && remaining <= 0 && round > 1) {
                 toRetry.forEach(item -> responses[item.position()] = unavailable(item, watcher.current(), options));
                 break;
             }
@@ -194,7 +190,7 @@ public final class BulkExecutor {
             if (!pending.isEmpty()) {
                 if (!watcher.await(
                         next -> next.newerThan(state),
-                        Duration.ofNanos(Math.min(remaining, TimeUnit.MILLISECONDS.toNanos(BACKOFF.apply(round)))))) {
+                        Duration.ofNanos(Math.clamp(remaining, 0, TimeUnit.MILLISECONDS.toNanos(BACKOFF.apply(round)))))) {
                     watcher.refresh();
                 }
             }
@@ -390,7 +386,10 @@ public final class BulkExecutor {
             this(access, refresh, timeout, activeCopies, MemoryAccount.upTo(0));
         }
 
-        Access accessOf(BulkItem item) {
+        /** Limits the waits of a write on an active shard. A short timeout does not shorten them. */
+Duration writeTimeout() { return Comparators.max(timeout, DEFAULT_TIMEOUT); }
+
+Access accessOf(BulkItem item) {
             return access.to(
                     switch (item.operation().getType()) {
                         case INDEX, CREATE -> Action.INDEX;

@@ -79,7 +79,7 @@ final class TranslatedUpdates {
 
     /** Starts again, until the timeout, if the document has changed before the merged one is written. */
     BulkItemResponse update(BulkItem item, BulkOptions options, Function<BulkItem, BulkItemResponse> writer) {
-        long end = System.nanoTime() + options.timeout().toNanos();
+        long end = System.nanoTime() + options.writeTimeout().toNanos();
         WriteOperation.Builder merge = item.operation().toBuilder();
         merge.getUpdateBuilder().setTranslateOnly(true);
         BulkOptions withoutRefresh = new BulkOptions(

@@ -50,7 +50,7 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
                                     () -> writer.write(
                                             bulk,
                                             request.getRefresh(),
-                                            request.getTimeoutMillis(),
+                                            request.getTimeoutMillis(), request.getWriteTimeoutMillis(),
                                             call::isCancelled))));
             ClusterState known = state.get();
             return response.setStateTerm(known.term())

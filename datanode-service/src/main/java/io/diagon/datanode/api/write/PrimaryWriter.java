@@ -71,13 +71,15 @@ public final class PrimaryWriter {
      * Writes to one primary, and waits for it up to the timeout. Never throws a {@link SearchException}: the result has
      * the failure.
      *
+     * @param writeTimeoutMillis for the waits of an active primary, if it is longer than the timeout
      * @param isAbandoned whether the sender has stopped waiting for the result
      */
     @SuppressWarnings("try") // the permit is held, not used
     public ShardBulkResult write(
-            ShardBulk bulk, RefreshPolicy refresh, long timeoutMillis, BooleanSupplier isAbandoned) {
+            ShardBulk bulk, RefreshPolicy refresh, long timeoutMillis, long writeTimeoutMillis, BooleanSupplier isAbandoned) {
         long start = System.nanoTime();
         long timeout = timeoutMillis > 0 ? timeoutMillis : DEFAULT_TIMEOUT_MILLIS;
+long writeTimeout = Math.max(timeout, writeTimeoutMillis);
         Trace trace = Trace.current().child("shard write", bulk.getShard(), start);
         PrimaryBatch batch = null;
         boolean done = false;
@@ -88,7 +90,7 @@ public final class PrimaryWriter {
             IndexShard shard = shards.awaitStarted(bulk.getShard(), timeout);
             PrimaryGroup group = groups.of(shard, timeout);
             group.awaitCopies(bulk.getWaitForActiveShards(), timeout);
-            shard.maintenance().awaitMerges(timeout);
+            shard.maintenance().awaitMerges(writeTimeout);
             batch = new PrimaryBatch(
                     shard,
                     pool.orRemote(shard.remote().mayWait()),
@@ -104,7 +106,7 @@ public final class PrimaryWriter {
             Trace parsing = trace.child("engine parse", System.nanoTime());
             batch.prepare();
             parsing.end();
-            ShardBulkResult result = write(shard.maintenance(), group, batch, refresh, timeout);
+            ShardBulkResult result = write(shard.maintenance(), group, batch, refresh, timeout, writeTimeout);
             done = true;
             return result;
         } catch (SearchException e) {
@@ -143,11 +145,10 @@ public final class PrimaryWriter {
             PrimaryGroup group,
             PrimaryBatch batch,
             RefreshPolicy refresh,
-            long timeoutMillis) {
-        int started = group.startedCopies();
+            long timeoutMillis, long writeTimeoutMillis) { int started = group.startedCopies();
         int copies = Integer.MAX_VALUE;
         do {
-            copies = Math.min(copies, group.replicate(batch, timeoutMillis));
+            copies = Math.min(copies, group.replicate(batch, writeTimeoutMillis));
             observer.acknowledged(batch.applied().size());
         } while (!batch.isDone());
         // The state may have removed a replica that lacks these operations. Restored masters must hear of that.
@@ -155,7 +156,7 @@ public final class PrimaryWriter {
         int failed = Math.max(0, started - copies);
         boolean forced = false;
         try {
-            forced = refresh(maintenance, group, refresh, timeoutMillis);
+            forced = refresh(maintenance, group, refresh, writeTimeoutMillis);
         } catch (SearchException e) {
             if (e.code() != ErrorCode.STALE_PRIMARY) {
                 throw e;
