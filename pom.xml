@@ -20,8 +20,8 @@
     <module>testing/kit</module>
     <module>libraries/protocol</module>
     <module>libraries/node</module>
-    <module>libraries/scripts</module>
     <module>libraries/dates</module>
+    <module>libraries/scripts</module>
     <module>libraries/analysis</module>
     <module>libraries/dsl</module>
     <module>libraries/ingest</module>

@@ -17,6 +17,10 @@
       <artifactId>diagon-protocol</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>diagon-dates</artifactId>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

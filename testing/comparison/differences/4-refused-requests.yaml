@@ -133,33 +133,6 @@ differences:
     body: {"query": {"more_like_this": {"fields": ["title"], "like": {"_index": "small", "_id": "0"}}}}
     shows: {at: status, opensearch: 201, diagon: 400}
 
-  stored-fields-in-scripts:
-    case: '`params._fields` and `explanation.set` in scripts'
-    opensearch: available
-    diagon: not available; `explanation` is null
-    why: missing
-    request: POST /small/_search
-    body: {"_source": false, "script_fields": {"a": {"script": "params._fields['tag'].values"}}}
-    shows: {at: status, opensearch: 200, diagon: 400}
-
-  scripts-in-aggregations:
-    case: Scripts in `ip_range` and significance aggregations, `nested` in a `_script` sort
-    opensearch: work
-    diagon: rejected
-    why: missing
-    request: POST /small/_search
-    body: {"size": 0, "aggs": {"a": {"significant_terms": {"field": "tag", "script": "_value"}}}}
-    shows: {at: status, opensearch: 200, diagon: 400}
-
-  verbose-pipeline:
-    case: '`verbose_pipeline`'
-    opensearch: lists the input and output of each processor
-    diagon: rejected
-    why: missing
-    request: POST /small/_search?verbose_pipeline=true
-    body: {"search_pipeline": {"request_processors": [{"filter_query": {"query": {"match_all": {}}}}]}}
-    shows: {at: status, opensearch: 200, diagon: 400}
-
   derived-field-without-effect:
     case: Sorting by a derived field or reading it from `doc`, a `script` in an aggregation of one, and one without a `script`
     opensearch: all values are missing, the script is ignored, or searches fail

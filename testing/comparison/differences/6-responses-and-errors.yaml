@@ -59,6 +59,24 @@ differences:
     body: {"_source": false, "size": 1, "explain": true, "query": {"range": {"number": {"gte": 1}}}}
     shows: {at: /hits/hits/0/_explanation/description, opensearch: "Approximate(number:[1 TO 2147483647])", diagon: "ConstantScore(number:[1 TO *])"}
 
+  requests-of-verbose-pipeline:
+    case: The requests that `verbose_pipeline` shows
+    opensearch: have all defaults and the URL parameters
+    diagon: are the body as it was sent, with the changes of the processors
+    why: engine
+    request: POST /small/_search?verbose_pipeline=true
+    body: {"query": {"match_all": {}}, "search_pipeline": {"request_processors": [{"oversample": {"sample_factor": 2}}]}}
+    shows: {at: /processor_results/0/input_data/query/match_all/boost, opensearch: 1.0, diagon: null}
+
+  missing-stored-field:
+    case: '`params._fields[…].empty` in a document without the field'
+    opensearch: the script fails
+    diagon: is true
+    why: fails
+    request: POST /small/_search
+    body: {"script_fields": {"a": {"script": "params._fields['tag'].empty"}}}
+    shows: {at: status, opensearch: 400, diagon: 200}
+
   skipped-shards:
     case: '`pre_filter_shard_size`'
     opensearch: skips shards by ranges of dates

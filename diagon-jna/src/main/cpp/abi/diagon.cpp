@@ -25,6 +25,7 @@
 #include "query/percolate/needed_terms.h"
 #include "query/script/script.h"
 #include "query/script/script_call.h"
+#include "search/fetcher.h"
 #include "search/search.h"
 #include "search/security/restricted_snapshot.h"
 #include "search/slices.h"
@@ -568,7 +569,8 @@ int32_t diagon_script_read(diagon_script_call* call, const char* field, int64_t 
                            int32_t count, diagon_script_column* out) noexcept {
   return guarded([&] {
     *out = static_cast<diagon::ScriptCall*>(call)->read(std::string(field, static_cast<size_t>(field_length)),
-                                                        static_cast<uint32_t>(from), static_cast<uint32_t>(count));
+                                                        static_cast<uint32_t>(from), static_cast<uint32_t>(count),
+                                                        diagon::fetch_stored_field);
   });
 }
 

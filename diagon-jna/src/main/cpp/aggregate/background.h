@@ -11,7 +11,9 @@ namespace diagon {
 // Counts the documents of a background by key, for significant_terms.
 class Background {
  public:
-  Background(const v1::Significance& spec, const ValuesSource& source, BucketKeys& keys,
+  // scripted: the field whose values a script has turned into the source; empty: none. As in OpenSearch, the background
+  // of a result is the documents that have it in this field.
+  Background(const v1::Significance& spec, const ValuesSource& source, const std::string& scripted, BucketKeys& keys,
              const AggregationContext& context);
 
   uint64_t size() const noexcept { return size_; }

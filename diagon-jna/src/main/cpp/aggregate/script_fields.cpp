@@ -6,12 +6,12 @@ namespace diagon {
 namespace {
 
 // An aggregation over the results of scripts. It records its documents, runs the scripts for exactly these, and replays
-// them to an ordinary aggregator. This takes 12 bytes for each document, but no aggregator has to know about scripts.
+// them to an ordinary aggregator. This takes 12 bytes for each document, but no aggregator has to run scripts.
 class ScriptFieldsAggregator final : public Aggregator {
  public:
   ScriptFieldsAggregator(const v1::Aggregation& aggregation, const AggregationContext& context)
       : context_(context), plain_(aggregation) {
-    plain_.clear_script_fields();
+    if (!is_significance()) plain_.clear_script_fields();
     for (const auto& field : aggregation.script_fields()) {
       if (field.has_script())
         scripts_.emplace_back(&field, Script(field, context));
@@ -42,6 +42,9 @@ class ScriptFieldsAggregator final : public Aggregator {
     std::vector<Batch> batches;
   };
 
+  // Its background needs the field that the script reads.
+  bool is_significance() const { return plain_.terms().has_significance(); }
+
   std::vector<std::vector<uint32_t>> distinct_docs() const {
     std::vector<std::vector<uint32_t>> by_segment(context_.snapshot.segment_count());
     for (const Pass& pass : passes_) {
@@ -61,7 +64,7 @@ class ScriptFieldsAggregator final : public Aggregator {
     for (const auto& derived : derived_) snapshot_->add(*derived, docs);
     scripted_.emplace(AggregationContext{snapshot_->context(), context_.buckets, context_.hits, context_.make_top_hits,
                                          context_.joined, context_.empty});
-    aggregator_ = make_aggregator(plain_, *scripted_);
+    aggregator_ = is_significance() ? make_terms(plain_, *scripted_) : make_aggregator(plain_, *scripted_);
     for (const Pass& pass : passes_) {
       aggregator_->begin_segment(pass.segment);
       for (const Batch& batch : pass.batches)

@@ -40,6 +40,7 @@ class TermsAggregator final : public Aggregator {
         sub_aggregators_(aggregation.sub_aggregations(), context) {
     if (spec_.filter_duplicate_text() && source_.field() != nullptr && source_.field()->is_text())
       duplicates_.emplace(*source_.field(), context);
+    if (!aggregation.script_fields().empty()) scripted_field_ = aggregation.script_fields(0).script().field();
     if (spec_.significance().has_script()) heuristic_.emplace(spec_.significance().script(), context);
     if (keys_.size() == 0) return;
     buckets_.use_range(keys_.first(), keys_.size());
@@ -307,7 +308,7 @@ class TermsAggregator final : public Aggregator {
   }
 
   void order_by_significance(std::vector<Candidate>& all, size_t wanted, uint32_t owner, v1::TermsPartial& partial) {
-    if (!background_) background_.emplace(spec_.significance(), source_, keys_, context_);
+    if (!background_) background_.emplace(spec_.significance(), source_, scripted_field_, keys_, context_);
     uint64_t size = owner < owner_counts_.size() ? owner_counts_[owner] : 0;
     partial.set_doc_count(size);
     partial.set_background_doc_count(background_->size());
@@ -344,6 +345,7 @@ class TermsAggregator final : public Aggregator {
   const Column* column_ = nullptr;
   uint32_t max_doc_ = 0;
   std::optional<std::vector<int64_t>> live_keys_;
+  std::string scripted_field_;  // see Background
   std::optional<Background> background_;
   std::optional<Script> heuristic_;
   std::vector<uint64_t> owner_counts_;  // documents of each owner, for significant_terms

@@ -356,4 +356,12 @@ void fetch_documents(const QueryContext& context, const v1::FetchSpec& spec, std
   fetcher->fetch(docs, kMaxFetchedBytes, *out.mutable_documents());
 }
 
+std::string fetch_stored_field(const QueryContext& context, const std::string& field, uint32_t doc) {
+  v1::FetchSpec spec;
+  spec.add_stored_fields(field);
+  v1::ShardFetchResponse fetched;
+  fetch_documents(context, spec, {&doc, 1}, fetched);
+  return fetched.documents(0).SerializeAsString();
+}
+
 }  // namespace diagon

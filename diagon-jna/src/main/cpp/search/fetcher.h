@@ -34,4 +34,7 @@ class DocumentFetcher {
 void fetch_documents(const QueryContext& context, const v1::FetchSpec& spec, std::span<const uint32_t> docs,
                      v1::ShardFetchResponse& out);
 
+// Returns an encoded FetchedDocument with one stored field, for scripts.
+std::string fetch_stored_field(const QueryContext& context, const std::string& field, uint32_t doc);
+
 }  // namespace diagon

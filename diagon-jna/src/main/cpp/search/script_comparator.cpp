@@ -1,7 +1,9 @@
 #include <cmath>
+#include <limits>
 #include "query/compiler.h"
 #include "query/script/scripted_snapshot.h"
 #include "search/field_comparator.h"
+#include "search/sort_values.h"
 
 namespace diagon {
 namespace {
@@ -65,33 +67,60 @@ std::vector<std::vector<uint32_t>> candidates(const QueryContext& context) {
   return docs;
 }
 
-// Sort keys are the ordinals of texts, so the script runs for all matches before the first one is collected.
-class StringScriptComparator final : public FieldComparator {
+// Replaces the documents by their nested documents that the sort selects.
+void select_nested(const NestedSort& sort, std::vector<std::vector<uint32_t>>& docs) {
+  if (sort.context() == nullptr) return docs.clear();
+  for (size_t segment = 0; segment < docs.size(); ++segment) {
+    sort.context()->memory->reserve(sort.context()->snapshot.segment(segment).max_doc() * sizeof(uint32_t), "script");
+    const NestedParents parents = sort.parents(segment);
+    const auto matches = sort.matches(segment);
+    std::vector<uint32_t> children;
+    uint32_t at = 0;
+    for (uint32_t doc : docs[segment]) {
+      at = parents.first_of(doc, at);
+      const size_t limit = children.size() + sort.max_children();
+      for (const uint32_t end = parents.first_of(doc + 1, at); at < end && children.size() < limit; ++at) {
+        if (matches == nullptr || matches->get(at)) children.push_back(at);
+      }
+    }
+    docs[segment] = std::move(children);
+  }
+}
+
+// Runs the script for all matches before the first one is collected, and sorts by the column of its results. Texts need
+// that for their ordinals, and nested documents for the mode.
+class ColumnScriptComparator final : public FieldComparator {
  public:
-  StringScriptComparator(const v1::SortField& sort, const QueryContext& context) : snapshot_(context) {
+  ColumnScriptComparator(v1::SortField sort, const QueryContext& context) : snapshot_(context) {
+    const bool by_text = sort.script().context() == v1::Script::STRING_SORT;
     v1::ScriptField field;
-    field.set_name("_script");
+    field.set_name("..script");
     *field.mutable_script() = sort.script();
-    field.mutable_script()->set_value_type(v1::ValueFormat::STRING);
-    Script script(field, context);
-    strings_ =
-        string_comparator(sort, snapshot_.context(), snapshot_.add(field, script, candidates(context), &context));
+    field.mutable_script()->set_value_type(by_text ? v1::ValueFormat::STRING : v1::ValueFormat::DOUBLE);
+    auto docs = candidates(context);
+    std::optional<NestedSort> nested;
+    if (sort.has_nested()) select_nested(nested.emplace(context, sort.nested()), docs);
+    const Script script(field, nested && nested->context() != nullptr ? *nested->context() : context);
+    const FieldDef& results = snapshot_.add(field, script, docs, &context);
+    // As in OpenSearch, for both orders.
+    if (!by_text) sort.mutable_missing_value()->set_double_value(std::numeric_limits<double>::max());
+    column_ = (by_text ? string_comparator : number_comparator)(sort, snapshot_.context(), results);
   }
 
-  std::unique_ptr<SegmentSortKeys> segment(size_t index) const override { return strings_->segment(index); }
-  int compare(const v1::SortValue& a, const v1::SortValue& b) const override { return strings_->compare(a, b); }
-  v1::ValueFormat format() const override { return strings_->format(); }
+  std::unique_ptr<SegmentSortKeys> segment(size_t index) const override { return column_->segment(index); }
+  int compare(const v1::SortValue& a, const v1::SortValue& b) const override { return column_->compare(a, b); }
+  v1::ValueFormat format() const override { return column_->format(); }
 
  private:
   ScriptedSnapshot snapshot_;
-  std::unique_ptr<FieldComparator> strings_;
+  std::unique_ptr<FieldComparator> column_;
 };
 
 }  // namespace
 
 std::unique_ptr<FieldComparator> script_comparator(const v1::SortField& sort, const QueryContext& context) {
-  if (sort.script().context() == v1::Script::STRING_SORT)
-    return std::make_unique<StringScriptComparator>(sort, context);
+  if (sort.script().context() == v1::Script::STRING_SORT || sort.has_nested())
+    return std::make_unique<ColumnScriptComparator>(sort, context);
   return std::make_unique<NumberScriptComparator>(sort, context);
 }
 

@@ -14,17 +14,13 @@ void NestedValues::read(uint32_t doc, std::vector<int64_t>& out) const {
   }
 }
 
-SortValues::Level::Level(QueryContext nested, const v1::NestedSort& sort)
+NestedSort::Level::Level(QueryContext nested, const v1::NestedSort& sort)
     : context(std::move(nested)), filter(sort.has_filter() ? compile(sort.filter(), context, false) : nullptr) {}
 
-SortValues::SortValues(const QueryContext& context, const v1::SortField& sort, const FieldDef& field)
-    : context_(context),
-      field_(field.name),
-      is_nested_(sort.has_nested() && context.schema().find(field.name) != nullptr) {
-  if (!is_nested_) return;
-  if (sort.nested().has_max_children()) max_children_ = sort.nested().max_children();
+NestedSort::NestedSort(const QueryContext& context, const v1::NestedSort& sort)
+    : outer_(context.nested), max_children_(sort.has_max_children() ? sort.max_children() : UINT32_MAX) {
   const auto& all = context.schema().nested();
-  for (const v1::NestedSort* at = &sort.nested();; at = &at->nested()) {
+  for (const v1::NestedSort* at = &sort;; at = &at->nested()) {
     if (!at->path().empty()) {
       auto found = all.find(at->path());
       if (found == all.end())
@@ -40,14 +36,7 @@ SortValues::SortValues(const QueryContext& context, const v1::SortField& sort, c
   }
 }
 
-const Column* SortValues::column(size_t segment) const {
-  if (!is_nested_) return context_.snapshot.segment(segment).column(field_);
-  return levels_.empty() ? nullptr : levels_.back()->context.snapshot.segment(segment).column(field_);
-}
-
-std::unique_ptr<const NestedValues> SortValues::nested(size_t segment) const {
-  const Column* values = is_nested_ ? column(segment) : nullptr;
-  if (values == nullptr) return nullptr;
+std::unique_ptr<BitSet> NestedSort::matches(size_t segment) const {
   const QueryContext& inner = levels_.back()->context;
   std::unique_ptr<BitSet> matches;
   for (const auto& level : levels_) {
@@ -60,8 +49,24 @@ std::unique_ptr<const NestedValues> SortValues::nested(size_t segment) const {
       if (!found.get(parents.parent_of(doc))) matches->clear(doc);
     }
   }
-  return std::make_unique<NestedValues>(*values, NestedParents(inner.snapshot, segment, *inner.nested, context_.nested),
-                                        std::move(matches), max_children_);
+  return matches;
+}
+
+SortValues::SortValues(const QueryContext& context, const v1::SortField& sort, const FieldDef& field)
+    : context_(context), field_(field.name) {
+  if (sort.has_nested() && context.schema().find(field.name) != nullptr) nested_.emplace(context, sort.nested());
+}
+
+const Column* SortValues::column(size_t segment) const {
+  const QueryContext* documents = nested_ ? nested_->context() : &context_;
+  return documents == nullptr ? nullptr : documents->snapshot.segment(segment).column(field_);
+}
+
+std::unique_ptr<const NestedValues> SortValues::nested(size_t segment) const {
+  const Column* values = nested_ ? column(segment) : nullptr;
+  if (values == nullptr) return nullptr;
+  return std::make_unique<NestedValues>(*values, nested_->parents(segment), nested_->matches(segment),
+                                        nested_->max_children());
 }
 
 }  // namespace diagon

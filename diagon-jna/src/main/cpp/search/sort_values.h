@@ -30,17 +30,18 @@ class NestedValues {
   uint32_t max_children_;
 };
 
-// The values of a field that a sort uses: those of the documents, or those of their nested documents.
-class SortValues {
+// The nested documents that a sort selects.
+class NestedSort {
  public:
-  // Fails with kQueryShard if the path of the nested documents is not mapped.
-  SortValues(const QueryContext& context, const v1::SortField& sort, const FieldDef& field);
+  // Fails with kQueryShard if a path is not mapped.
+  NestedSort(const QueryContext& context, const v1::NestedSort& sort);
 
-  bool is_nested() const noexcept { return is_nested_; }
-  // Null if the segment has no values.
-  const Column* column(size_t segment) const;
-  // Null if the column has the values of the documents themselves.
-  std::unique_ptr<const NestedValues> nested(size_t segment) const;
+  // The request on these documents; null: there are none.
+  const QueryContext* context() const noexcept { return levels_.empty() ? nullptr : &levels_.back()->context; }
+  uint32_t max_children() const noexcept { return max_children_; }
+  // These two need a context. Returns the documents that pass the filters; null: all.
+  std::unique_ptr<BitSet> matches(size_t segment) const;
+  NestedParents parents(size_t segment) const { return {context()->snapshot, segment, *context()->nested, outer_}; }
 
  private:
   // The nested objects from the sort's outermost path inwards.
@@ -51,11 +52,27 @@ class SortValues {
     const std::unique_ptr<Weight> filter;  // null: none
   };
 
+  const NestedDef* outer_;
+  uint32_t max_children_;
+  std::vector<std::unique_ptr<const Level>> levels_;
+};
+
+// The values of a field that a sort uses: those of the documents, or those of their nested documents.
+class SortValues {
+ public:
+  // Fails with kQueryShard if the path of the nested documents is not mapped.
+  SortValues(const QueryContext& context, const v1::SortField& sort, const FieldDef& field);
+
+  bool is_nested() const noexcept { return nested_.has_value(); }
+  // Null if the segment has no values.
+  const Column* column(size_t segment) const;
+  // Null if the column has the values of the documents themselves.
+  std::unique_ptr<const NestedValues> nested(size_t segment) const;
+
+ private:
   const QueryContext& context_;
   const std::string field_;
-  const bool is_nested_;
-  uint32_t max_children_ = UINT32_MAX;
-  std::vector<std::unique_ptr<const Level>> levels_;  // empty: there are no such documents
+  std::optional<NestedSort> nested_;
 };
 
 }  // namespace diagon

@@ -59,6 +59,7 @@ struct Functions {
   Spec::BoostMode boost_mode;
   float max_boost = std::numeric_limits<float>::max();
   std::optional<float> min_score;
+  bool is_script_score = false;
   bool has_udf = false;  // a document without a result does not match
 
   bool is_complete(const Factor& factor) const noexcept { return factor.any && score_mode == Spec::SCORE_FIRST; }
@@ -215,6 +216,7 @@ class FunctionScoreWeight final : public Weight {
       return;
     }
     const double query_score = out.details(0).value();
+    if (explain_by_script(segment, doc, query_score, out)) return;
     Factor factor;
     v1::Explanation& combined =
         add_detail(out, 0, std::string("functions, score mode ") + kScoreModes[functions_.score_mode]);
@@ -233,6 +235,27 @@ class FunctionScoreWeight final : public Weight {
   }
 
  private:
+  // Returns false unless the script of a script_score query calls explanation.set. `out` explains the inner query.
+  bool explain_by_script(size_t segment, uint32_t doc, double query_score, v1::Explanation& out) const {
+    if (!functions_.is_script_score || functions_.has_udf || functions_.functions.empty()) return false;
+    const Function& function = functions_.functions.front();
+    if (function.script == nullptr) return false;
+    const v1::ScriptValues described = function.script->values(segment, {&doc, 1}, &query_score);
+    if (described.texts().empty()) return false;
+    out.set_description(described.texts(0));
+    if (!function.script->needs_scores()) out.clear_details();
+    if (function.weight == 1) return true;
+    v1::Explanation plain = out;
+    double score;
+    function.script->numbers(segment, {&doc, 1}, &query_score, &score);
+    plain.set_value(static_cast<float>(score));
+    out.set_description("Boosted score, product of:");
+    out.clear_details();
+    add_detail(out, static_cast<float>(function.weight), "boost");
+    *out.add_details() = std::move(plain);
+    return true;
+  }
+
   const Snapshot& snapshot_;
   WeightPtr query_;
   Functions functions_;
@@ -249,6 +272,7 @@ WeightPtr compile_function_score(Compiler& compiler, const v1::FunctionScoreQuer
   // The boost applies to the inner query only. With boost_mode replace it has no effect.
   WeightPtr inner = compiler.compile(query.has_query() ? query.query() : all, query.script_score() ? 1 : boost, scores);
   Functions functions;
+  functions.is_script_score = query.script_score();
   functions.score_mode = query.score_mode();
   functions.boost_mode = query.boost_mode();
   if (query.has_max_boost() && query.functions_size() > 0) functions.max_boost = query.max_boost();

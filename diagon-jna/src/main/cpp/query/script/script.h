@@ -23,11 +23,12 @@ class Script {
   Script(const v1::ScriptField& field, const QueryContext& context);
   Script(const v1::Script& script, const QueryContext& context);
 
+  const QueryContext& context() const noexcept { return context_; }
   bool needs_scores() const;
   // Writes one number for each document: 0 or 1 for a filter, NaN if a WASM function lacks an argument. In all methods,
   // scores may be null.
   void numbers(size_t segment, std::span<const uint32_t> docs, const double* scores, double* out) const;
-  // Takes at most DIAGON_SCRIPT_BLOCK documents.
+  // Takes at most DIAGON_SCRIPT_BLOCK documents. The values of a score script are the texts of its explanations.
   v1::ScriptValues values(size_t segment, std::span<const uint32_t> docs, const double* scores) const;
   // For scripts that read no document. Runs once for each `width` arguments, and returns the results.
   std::vector<double> evaluate(std::span<const double> arguments, size_t width) const;

@@ -19,17 +19,30 @@ void ScriptCall::Values::add(std::string_view text) {
   values.push_back(static_cast<int64_t>(text.size()));
 }
 
-diagon_script_column ScriptCall::read(const std::string& name, uint32_t from, uint32_t length) {
+diagon_script_column ScriptCall::read(const std::string& name, uint32_t from, uint32_t length,
+                                      StoredFieldReader read_stored) {
   if (from >= docs_.size() || length > docs_.size() - from)
     throw Error(ErrorCode::kIllegalArgument, "no such document in the block [" + std::to_string(from) + "]");
   auto docs = docs_.subspan(from, length);
   if (!arguments.empty()) {
+    if (name != "..arguments") reject_argument("the script has no document here");
     Values& out = columns_.emplace_back();
     const auto width = static_cast<uint32_t>(arguments.size() / docs_.size());
     for (uint32_t i = 0; i <= length; ++i) out.offsets.push_back(i * width);
     for (double each : arguments.subspan(from * width, length * width))
       out.values.push_back(std::bit_cast<int64_t>(each));
     return {v1::ValueFormat::DOUBLE, out.offsets.data(), out.values.data()};
+  }
+  if (name.starts_with("..type\n")) return read_type(name.substr(name.find('\n') + 1), length);
+  if (name.starts_with("..stored\n")) {
+    std::string field = name.substr(name.find('\n') + 1);
+    if (const FieldDef* mapped = context_.schema().find(field))
+      field = mapped->name;
+    else if (field != "_id" && field != "_routing")
+      return {};
+    source_ = {};
+    for (uint32_t doc : docs) source_.add_copy(read_stored(context_, field, context_.snapshot.base_of(segment_) + doc));
+    return {v1::ValueFormat::STRING, nullptr, source_.values.data()};
   }
   if (name.starts_with("..")) {
     Values& out = columns_.emplace_back();
@@ -72,6 +85,17 @@ v1::ValueFormat::Kind ScriptCall::read_metadata(const std::string& field, std::s
   for (uint32_t doc : docs)
     out.values.push_back(field == "_doc" ? context_.snapshot.base_of(segment_) + doc : reader.seq_no_of(doc));
   return v1::ValueFormat::LONG;
+}
+
+// Each document has the name of the type. That of a vector field is float[] or byte[].
+diagon_script_column ScriptCall::read_type(const std::string& name, uint32_t length) {
+  const FieldDef* field = context_.schema().find(name);
+  if (field == nullptr) return {};
+  Values& out = columns_.emplace_back();
+  std::string& type = out.texts.emplace_back(field->type_name());
+  if (field->vector) type = field->vector->data_type == v1::VectorMapping::FLOAT ? "float[]" : "byte[]";
+  for (uint32_t i = 0; i < length; ++i) out.add(type);
+  return {v1::ValueFormat::STRING, nullptr, out.values.data()};
 }
 
 // The name has three lines: ..termFreq, ..totalTermFreq or ..sumTotalTermFreq, the field, and the term.

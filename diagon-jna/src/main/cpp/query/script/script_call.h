@@ -16,8 +16,12 @@ class ScriptCall final : public diagon_script_call {
   ScriptCall(const ScriptCall&) = delete;
   ~ScriptCall() { context_.memory->release(reserved_); }
 
-  // Fails with kIllegalArgument if the field has no doc values that scripts can read.
-  diagon_script_column read(const std::string& field, uint32_t from, uint32_t length);
+  // Returns an encoded FetchedDocument with one stored field.
+  using StoredFieldReader = std::string (*)(const QueryContext& context, const std::string& field, uint32_t doc);
+
+  // Fails with kIllegalArgument if the field has no doc values that scripts can read. A name may also have two lines:
+  // ..type or ..stored, and a field. Stored values and sources are valid until the next read of either.
+  diagon_script_column read(const std::string& field, uint32_t from, uint32_t length, StoredFieldReader read_stored);
 
   std::span<const double> arguments;  // of Script::evaluate
   v1::ScriptValues returned;
@@ -33,6 +37,7 @@ class ScriptCall final : public diagon_script_call {
   };
 
   v1::ValueFormat::Kind read_metadata(const std::string& field, std::span<const uint32_t> docs, Values& out) const;
+  diagon_script_column read_type(const std::string& field, uint32_t length);
   void read_term_statistic(std::string_view name, std::span<const uint32_t> docs, Values& out) const;
   void read_vectors(const FieldDef& field, std::span<const uint32_t> docs, Values& out);
   void read_column(const Column* column, std::span<const uint32_t> docs, Values& out);

@@ -155,11 +155,17 @@ const FieldDef& ScriptedSnapshot::compute(FieldDef definition, const std::vector
 
 const FieldDef& ScriptedSnapshot::add(const v1::ScriptField& spec, const Script& script,
                                       const std::vector<std::vector<uint32_t>>& docs, const QueryContext* hits) {
-  HitScores scores(context_, script.needs_scores() ? hits : nullptr);
+  const QueryContext& read = script.context();
+  HitScores scores(read, script.needs_scores() ? hits : nullptr);
   size_t current = SIZE_MAX;
   return compute(definition_of(spec), docs, [&](size_t segment, auto block, ColumnBuilder& column) {
     if (std::exchange(current, segment) != segment) scores.begin_segment(segment);
-    column.add(block, script.values(segment, block, scores.of(block)));
+    const v1::ScriptValues values = script.values(segment, block, scores.of(block));
+    if (read.nested == context_.nested) return column.add(block, values);
+    const NestedParents parents(read.snapshot, segment, *read.nested, context_.nested);
+    std::vector<uint32_t> owners;
+    for (uint32_t doc : block) owners.push_back(parents.parent_of(doc));
+    column.add(owners, values);
   });
 }
 

@@ -15,7 +15,8 @@ class ScriptedSnapshot final : public Snapshot {
   explicit ScriptedSnapshot(const QueryContext& context);
   ~ScriptedSnapshot() override;
 
-  // Runs the script for the documents, which are listed by segment, ascending. hits: see HitScores.
+  // Runs the script for the documents, which are listed by segment, ascending. hits: see HitScores. If the script reads
+  // nested documents, their parents get the results.
   const FieldDef& add(const v1::ScriptField& field, const Script& script,
                       const std::vector<std::vector<uint32_t>>& docs, const QueryContext* hits);
   // The same for a derived field, which must outlive this snapshot.

@@ -20,7 +20,7 @@ int32_t less_than(diagon_script_call* call) {
     return DIAGON_OK;
   }
   documents_seen += call->count;
-  auto column = static_cast<ScriptCall*>(call)->read("number", 0, static_cast<uint32_t>(call->count));
+  auto column = static_cast<ScriptCall*>(call)->read("number", 0, static_cast<uint32_t>(call->count), nullptr);
   for (int64_t i = 0; i < call->count; ++i) call->numbers[i] = column.values[i] < call->handle;
   return DIAGON_OK;
 }

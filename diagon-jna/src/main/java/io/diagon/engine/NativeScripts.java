@@ -15,6 +15,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ public final class NativeScripts {
     private static final int OPEN = 0;
     private static final int COMBINE = 2;
     private static final int MAX_BLOCK = 1024;
+    private static final String STORED = "..stored\n";
     /** Each shard of a search copies a script with its parameters to the heap, and parses it there. */
     private static final long MAX_SCRIPT_BYTES = Runtime.getRuntime().maxMemory() / 64;
 
@@ -162,7 +164,20 @@ public final class NativeScripts {
 
         @Override
         public @Nullable BlockColumn column(String field) {
-            return field.equals("_source") ? null : read(field, 0, size);
+            // The engine frees these values before the end of the block.
+            return field.equals("_source") || field.startsWith(STORED) ? null : read(field, 0, size);
+        }
+
+        @Override
+        public String type(String field) {
+            BlockColumn type = read("..type\n" + field, 0, 1);
+            return type == null ? "" : new String(type.bytes(0), StandardCharsets.UTF_8);
+        }
+
+        @Override
+        public byte @Nullable [] stored(String field, int document) {
+            BlockColumn encoded = read(STORED + field, document, 1);
+            return encoded == null ? null : encoded.bytes(0);
         }
 
         @Override

@@ -1,7 +1,8 @@
 package io.diagon.ingest;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.diagon.error.SearchException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +13,9 @@ class TextChunkingTest {
     private final PipelineRunner runner = new PipelineRunner();
 
     private String chunk(String algorithm, String text) {
-        return runner.run("{'text_chunking': {'field_map': {'t': 't'}, 'algorithm': {" + algorithm + "}}}", "{'t': " + text + "}");
+        return runner.run(
+                "{'text_chunking': {'field_map': {'t': 't'}, 'algorithm': {" + algorithm + "}}}",
+                "{'t': " + text + "}");
     }
 
     @ParameterizedTest
@@ -39,7 +42,14 @@ class TextChunkingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"'other': {}", "'delimiter': {'delimiter': ''}", "'fixed_char_length': {'char_limit': 0}", "'fixed_char_length': {'overlap_rate': 1}", "'fixed_token_length': {'tokenizer': 'ngram'}"})
+    @ValueSource(
+            strings = {
+                "'other': {}",
+                "'delimiter': {'delimiter': ''}",
+                "'fixed_char_length': {'char_limit': 0}",
+                "'fixed_char_length': {'overlap_rate': 1}",
+                "'fixed_token_length': {'tokenizer': 'ngram'}"
+            })
     void invalidParametersAreRefused(String algorithm) {
         assertThatThrownBy(() -> chunk(algorithm, "'a'")).isInstanceOf(SearchException.class);
     }

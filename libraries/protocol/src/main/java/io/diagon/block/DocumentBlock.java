@@ -19,6 +19,12 @@ public interface DocumentBlock {
     @Nullable
     BlockColumn column(String field);
 
+    /** The name of a field's type; {@code float[]} or {@code byte[]} for vectors. Empty if it is not mapped. */
+    String type(String field);
+
+    /** An encoded {@code FetchedDocument} with only this stored field; null if the field is not mapped. */
+    byte @Nullable [] stored(String field, int document);
+
     /** Empty if it is not stored. */
     ByteString source(int document);
 }

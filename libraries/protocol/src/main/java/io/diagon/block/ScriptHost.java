@@ -17,6 +17,7 @@ public interface ScriptHost {
     /** Writes one number for each document. */
     void numbers(int handle, DocumentBlock block, double[] results);
 
+    /** The values of a score script without a name are the texts that it passes to {@code explanation.set}. */
     ScriptValues values(int handle, DocumentBlock block);
 
     /** Returns the encoded state of a bucket of {@code scripted_metric}. */

@@ -2,7 +2,6 @@ package io.diagon.cluster;
 
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Message;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +68,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.ShardSearchRequest.alias_filter", 1),
             Map.entry("diagon.v1.GeoDistance.plane", 1),
             Map.entry("diagon.v1.NodeQueryRequest.source", 1),
-Map.entry("diagon.v1.NodeBulkRequest.write_timeout_millis", 1),
+            Map.entry("diagon.v1.NodeBulkRequest.write_timeout_millis", 1),
             Map.entry("diagon.v1.WriteBatch.returns_definitions", 2),
             Map.entry("diagon.v1.WriteOperation.definition", 2),
             Map.entry("diagon.v1.WriteResult.definition", 2),
@@ -121,12 +120,6 @@ Map.entry("diagon.v1.NodeBulkRequest.write_timeout_millis", 1),
     }
 
     private void checkName(String name, int level) {
-        int needed = levels.getOrDefault(name, 0);
-        if (needed > level) {
-            throw new SearchException(
-                    ErrorCode.UNSUPPORTED_OPERATION,
-                    "finish the upgrade first: the cluster has the feature level [%d], and [%s] needs [%d]"
-                            .formatted(level, name, needed));
-        }
+        FeatureLevels.requireReached(level, levels.getOrDefault(name, 0), name);
     }
 }

@@ -28,6 +28,16 @@ public final class FeatureLevels {
                 .setNewestFeatureLevel(NEWEST);
     }
 
+    /** @throws SearchException UNSUPPORTED_OPERATION if the cluster has not reached the level that a feature needs */
+    public static void requireReached(int level, int needed, String feature) {
+        if (needed > level) {
+            throw new SearchException(
+                    ErrorCode.UNSUPPORTED_OPERATION,
+                    "finish the upgrade first: the cluster has the feature level [%d], and [%s] needs [%d]"
+                            .formatted(level, feature, needed));
+        }
+    }
+
     /**
      * @param level 0: none yet
      * @param owner has the level, such as "the cluster"

@@ -60,6 +60,8 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
         /staff/_search        | {"query": {"nested": {"path": "child", "query": {"match_all": {}}, "inner_hits": {}}}, \
         "_source": false}
         /staff/_search        | {"script_fields": {"a": {"script": "params._source"}}}
+        /staff/_search        | {"script_fields": {"a": {"script": "params._fields.salary.values"}}}
+        /staff/_search        | {"script_fields": {"a": {"script": "params._fields.pay.values"}}}
         /staff/_search        | {"script_fields": {"a": {"script": "doc['pay']"}}}
         /staff/_search        | {"query": {"script": {"script": "throw new Exception(doc['mail'].value)"}}}
         /staff/_search        | {"query": {"script": {"script": "if (doc['rank'].value < 0) throw new \

@@ -14,6 +14,20 @@ class ScriptTest extends SharedClusterTest {
     @BeforeAll
     static void indexDocuments() throws Exception {
         index("books", List.of("{\"n\": 3}", "{\"n\": 1}", "{\"n\": 2}", "{\"other\": true}"));
+        call("PUT", "/parts", """
+            {'mappings': {'properties': {'tag': {'type': 'keyword', 'store': true}, 'item': {'type': 'nested'},
+             'day': {'type': 'date', 'format': 'yyyy/MM', 'store': true}, 'count': {'type': 'integer', 'store': true},
+             'v': {'type': 'knn_vector', 'dimension': 2},
+             'b': {'type': 'knn_vector', 'dimension': 2, 'data_type': 'byte'}}}}""");
+        call("POST", "/parts/_bulk?refresh=true", """
+            {'index': {'_id': '0'}}
+            {'tag': ['b', 'A'], 'day': '2020/03', 'count': '7', 'v': [3, 1], 'b': [1, -2], \
+            'item': [{'n': 2}, {'n': 2}]}
+            {'index': {'_id': '1'}}
+            {'tag': 'a', 'item': {'n': 3}}
+            {'index': {'_id': '2'}}
+            {'tag': 'a'}
+            """);
     }
 
     /** Bodies and responses have single quotes. */
@@ -41,6 +55,73 @@ class ScriptTest extends SharedClusterTest {
         call("DELETE", "/_scripts/above", "");
         assertThatThrownBy(() -> call("POST", "/books/_count", search))
                 .hasMessageContaining("unable to find script [above]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        params._fields.tag.values                  | ['b','A']
+        params._fields.day.value                   | ['2020/03']
+        int count = params._fields.count[0]; count | [7]
+        params._fields.v.empty                     | [true]
+        float[] v = doc.v.value; v[0]              | [3.0]
+        byte[] b = doc.b.value; b[1]               | [-2]
+        doc.v.size()                               | [1]
+        """)
+    void scriptsReadStoredFieldsAndVectors(String script, String values) throws Exception {
+        assertThat(call("POST", "/parts/_search?q=_id:0", "{'script_fields': {'f': {'script': '" + script + "'}}}"))
+                .contains("'f':" + values);
+    }
+
+    @Test
+    void aScoreScriptCanBeTried() throws Exception {
+        String setup = "'context': 'score', 'context_setup': {'index': 'books', 'document': {'n': 5}}";
+        assertThat(call("POST", "/_scripts/painless/_execute", "{'script': {'source': 'doc.n.value'}, " + setup + "}"))
+                .isEqualTo("{'result':5.0}");
+    }
+
+    @Test
+    void aScoreScriptExplainsItself() throws Exception {
+        String explained = call("POST", "/parts/_explain/0", """
+            {'query': {'script_score': {'query': {'match_all': {}},
+             'script': {'source': 'if (explanation != null) { explanation.set(doc.tag.value) } return 2'}}}}"""); assertThat(explained).contains("'value':2.0,'description':'A'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"max, 9, 012", "sum, 9, 102", "sum, 1, 012"})
+    void aSortByScriptReadsNestedDocuments(String mode, int children, String order) throws Exception {
+        assertThat(ids("/parts/_search?", """
+            {'sort': {'_script': {'script': {'source': 'doc[params.f].value', 'params': {'f': 'item.n'}},
+             'type': 'number', 'mode': '%s', 'nested': {'path': 'item', 'max_children': %d}}}}
+            """.formatted(mode, children))).isEqualTo(order);
+    }
+
+    @Test
+    void theBackgroundOfAScriptedTermComesFromItsField() throws Exception {
+        assertThat(call("POST", "/parts/_search?q=_id:0&filter_path=**.key,**.bg_count", """
+            {'aggs': {'s': {'significant_terms':
+             {'field': 'tag', 'script': '_value.toLowerCase()', 'min_doc_count': 1}}}}"""))
+                .contains("[{'key':'b','bg_count':1},{'key':'a','bg_count':2}]");
+    }
+
+    @Test
+    void aVerbosePipelineListsItsProcessorsInTheirOrder() throws Exception {
+        assertThat(call("POST", "/books/_search?verbose_pipeline", """
+            {'search_pipeline': {
+             'request_processors': [{'filter_query': {'query': {'term': {'n': 2}}}},
+              {'oversample': {'sample_factor': 2}}],
+             'response_processors': [{'truncate_hits': {'context_prefix': 'other'}},
+              {'rename_field': {'field': 'n', 'target_field': 'm'}}]}}"""))
+                .containsSubsequence(
+                        "'processor_name':'filter_query'",
+                        "'output_data'",
+                        "{'bool':{'filter':[{'term':{'n':2}}]}}",
+                        "'processor_name':'oversample'",
+                        "'size':20",
+                        "'status':'fail'",
+                        "'output_data':null",
+                        "'_source':{'n':",
+                        "'_source':{'m':2}");
+        assertBadRequest("GET", "/books/_search?verbose_pipeline", "", "requires a search pipeline");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.Collections;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -19,7 +20,10 @@ class WriteTimeoutTest extends SharedClusterTest {
         }
         assertThat(send("POST", "/busy/_update_by_query?timeout=0ms", "")).contains("\"updated\":800");
         send("PUT", "/busy/_settings", "{\"refresh_interval\": \"200ms\"}");
-        assertThat(send("PUT", "/busy/_doc/1?timeout=0ms&refresh=wait_for", "{}")).doesNotContain("forced_refresh");
-        assertThat(rest.send("PUT", "/busy/_doc/1?timeout=1ms&wait_for_active_shards=2", "{}").status()).isEqualTo(503);
+        assertThat(send("PUT", "/busy/_doc/1?timeout=0ms&refresh=wait_for", "{}"))
+                .doesNotContain("forced_refresh");
+        assertThat(rest.send("PUT", "/busy/_doc/1?timeout=1ms&wait_for_active_shards=2", "{}")
+                        .status())
+                .isEqualTo(503);
     }
 }

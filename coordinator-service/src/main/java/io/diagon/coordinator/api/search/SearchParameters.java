@@ -29,6 +29,7 @@ public final class SearchParameters {
     static final Parameter<Boolean> TYPED_KEYS = Parameter.flag("typed_keys");
     static final Parameter<String> SEARCH_TYPE = Parameter.text("search_type");
     private static final Parameter<String> PIPELINE = Parameter.text("search_pipeline");
+    private static final Parameter<Boolean> VERBOSE_PIPELINE = Parameter.flag("verbose_pipeline");
     private static final Parameter<Boolean> PARTIAL_RESULTS = Parameter.flag("allow_partial_search_results");
     private static final Parameter<Boolean> REQUEST_CACHE = Parameter.flag("request_cache");
     private static final Parameter<Integer> PRE_FILTER_SIZE = Parameter.integer("pre_filter_shard_size");
@@ -52,6 +53,7 @@ public final class SearchParameters {
             SHARED,
             SCROLL,
             PIPELINE,
+            VERBOSE_PIPELINE,
             PARTIAL_RESULTS,
             REQUEST_CACHE,
             REDUCE_SIZE,
@@ -117,11 +119,16 @@ public final class SearchParameters {
                 values.find(PARTIAL_RESULTS).orElse(null),
                 values.find(REQUEST_CACHE).orElse(null),
                 fanOut,
-                new PipelineChoice(
-                        values.find(PIPELINE).orElse(null),
-                        body == null ? null : body.members().get("search_pipeline"),
-                        true),
-                values.find(CANCEL_AFTER).orElse(null));
+pipeline(body == null ? Json.EMPTY_OBJECT : body), values.find(CANCEL_AFTER).orElse(null));
+    }
+
+    private PipelineChoice pipeline(Json body) {
+        boolean isVerbose = values.get(VERBOSE_PIPELINE, body.flag("verbose_pipeline", false));
+        return new PipelineChoice(
+                values.find(PIPELINE).orElse(null),
+                body.members().get("search_pipeline"),
+                true,
+                isVerbose ? body.with("verbose_pipeline", Json.scalar(Json.Kind.BOOLEAN, "true")) : null);
     }
 
     /** For APIs that are no searches, and therefore ignore the default pipeline of an index. */

@@ -3,17 +3,21 @@ package io.diagon.coordinator.api.search;
 import io.diagon.coordinator.core.cluster.RequestCost;
 import io.diagon.coordinator.core.cluster.TimedPhase;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
+import io.diagon.coordinator.core.search.model.PipelineTrace;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.ShardFailureWriter;
 import io.diagon.dsl.json.JsonMembers;
+import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.reduce.AggregationWriter;
 import io.diagon.protocol.search.InnerHits;
 import io.diagon.protocol.search.SearchBody;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.function.BiConsumer;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes the response to a search. */
@@ -65,6 +69,33 @@ final class SearchResponseWriter {
         if (body.getShard().getProfile()) {
             new ProfileWriter(json).write(response.profiles());
         }
+        PipelineTrace trace = response.pipelineTrace();
+        if (!trace.request().isEmpty() || !trace.response().isEmpty()) {
+            json.writeArrayPropertyStart("processor_results");
+            trace.request()
+                    .forEach(step -> writeStep(
+                            step, (name, request) -> RawJson.write(json.writeName(name), request.toBytes()), json));
+            trace.response()
+                    .forEach(step -> writeStep(
+                            step, (name, hits) -> JsonMembers.writeArray(json, name, hits, writer::write), json));
+            json.writeEndArray();
+        }
+    }
+
+    private static <T> void writeStep(
+            PipelineTrace.Step<T> step, BiConsumer<String, T> writeMember, JsonGenerator json) {
+        PipelineTrace.Run run = step.run();
+        json.writeStartObject().writeStringProperty("processor_name", run.type());
+        JsonMembers.writeIfAny(json, "tag", Objects.toString(run.tag(), ""));
+        json.writeNumberProperty("duration_millis", run.millis());
+        json.writeStringProperty("status", run.error() == null ? "success" : "fail");
+        writeMember.accept("input_data", step.input());
+        if (run.error() == null) {
+            writeMember.accept("output_data", step.output());
+        } else {
+            json.writeStringProperty("error", run.error()).writeNullProperty("output_data");
+        }
+        json.writeEndObject();
     }
 
     private static void writePhaseTook(RequestCost cost, JsonGenerator json) {

@@ -18,8 +18,8 @@ import java.time.Duration;
 
 /** Creates the index that a write names and that does not exist. */
 record AutoCreation(ClusterStateWatcher watcher, MasterClient master) {
-/** A healthy cluster needs time for a new index, which a short timeout of a write must not cut off. */
-private static final Duration MIN_LIMIT = Duration.ofSeconds(30);
+    /** A healthy cluster needs time for a new index, which a short timeout of a write must not cut off. */
+    private static final Duration MIN_LIMIT = Duration.ofSeconds(30);
 
     /**
      * Returns when the primaries have started, or after the limit.
@@ -27,7 +27,7 @@ private static final Duration MIN_LIMIT = Duration.ofSeconds(30);
      * @param isTenant whether the name is the alias of a tenant of OpenSearch Dashboards
      */
     void create(String index, boolean isTenant, Duration timeout) {
-Duration limit = Comparators.max(timeout, MIN_LIMIT);
+        Duration limit = Comparators.max(timeout, MIN_LIMIT);
         CreateIndexCommand.Builder command = isTenant ? tenantIndex(index) : autoCreated(index);
         master.execute(
                 ClusterCommand.newBuilder()

@@ -165,7 +165,10 @@ final class BulkAttempt {
         }
         Map<Node, NodeBulkRequest> requests = new LinkedHashMap<>();
         itemsByNode.forEach((node, byShard) -> requests.put(node, request(byShard)));
-        client.callAll(requests, ShardWriteServiceGrpc.getBulkMethod(), options.writeTimeout().plus(ANSWER_TIME))
+        client.callAll(
+                        requests,
+                        ShardWriteServiceGrpc.getBulkMethod(),
+                        options.writeTimeout().plus(ANSWER_TIME))
                 .forEach((node, outcome) -> {
                     Collection<List<RoutedItem>> shards =
                             itemsByNode.getOrDefault(node, Map.of()).values();
@@ -184,7 +187,8 @@ final class BulkAttempt {
         NodeBulkRequest.Builder request = NodeBulkRequest.newBuilder()
                 .setUser(CurrentUser.name())
                 .setRefresh(options.refresh())
-                .setTimeoutMillis(Math.max(MIN_TIMEOUT_MILLIS, timeout.toMillis())).setWriteTimeoutMillis(options.writeTimeout().toMillis());
+                .setTimeoutMillis(Math.max(MIN_TIMEOUT_MILLIS, timeout.toMillis()))
+                .setWriteTimeoutMillis(options.writeTimeout().toMillis());
         shards.forEach((key, items) -> {
             IndexMetadata index = items.getFirst().index();
             ShardBulk.Builder shard = request.addShardsBuilder()

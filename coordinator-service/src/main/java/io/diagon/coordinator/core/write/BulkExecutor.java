@@ -169,7 +169,7 @@ public final class BulkExecutor {
     }
 
     private void send(List<RoutedItem> items, BulkItemResponse[] responses, BulkOptions options) {
-long end = System.nanoTime() + options.timeout().toNanos();
+        long end = System.nanoTime() + options.timeout().toNanos();
         List<RoutedItem> pending = items;
         for (int round = 1; !pending.isEmpty(); round++) {
             ClusterState state = watcher.current();
@@ -182,7 +182,7 @@ long end = System.nanoTime() + options.timeout().toNanos();
             awaitState(attempt);
             long remaining = end - System.nanoTime();
             // A first attempt that has waited for a handoff is repeated on the new primary, even after the timeout.
-if (!toRetry.isEmpty() && remaining <= 0 && round > 1) {
+            if (!toRetry.isEmpty() && remaining <= 0 && round > 1) {
                 toRetry.forEach(item -> responses[item.position()] = unavailable(item, watcher.current(), options));
                 break;
             }
@@ -190,7 +190,8 @@ if (!toRetry.isEmpty() && remaining <= 0 && round > 1) {
             if (!pending.isEmpty()) {
                 if (!watcher.await(
                         next -> next.newerThan(state),
-                        Duration.ofNanos(Math.clamp(remaining, 0, TimeUnit.MILLISECONDS.toNanos(BACKOFF.apply(round)))))) {
+                        Duration.ofNanos(
+                                Math.clamp(remaining, 0, TimeUnit.MILLISECONDS.toNanos(BACKOFF.apply(round)))))) {
                     watcher.refresh();
                 }
             }
@@ -387,9 +388,11 @@ if (!toRetry.isEmpty() && remaining <= 0 && round > 1) {
         }
 
         /** Limits the waits of a write on an active shard. A short timeout does not shorten them. */
-Duration writeTimeout() { return Comparators.max(timeout, DEFAULT_TIMEOUT); }
+        Duration writeTimeout() {
+            return Comparators.max(timeout, DEFAULT_TIMEOUT);
+        }
 
-Access accessOf(BulkItem item) {
+        Access accessOf(BulkItem item) {
             return access.to(
                     switch (item.operation().getType()) {
                         case INDEX, CREATE -> Action.INDEX;

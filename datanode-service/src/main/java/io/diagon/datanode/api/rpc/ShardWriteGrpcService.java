@@ -50,7 +50,8 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
                                     () -> writer.write(
                                             bulk,
                                             request.getRefresh(),
-                                            request.getTimeoutMillis(), request.getWriteTimeoutMillis(),
+                                            request.getTimeoutMillis(),
+                                            request.getWriteTimeoutMillis(),
                                             call::isCancelled))));
             ClusterState known = state.get();
             return response.setStateTerm(known.term())

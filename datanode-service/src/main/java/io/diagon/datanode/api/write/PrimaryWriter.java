@@ -76,10 +76,14 @@ public final class PrimaryWriter {
      */
     @SuppressWarnings("try") // the permit is held, not used
     public ShardBulkResult write(
-            ShardBulk bulk, RefreshPolicy refresh, long timeoutMillis, long writeTimeoutMillis, BooleanSupplier isAbandoned) {
+            ShardBulk bulk,
+            RefreshPolicy refresh,
+            long timeoutMillis,
+            long writeTimeoutMillis,
+            BooleanSupplier isAbandoned) {
         long start = System.nanoTime();
         long timeout = timeoutMillis > 0 ? timeoutMillis : DEFAULT_TIMEOUT_MILLIS;
-long writeTimeout = Math.max(timeout, writeTimeoutMillis);
+        long writeTimeout = Math.max(timeout, writeTimeoutMillis);
         Trace trace = Trace.current().child("shard write", bulk.getShard(), start);
         PrimaryBatch batch = null;
         boolean done = false;
@@ -145,7 +149,9 @@ long writeTimeout = Math.max(timeout, writeTimeoutMillis);
             PrimaryGroup group,
             PrimaryBatch batch,
             RefreshPolicy refresh,
-            long timeoutMillis, long writeTimeoutMillis) { int started = group.startedCopies();
+            long timeoutMillis,
+            long writeTimeoutMillis) {
+        int started = group.startedCopies();
         int copies = Integer.MAX_VALUE;
         do {
             copies = Math.min(copies, group.replicate(batch, writeTimeoutMillis));

@@ -216,7 +216,9 @@ final class RecordedCopies implements AutoCloseable {
                         .addAllOperations(operations)
                         .build(),
                 refresh,
-                TIMEOUT_MILLIS, TIMEOUT_MILLIS, () -> false);
+                TIMEOUT_MILLIS,
+                TIMEOUT_MILLIS,
+                () -> false);
     }
 
     /** Returns how many copies have the operation. */

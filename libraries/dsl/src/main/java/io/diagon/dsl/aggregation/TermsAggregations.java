@@ -125,6 +125,7 @@ final class TermsAggregations {
             "{'field': 'title'}",
             SIGNIFICANT
                     .without("missing")
+                    .without("script")
                     .optional("filter_duplicate_text", BOOLEAN, TermsAggregation.Builder::setFilterDuplicateText),
             each -> mostFrequent(each, 3).setSignificantText(true));
 

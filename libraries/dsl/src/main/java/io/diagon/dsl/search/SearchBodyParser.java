@@ -149,7 +149,7 @@ public final class SearchBodyParser {
             case "size" -> body.setNamesSize(true).getShardBuilder().setSize(nonNegative(key, value));
             case "sort" -> shard.clearSort().addAllSort(SortParser.parse(value, context));
             case "search_after", "slice" -> {} // read last
-            case "indices_boost", "search_pipeline" -> {} // read by the caller, who knows the indices
+            case "indices_boost", "search_pipeline", "verbose_pipeline" -> {} // read by the caller
             case "_source" -> parseSourceFilter(value, body);
             case "docvalue_fields" -> docValueFields(value, body, context);
             case "fields" ->
@@ -188,7 +188,6 @@ public final class SearchBodyParser {
                 shard.getDerivedBuilder().putAllByName(DerivedFieldJson.parse(value, context::script));
                 context.fields().addDerived(shard.getDerived().getByNameMap().keySet());
             }
-            case "verbose_pipeline" -> throw value.invalid("[" + key + "] is not supported by this search");
             default -> throw value.malformed("Unknown key for a " + value.kind().token() + " in [" + key + "].");
         }
     }

@@ -1,5 +1,6 @@
 package io.diagon.dsl.search;
 
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.dsl.FieldCatalog.UnmappedType;
 import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.QueryContext;
@@ -80,23 +81,18 @@ public final class SortParser {
                     field.setFormat(value.asText());
                 }
                 case "numeric_type" -> field.setNumericType(numericType(value));
-                case "nested" -> field.setNested(nested(value, context));
-                case "nested_path" -> field.getNestedBuilder().setPath(value.asText());
-                case "nested_filter" -> field.getNestedBuilder().setFilter(QueryParser.parseNested(value, context));
+                case "nested", "nested_path", "nested_filter" -> {} // read below
                 default -> throw value.malformed("[field_sort] unknown field [" + key + "]");
             }
         });
-        if (field.hasNested() && field.getMode() == SortField.Mode.MEDIAN) {
-            throw options.invalid("Unsupported sort mode: MEDIAN");
-        }
+        readNested(options, field, context);
         return field.build();
     }
 
-    /** A script has one value for each document, so its {@code mode} changes nothing. */
     private static SortField script(Json options, QueryContext context) {
-        options.allowOnly("_script", "script", "type", "order", "mode");
+        options.allowOnly("_script", "script", "type", "order", "mode", "nested", "nested_path", "nested_filter");
         Json type = options.required("type");
-        return byScript(
+        SortField.Builder field = byScript(
                 options,
                 context.script(
                         options.required("script"),
@@ -105,19 +101,33 @@ public final class SortParser {
                             case "string" -> Script.Context.STRING_SORT;
                             default -> throw type.invalid("Unknown ScriptSortType [" + type.text() + "]");
                         }));
+        options.find("mode").ifPresent(mode -> field.setMode(mode(mode)));
+        readNested(options, field, context);
+        if (field.hasNested()) {
+            FeatureLevels.requireReached(context.state().featureLevel(), FeatureLevels.VERSION_1_1, "_script.nested");
+        }
+        return field.build();
+    }
+
+    private static void readNested(Json options, SortField.Builder field, QueryContext context) {
+        options.find("nested").ifPresent(value -> field.setNested(nested(value, context)));
+        options.find("nested_path").ifPresent(path -> field.getNestedBuilder().setPath(path.asText()));
+        options.find("nested_filter")
+                .ifPresent(query -> field.getNestedBuilder().setFilter(QueryParser.parseNested(query, context)));
+        if (field.hasNested() && field.getMode() == SortField.Mode.MEDIAN) {
+            throw options.invalid("Unsupported sort mode: MEDIAN");
+        }
     }
 
     private static SortField udf(Json options, QueryContext context) {
         options.allowOnly("_udf", "name", "parameters", "order");
-        return byScript(options, context.udf(options, Script.Context.NUMBER_SORT));
+        return byScript(options, context.udf(options, Script.Context.NUMBER_SORT))
+                .build();
     }
 
-    private static SortField byScript(Json options, Script script) {
+    private static SortField.Builder byScript(Json options, Script script) {
         Json order = options.members().get("order");
-        return SortField.newBuilder()
-                .setScript(script)
-                .setDescending(order != null && descending(order.asText()))
-                .build();
+        return SortField.newBuilder().setScript(script).setDescending(order != null && descending(order.asText()));
     }
 
     /**
@@ -136,9 +146,7 @@ public final class SortParser {
                 case "ignore_unmapped" -> field.setIgnoreUnmapped(value.asBoolean());
                 case "distance_type" -> distance.setPlane(GeoPoints.isPlane(value));
                 case "validation_method" -> {} // read above, because the points need it
-                case "nested" -> field.setNested(nested(value, context));
-                case "nested_path" -> field.getNestedBuilder().setPath(value.asText());
-                case "nested_filter" -> field.getNestedBuilder().setFilter(QueryParser.parseNested(value, context));
+                case "nested", "nested_path", "nested_filter" -> {} // read below
                 case "mode" -> {
                     field.setMode(mode(value));
                     if (field.getMode() == SortField.Mode.SUM) {
@@ -155,6 +163,7 @@ public final class SortParser {
                 }
             }
         });
+        readNested(options, field, context);
         if (distance.getOriginsCount() == 0) {
             throw options.invalid("Geo distance sorting needs at least one point.");
         }

@@ -11,17 +11,22 @@ import org.jspecify.annotations.Nullable;
 
 /** The option {@code field_map}. It may be nested like the document, and a target is beside its source. */
 final class FieldMap {
-/** A match costs as much as a short member. That bounds many targets in many objects. */
-private static final int MATCH_CHARACTERS = 32;
+    /** A match costs as much as a short member. That bounds many targets in many objects. */
+    private static final int MATCH_CHARACTERS = 32;
 
     /** @param path of the source field */
     private record Target(List<String> path, String name) {}
 
     /** A source field in one object of a document. The object may lack it. */
     record Match(Map<String, @Nullable Object> object, String name, String target) {
-        @Nullable Object value() { return object.get(name); }
+        @Nullable
+        Object value() {
+            return object.get(name);
+        }
 
-        void setTarget(Object value) { object.put(target, value); }
+        void setTarget(Object value) {
+            object.put(target, value);
+        }
     }
 
     private final List<Target> targets = new ArrayList<>();
@@ -48,10 +53,10 @@ private static final int MATCH_CHARACTERS = 32;
     List<Match> find(IngestDocument document) {
         List<Match> matches = new ArrayList<>();
         for (Target target : targets) {
-int before = matches.size();
-find(document.fields(), target.path, target.name, matches);
-document.reserve((long) MATCH_CHARACTERS * (matches.size() - before));
-}
+            int before = matches.size();
+            find(document.fields(), target.path, target.name, matches);
+            document.reserve((long) MATCH_CHARACTERS * (matches.size() - before));
+        }
         return matches;
     }
 

@@ -71,7 +71,7 @@ public final class Processors {
         factories.put("split_to_fields", ListOperations::splitToFields);
         factories.put("temporal_routing", RoutingOperations::byTime);
         factories.put("text_chunking", TextChunking::new);
-factories.put("text_embedding", options -> new TextEmbedding(options, embeddings));
+        factories.put("text_embedding", options -> new TextEmbedding(options, embeddings));
         factories.put("trim", TextOperations::trim);
         factories.put("udf", options -> udf(options, scripts));
         factories.put("uppercase", TextOperations::uppercase);

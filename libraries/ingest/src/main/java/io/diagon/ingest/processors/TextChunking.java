@@ -5,7 +5,6 @@ import io.diagon.error.SearchException;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.pipeline.Operation;
 import io.diagon.ingest.pipeline.ProcessorOptions;
-import io.diagon.script.sandbox.Sandbox;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
@@ -39,9 +38,20 @@ final class TextChunking implements Operation {
     private static final int MAX_DELIMITER = 256;
 
     private static final Map<String, Supplier<Tokenizer>> TOKENIZERS = Map.of(
-        "standard", StandardTokenizer::new, "letter", LetterTokenizer::new, "lowercase", LetterTokenizer::new,
-        "whitespace", WhitespaceTokenizer::new, "uax_url_email", UAX29URLEmailTokenizer::new,
-        "classic", ClassicTokenizer::new, "thai", ThaiTokenizer::new);
+            "standard",
+            StandardTokenizer::new,
+            "letter",
+            LetterTokenizer::new,
+            "lowercase",
+            LetterTokenizer::new,
+            "whitespace",
+            WhitespaceTokenizer::new,
+            "uax_url_email",
+            UAX29URLEmailTokenizer::new,
+            "classic",
+            ClassicTokenizer::new,
+            "thai",
+            ThaiTokenizer::new);
 
     /** @param start gives the offset of a unit in its text */
     private record Units(int count, IntUnaryOperator start) {
@@ -70,11 +80,13 @@ final class TextChunking implements Operation {
             throw SearchException.invalid("[algorithm] contains multiple algorithms");
         }
         String name = byName.keySet().stream().findFirst().orElse(BY_TOKENS);
-        ProcessorOptions parameters = new ProcessorOptions(null, null, byName.isEmpty() ? Map.of() : new ProcessorOptions(null, null, byName).map(name));
+        ProcessorOptions parameters = new ProcessorOptions(
+                null, null, byName.isEmpty() ? Map.of() : new ProcessorOptions(null, null, byName).map(name));
         int limit = parameters.number("max_chunk_limit", 100);
         maxChunks = limit == -1 ? Integer.MAX_VALUE : positive("max_chunk_limit", limit);
         algorithm = switch (name) {
-            case BY_TOKENS -> overlapping(tokens(parameters.text("tokenizer", "standard")), parameters, "token_limit", 384);
+            case BY_TOKENS ->
+                overlapping(tokens(parameters.text("tokenizer", "standard")), parameters, "token_limit", 384);
             case "fixed_char_length" -> overlapping(TextChunking::characters, parameters, "char_limit", 2048);
             case "delimiter" -> new Algorithm(paragraphs(parameters.text("delimiter", "\n\n")), 1, 1);
             default -> throw SearchException.invalid("Chunking algorithm [" + name + "] is not supported");
@@ -89,7 +101,8 @@ final class TextChunking implements Operation {
         return value;
     }
 
-    private static Algorithm overlapping(Function<String, Units> units, ProcessorOptions parameters, String limit, int otherwise) {
+    private static Algorithm overlapping(
+            Function<String, Units> units, ProcessorOptions parameters, String limit, int otherwise) {
         int length = positive(limit, parameters.number(limit, otherwise));
         Double rate = Doubles.tryParse(Objects.toString(parameters.optional("overlap_rate"), "0"));
         if (rate == null || !(rate >= 0 && rate <= 0.5)) {
@@ -101,7 +114,8 @@ final class TextChunking implements Operation {
     private static Function<String, Units> tokens(String name) {
         Supplier<Tokenizer> tokenizers = TOKENIZERS.get(name);
         if (tokenizers == null) {
-            throw SearchException.invalid("Tokenizer [" + name + "] is not one of " + new TreeSet<>(TOKENIZERS.keySet()));
+            throw SearchException.invalid(
+                    "Tokenizer [" + name + "] is not one of " + new TreeSet<>(TOKENIZERS.keySet()));
         }
         return text -> {
             IntStream.Builder starts = IntStream.builder();
@@ -138,7 +152,8 @@ final class TextChunking implements Operation {
     @Override
     public void apply(IngestDocument document) {
         List<FieldMap.Match> matches = fields.find(document);
-        int spare = maxChunks - matches.stream().mapToInt(field -> texts(field).size()).sum();
+        int spare = maxChunks
+                - matches.stream().mapToInt(field -> texts(field).size()).sum();
         for (FieldMap.Match field : matches) {
             List<String> chunks = new ArrayList<>();
             for (String text : texts(field)) {
@@ -156,9 +171,15 @@ final class TextChunking implements Operation {
         return switch (field.value()) {
             case null -> List.of();
             case String text -> text.isBlank() ? List.of() : List.of(text);
-            case List<?> list when list.stream().allMatch(String.class::isInstance) ->
-                list.stream().map(String.class::cast).filter(text -> !text.isEmpty()).toList();
-            default -> throw SearchException.invalid("field [" + field.name() + "] is neither a string nor a list of strings, cannot process it");
+            case List<?> list
+            when list.stream().allMatch(String.class::isInstance) ->
+                list.stream()
+                        .map(String.class::cast)
+                        .filter(text -> !text.isEmpty())
+                        .toList();
+            default ->
+                throw SearchException.invalid(
+                        "field [" + field.name() + "] is neither a string nor a list of strings, cannot process it");
         };
     }
 

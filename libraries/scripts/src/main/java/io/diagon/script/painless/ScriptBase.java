@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.opensearch.index.fielddata.ScriptDocValues;
+import org.opensearch.script.ScoreScript.ExplanationHolder;
 
 /**
  * The classes that compiled scripts extend, one for each kind of context. Painless reads them by reflection: each
@@ -94,9 +95,9 @@ public abstract class ScriptBase {
     }
 
     public abstract static class Score extends OfHit {
-        /** Scripts can not add to explanations. They test this variable before they do. */
-        public @Nullable Object getExplanation() {
-            return null;
+        /** The variable {@code explanation}; null unless a {@code script_score} query is explained. */
+        public @Nullable ExplanationHolder getExplanation() {
+            return variables.explanation;
         }
 
         /** Returns the score of the current document, or its key in a numeric script sort. */

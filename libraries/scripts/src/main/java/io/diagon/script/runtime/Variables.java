@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.opensearch.index.fielddata.ScriptDocValues;
+import org.opensearch.script.ScoreScript.ExplanationHolder;
 
 /** What a script sees. Its context decides which of these it may use. The caller sets them before each run. */
 public final class Variables {
@@ -11,6 +12,8 @@ public final class Variables {
     public Map<String, @Nullable Object> ctx = Map.of();
     public Map<String, ScriptDocValues<?>> doc = Map.of();
     public double score;
+    /** Null unless a score is explained. */
+    public @Nullable ExplanationHolder explanation;
     /** {@code _value}. */
     public @Nullable Object value;
 

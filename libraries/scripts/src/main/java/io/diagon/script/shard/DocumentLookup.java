@@ -4,8 +4,12 @@ import com.google.protobuf.ByteString;
 import io.diagon.block.BlockColumn;
 import io.diagon.block.DocumentBlock;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.common.ValueFormat;
+import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.script.runtime.JsonMaps;
 import io.diagon.script.runtime.PlainValues;
+import io.diagon.script.runtime.StoredValues;
+import io.diagon.script.runtime.VectorValues;
 import io.diagon.script.sandbox.Sandbox;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,6 +37,8 @@ final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
     }
 
     private final Map<Object, Field> fields = new HashMap<>();
+    private final Map<String, String> types = new HashMap<>();
+    private final StoredFields stored = new StoredFields();
     private @Nullable DocumentBlock block;
     private int document;
     private @Nullable Map<String, @Nullable Object> source;
@@ -48,6 +54,7 @@ final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
     void setDocument(int next) {
         document = next;
         source = null;
+        stored.read.clear();
     }
 
     private DocumentBlock block() {
@@ -58,7 +65,7 @@ final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
     public ScriptDocValues<?> get(Object name) {
         Field field = field(name);
         if (field == null) {
-            throw new IllegalArgumentException("No field found for [" + name + "] in mapping");
+            throw unmapped(name);
         }
         if (field.document != document) {
             try {
@@ -75,10 +82,24 @@ final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
         Field field = fields.get(name);
         BlockColumn column = field == null && name instanceof String text ? block().column(text) : null;
         if (column != null) {
-            field = new Field(ColumnValues.of(column));
+            field = new Field(values((String) name, column));
             fields.put(name, field);
         }
         return field;
+    }
+
+    private ScriptDocValues<?> values(String name, BlockColumn column) {
+        boolean isVector =
+                column.kind() == ValueFormat.Kind.DOUBLE && type(name).endsWith("[]");
+        return isVector ? new VectorValues(column, type(name).equals("byte[]")) : ColumnValues.of(column);
+    }
+
+    private String type(String field) {
+        return types.computeIfAbsent(field, block()::type);
+    }
+
+    private static IllegalArgumentException unmapped(Object name) {
+        return new IllegalArgumentException("No field found for [" + name + "] in mapping");
     }
 
     @Override
@@ -97,8 +118,8 @@ final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
     }
 
     /**
-     * Returns the variable {@code params}, which also has {@code _source}. It is read-only, so that a script keeps
-     * nothing from one document to the next.
+     * Returns the variable {@code params}, which also has {@code _source} and {@code _fields}. It is read-only, so that
+     * a script keeps nothing from one document to the next.
      */
     Map<String, @Nullable Object> params(Map<String, @Nullable Object> given) {
         Map<String, @Nullable Object> params = new HashMap<>();
@@ -108,12 +129,15 @@ final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
             @Override
             public @Nullable Object get(Object name) {
                 Object value = params.get(name);
-                return value == null && "_source".equals(name) ? source() : value;
+                if (value != null) {
+                    return value;
+                }
+                return "_source".equals(name) ? source() : "_fields".equals(name) ? stored : null;
             }
 
             @Override
             public boolean containsKey(Object name) {
-                return "_source".equals(name) || params.containsKey(name);
+                return "_source".equals(name) || "_fields".equals(name) || params.containsKey(name);
             }
 
             @Override
@@ -121,6 +145,49 @@ final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
                 return Collections.unmodifiableMap(params).entrySet();
             }
         };
+    }
+
+    /** {@code params._fields}. Like the doc values, they can only be looked up by name. */
+    private final class StoredFields extends AbstractMap<String, StoredValues> {
+        /** Of the current document. */
+        private final Map<String, StoredValues> read = new HashMap<>();
+
+        @Override
+        public StoredValues get(Object name) {
+            StoredValues values = find(name);
+            if (values == null) {
+                throw unmapped(name);
+            }
+            return values;
+        }
+
+        @Override
+        public boolean containsKey(Object name) {
+            return find(name) != null;
+        }
+
+        private @Nullable StoredValues find(Object name) {
+            return name instanceof String field ? read.computeIfAbsent(field, this::fetch) : null;
+        }
+
+        private @Nullable StoredValues fetch(String field) {
+            Sandbox.checkDeadline();
+            byte[] fetched = block().stored(field, document);
+            if (fetched == null) {
+                return null;
+            }
+            Sandbox.expect((long) fetched.length * JsonMaps.HEAP_BYTES);
+            try {
+                return new StoredValues(FetchedDocument.parseFrom(fetched), field, type(field));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public Set<Entry<String, StoredValues>> entrySet() {
+            return Set.of();
+        }
     }
 
     private Map<String, @Nullable Object> source() {

@@ -20,7 +20,9 @@ import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.apache.lucene.search.Explanation;
 import org.jspecify.annotations.Nullable;
+import org.opensearch.script.ScoreScript.ExplanationHolder;
 
 /** A script that runs for each document of a block. */
 final class DocumentScript {
@@ -86,6 +88,17 @@ final class DocumentScript {
             Sandbox.checkKept(bytes);
         }
         return results;
+    }
+
+    /** Runs a score script for the current document. Returns the text that it has set as its explanation, if any. */
+    @Nullable
+    String explain() {
+        ExplanationHolder holder = new ExplanationHolder();
+        variables.explanation = holder;
+        var _ = run();
+        variables.explanation = null;
+        Explanation explanation = holder.get(0, null);
+        return explanation == null ? null : explanation.getDescription();
     }
 
     /**

@@ -5,6 +5,7 @@ import io.diagon.block.DocumentBlock;
 import io.diagon.block.ScriptHost;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.script.ScriptField;
 import io.diagon.protocol.script.ScriptValues;
@@ -78,6 +79,15 @@ public final class ShardScripts implements ScriptHost {
     @Override
     public ScriptValues values(int handle, DocumentBlock block) {
         return switch (opened.get(handle)) {
+            case OfScript(ScriptField field, DocumentScript script)
+            when field.getScript().getContext() == Script.Context.SCORE
+                    && field.getName().isEmpty() -> {
+                ResultValues texts = new ResultValues(Script.newBuilder()
+                        .setValueType(ValueFormat.Kind.STRING)
+                        .build());
+                script.forEach(block, _ -> texts.add(script.explain()));
+                yield texts.build();
+            }
             case OfScript(ScriptField field, DocumentScript script) -> {
                 ResultValues values = new ResultValues(field.getScript());
                 script.forEach(block, _ -> values.add(field.getIgnoreFailure() ? runOrSkip(script) : script.run()));

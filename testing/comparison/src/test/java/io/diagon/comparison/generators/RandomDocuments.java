@@ -24,10 +24,10 @@ public final class RandomDocuments extends RandomParts {
     public static final String MAPPING = """
         {"properties": {"title": {"type": "text"}, "body": {"type": "text", "analyzer": "english"}, \
         "tag": {"type": "keyword"},
-          "number": {"type": "integer"}, "price": {"type": "double"}, "at": {"type": "date"}, \
+          "number": {"type": "integer"}, "price": {"type": "double", "store": true}, "at": {"type": "date"}, \
         "flag": {"type": "boolean"},
           "join": {"type": "join", "relations": {"question": "answer", "answer": "vote"}},
-          "address": {"type": "ip"}, "place": {"type": "geo_point"}, "area": {"type": "geo_shape"}, \
+          "address": {"type": "ip", "store": true}, "place": {"type": "geo_point"}, "area": {"type": "geo_shape"}, \
         "span": {"type": "integer_range"},
           "rank": {"type": "rank_feature"}, "length": {"type": "rank_feature", "positive_score_impact": false},
           "topics": {"type": "rank_features"}, "precise": {"type": "date_nanos"}, \

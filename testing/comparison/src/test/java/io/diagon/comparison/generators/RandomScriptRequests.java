@@ -13,6 +13,8 @@ public final class RandomScriptRequests extends RandomParts {
     private static final String COUNTS = "refresh=true&filter_path=total,updated,deleted,noops";
     private static final String HITS =
             "filter_path=hits.total,hits.hits._id,hits.hits._source,hits.hits.fields,hits.hits._version";
+    private static final String TRACE = String.join(
+            ",processor_results.", "", "processor_name", "status", "*.size", "*._id", "*._source", "*.fields");
 
     /** Its path selects the members of the response that have to be equal. */
     public record Request(String path, String body) {
@@ -49,7 +51,7 @@ public final class RandomScriptRequests extends RandomParts {
                                         change("if (#B) { ctx._id += '-b' }"))),
                         content("copied"));
             case 7, 8 -> List.of(ingest());
-            case 9 -> List.of(template());
+            case 9 -> List.of(random.nextBoolean() ? template() : explanation());
             default -> List.of(searchPipeline());
         };
     }
@@ -147,6 +149,18 @@ public final class RandomScriptRequests extends RandomParts {
                         List.of(Map.of("_source", document()))));
     }
 
+    private Request explanation() {
+        String source = new RandomPainless(random, List.of("11"), List.of("doc['_id'].value"))
+                .fill("if (explanation != null) { explanation.set('' + (#T)) } return 2");
+        Object query = some(
+                2,
+                Map.of("query", Map.of("match_all", Map.of()), "script", RandomPainless.script(source)),
+                p("boost", () -> 3));
+        return new Request(
+                "/updated/_search?filter_path=hits.hits._explanation",
+                Map.of("explain", true, "sort", "_id", "query", Map.of("script_score", query)));
+    }
+
     private Request template() {
         String query = one(List.of(
                 "{\"match\": {\"title\": \"{{word}}\"}}",
@@ -206,7 +220,11 @@ public final class RandomScriptRequests extends RandomParts {
         if (random.nextBoolean()) {
             search.put("size", random.nextInt(10));
         }
-        return new Request("/random3/_search?" + HITS, search);
+        boolean isRewritten = search.containsKey("_source") || search.containsKey("fields");
+        if (random.nextBoolean() && !(isRewritten && random.avoids("requests-of-verbose-pipeline"))) {
+            search.put("verbose_pipeline", true);
+        }
+        return new Request("/random3/_search?" + HITS + TRACE, search);
     }
 
     private List<Object> several(List<Object> all) {

@@ -155,8 +155,27 @@ public final class RandomScriptSearches extends RandomParts {
         };
     }
 
+    private Object nestedSort(boolean byText) {
+        Object nested = some(
+                3,
+                Map.of("path", "review"),
+                p("filter", () -> Map.of("range", Map.of("review.stars", Map.of("gte", random.nextInt(6))))),
+                p("max_children", () -> 1 + random.nextInt(2)));
+        Object script = byText
+                ? script("doc['review.by'].toString()")
+                : script("doc['review.stars'].size()", "doc['review.stars'].empty ? -1 : doc['review.stars'][0]");
+        return some(
+                2,
+                Map.of("type", byText ? "string" : "number", "script", script, "nested", nested),
+                p("order", () -> "desc"),
+                p("mode", () -> one(byText ? List.of("min", "max") : List.of("min", "max", "sum", "avg"))));
+    }
+
     private Object sort() {
         boolean byText = random.nextInt(3) == 0;
+        if (random.nextInt(3) == 0) {
+            return List.of(Map.of("_script", nestedSort(byText)), "price");
+        }
         return List.of(
                 Map.of(
                         "_script",
@@ -184,6 +203,10 @@ public final class RandomScriptSearches extends RandomParts {
                                 "doc['at']",
                                 "doc['number']",
                                 "params._source.review",
+                                "params._fields.price.values",
+                                "params._fields._id.value + params._fields.address.values",
+                                "params._fields.price" + (random.avoids("missing-stored-field") ? ".values" : "")
+                                        + ".empty",
                                 "null")));
     }
 

@@ -67,6 +67,9 @@ public final class RandomTermsSearches extends RandomParts {
         if (!significant.containsKey("jlh")) {
             significant.putAll(heuristic());
         }
+        if (!isText && random.nextInt(3) == 0) {
+            significant.put("script", one(List.of("_value.toLowerCase()", "_value + 'dish'", "'red'")));
+        }
         if (isText && random.nextInt(3) == 0) {
             significant.put("filter_duplicate_text", true);
         }

@@ -24,9 +24,15 @@ public record SearchResponse(
         boolean timedOut,
         boolean terminatedEarly,
         int reducePhases,
-        long tookMillis) {
+        long tookMillis,
+        PipelineTrace pipelineTrace) {
     /** A copy with other hits. Everything else stays, including {@code tookMillis}. */
     public SearchResponse with(SearchHits others) {
+        return with(others, pipelineTrace);
+    }
+
+    /** The same, with the trace of the pipeline that has changed the hits. */
+    public SearchResponse with(SearchHits others, PipelineTrace trace) {
         return new SearchResponse(
                 plan,
                 others,
@@ -38,6 +44,7 @@ public record SearchResponse(
                 timedOut,
                 terminatedEarly,
                 reducePhases,
-                tookMillis);
+                tookMillis,
+                trace);
     }
 }

@@ -14,6 +14,7 @@ import io.diagon.coordinator.core.search.fanout.Hedging;
 import io.diagon.coordinator.core.search.fanout.SearchMetrics;
 import io.diagon.coordinator.core.search.fanout.SearchMetrics.Phase;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
+import io.diagon.coordinator.core.search.model.PipelineTrace;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
@@ -208,7 +209,8 @@ public final class SearchPhases {
                 results.timedOut(),
                 results.terminatedEarly(),
                 results.aggregations().phases(),
-                Duration.ofNanos(System.nanoTime() - run.request().nanoTime()).toMillis());
+                Duration.ofNanos(System.nanoTime() - run.request().nanoTime()).toMillis(),
+                PipelineTrace.EMPTY);
     }
 
     private static PendingResult<SearchResponse> runResponseProcessors(SearchResponse response) {

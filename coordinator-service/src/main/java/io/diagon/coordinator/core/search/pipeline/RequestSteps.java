@@ -45,9 +45,30 @@ final class RequestSteps {
      * A step that changes only the query, which no other step reads. It may wait for lookups, so it does not run on a
      * script thread.
      */
-    interface Filter extends Consumer<PipelineSearch> {}
+    record Filter(Json query) implements Consumer<PipelineSearch> {
+        @Override
+        @SuppressWarnings("ReferenceEquality") // a search without a query scores 0, one with match_all 1
+        public void accept(PipelineSearch search) {
+            BoolQuery.Builder both = BoolQuery.newBuilder().addFilter(QueryParser.parseNested(query, search.context()));
+            Query own = search.body().getShard().getQuery();
+            search.body()
+                    .getShardBuilder()
+                    .setQuery(Query.newBuilder()
+                            .setBool(own == SearchBodyParser.DEFAULT_QUERY ? both : both.addMust(own)));
+        }
 
-    @SuppressWarnings("ReferenceEquality") // a search without a query scores 0, one with match_all 1
+        /** The same change in the JSON of a request. */
+        Json addTo(Json request) {
+            Json own = request.find("query").map(Filter::inArray).orElse(null);
+            return request.with(
+                    "query", inArray(query).under("filter").with("must", own).under("bool"));
+        }
+
+        private static Json inArray(Json element) {
+            return new Json(Json.Kind.ARRAY, Map.of(), List.of(element), "", 0, 0);
+        }
+    }
+
     private static Filter filterQuery(ProcessorOptions options) {
         Json query = json(options.map("query"));
         var _ = QueryParser.parseNested(
@@ -60,14 +81,7 @@ final class RequestSteps {
                         VectorContext.NONE,
                         IndexedDocuments.NONE,
                         MemoryAccount.ofDefinition()));
-        return search -> {
-            BoolQuery.Builder both = BoolQuery.newBuilder().addFilter(QueryParser.parseNested(query, search.context()));
-            Query own = search.body().getShard().getQuery();
-            search.body()
-                    .getShardBuilder()
-                    .setQuery(Query.newBuilder()
-                            .setBool(own == SearchBodyParser.DEFAULT_QUERY ? both : both.addMust(own)));
-        };
+        return new Filter(query);
     }
 
     private static Consumer<PipelineSearch> oversample(ProcessorOptions options) {
@@ -104,7 +118,7 @@ final class RequestSteps {
     }
 
     /** What a script may read and change. */
-    private static Map<String, @Nullable Object> options(SearchBody.Builder body) {
+    static Map<String, @Nullable Object> options(SearchBody.Builder body) {
         ShardSearchRequest shard = body.getShard();
         Map<String, @Nullable Object> options = new HashMap<>(Map.of(
                 "from",

@@ -7,8 +7,6 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.core.search.PipelineRunner;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
-import io.diagon.coordinator.core.search.model.SearchHits;
-import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.search.model.SearchSteps;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
@@ -37,18 +35,12 @@ import org.jspecify.annotations.Nullable;
 public final class SearchPipelines implements PipelineRunner {
     private static final int MAX_PROCESSORS = 100;
 
-    private record Configured<T>(T step, boolean ignoresFailure) {}
+    record Configured<T>(String type, @Nullable String tag, T step, boolean ignoresFailure) {}
 
-    private record Pipeline(
+    record Pipeline(
             List<Configured<Consumer<PipelineSearch>>> request,
             List<Configured<Consumer<PipelineSearch>>> phaseResults,
-            List<Configured<ResponseSteps.Step>> response) {
-        List<Configured<Consumer<PipelineSearch>>> request(boolean filters) {
-            return request.stream()
-                    .filter(each -> each.step instanceof RequestSteps.Filter == filters)
-                    .toList();
-        }
-    }
+            List<Configured<ResponseSteps.Step>> response) {}
 
     private final ScriptThreads threads;
 
@@ -61,10 +53,13 @@ public final class SearchPipelines implements PipelineRunner {
             PipelineChoice choice, List<ResolvedIndex> indices, SearchBody.Builder body, QueryContext context) {
         ByteString definition = find(context.state(), choice.name(), choice.inBody(), indices);
         if (definition == null) {
+            if (choice.verboseBody() != null) {
+                throw invalid("The 'verbose pipeline' option requires a search pipeline to be defined.");
+            }
             return SearchSteps.NONE;
         }
         Attempt.requireVirtualThread();
-        SearchSteps steps = start(definition, body, context);
+        SearchSteps steps = start(definition, new PipelineSearch(body, context, new HashMap<>()), choice.verboseBody());
         return choice.changesHits() ? steps : SearchSteps.NONE;
     }
 
@@ -109,37 +104,16 @@ public final class SearchPipelines implements PipelineRunner {
         var _ = threads.call(_ -> parse(pipeline.getDefinition()));
     }
 
-    private SearchSteps start(ByteString definition, SearchBody.Builder body, QueryContext context) {
-        PipelineSearch search = new PipelineSearch(body, context, new HashMap<>());
-        Pipeline pipeline = threads.call(_ -> {
-            Pipeline parsed = parse(definition);
-            run(parsed.request(false), step -> step.accept(search));
-            return parsed;
+    private SearchSteps start(ByteString definition, PipelineSearch search, @Nullable Json verboseBody) {
+        PipelineExecution execution = threads.call(_ -> {
+            PipelineExecution begun = new PipelineExecution(parse(definition), search, verboseBody);
+            begun.changeRequest(false);
+            return begun;
         });
-        run(pipeline.request(true), step -> step.accept(search));
-        run(pipeline.phaseResults, step -> step.accept(search));
+        execution.changeRequest(true);
+        execution.configurePhases();
         return response ->
-                pipeline.response.isEmpty() ? response : threads.call(_ -> changeHits(pipeline, search, response));
-    }
-
-    private static SearchResponse changeHits(Pipeline pipeline, PipelineSearch search, SearchResponse response) {
-        SearchHits page = response.hits();
-        List<EditableHit> hits = new ArrayList<>();
-        page.hits().forEach(hit -> hits.add(new EditableHit(hit, response.plan().request())));
-        run(pipeline.response, step -> step.apply(hits, search));
-        return response.with(page.with(hits.stream().map(EditableHit::toHit).toList()));
-    }
-
-    private static <T> void run(List<Configured<T>> processors, Consumer<T> apply) {
-        for (Configured<T> processor : processors) {
-            try {
-                apply.accept(processor.step);
-            } catch (SearchException failure) {
-                if (!processor.ignoresFailure) {
-                    throw failure;
-                }
-            }
-        }
+                execution.changesResponse() ? threads.call(_ -> execution.changeResponse(response)) : response;
     }
 
     private Pipeline parse(ByteString definition) {
@@ -170,8 +144,10 @@ public final class SearchPipelines implements PipelineRunner {
                 ProcessorOptions general = new ProcessorOptions(
                         type, null, new ProcessorOptions(type, null, JsonMaps.cast(byType)).map(type));
                 var _ = general.optionalText("description");
-                ProcessorOptions options = general.of(type, general.optionalText("tag"));
-                processors.add(new Configured<>(factory.apply(options), options.flag("ignore_failure", false)));
+                String tag = general.optionalText("tag");
+                ProcessorOptions options = general.of(type, tag);
+                processors.add(
+                        new Configured<>(type, tag, factory.apply(options), options.flag("ignore_failure", false)));
                 options.requireAllRead("processor [" + type + "]");
             }
         }

@@ -1,5 +1,6 @@
 package io.diagon.dsl.aggregation.type;
 
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.FieldCatalog.UnmappedType;
 import io.diagon.dsl.QueryContext;
@@ -21,8 +22,8 @@ public enum Input {
     DATES(UnmappedType.DATE, "'2024-01-03'", "yyyy-MM-dd", "_value + 1"),
     /** Values of any type. */
     KEYS(UnmappedType.NONE, "'none'", "", "_value + 1"),
-    /** Like {@link #KEYS}, but only of a mapped field: neither a script nor a derived field has frequencies. */
-    INDEXED_KEYS(UnmappedType.NONE, "'none'", "", ""),
+    /** Like {@link #KEYS}, but only of a mapped field, which has the frequencies. A script may change its texts. */
+    INDEXED_KEYS(UnmappedType.NONE, "'none'", "", "_value"),
     POINTS(UnmappedType.NUMBER, "'1,2'", "", ""),
     ADDRESSES(UnmappedType.NUMBER, "'10.0.0.9'", "", ""),
     /** Only whether a document has a value. */
@@ -100,6 +101,15 @@ public enum Input {
         Script.Builder computed = place.context().script(body.required("script"), Script.Context.AGGS).toBuilder()
                 .setField(source.getField())
                 .setValueType(resultType(source.getValueType(), fields.type(source.getField())));
+        if (this == INDEXED_KEYS) {
+            if (source.getField().isEmpty()
+                    || computed.getValueType() != ValueFormat.Kind.STRING
+                    || fields.type(source.getField()) == FieldType.IP) {
+                throw body.invalid("the [script] of this aggregation needs a [field] with texts");
+            }
+            FeatureLevels.requireReached(
+                    place.context().state().featureLevel(), FeatureLevels.VERSION_1_1, "significant_terms.script");
+        }
         source.setField(SCRIPT_FIELD + place.aggregation().getScriptFieldsCount());
         place.aggregation().addScriptFieldsBuilder().setName(source.getField()).setScript(computed);
         UnmappedType formatted =
