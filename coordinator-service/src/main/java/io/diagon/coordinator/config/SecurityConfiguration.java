@@ -175,8 +175,7 @@ class SecurityConfiguration {
         if (!out.isStarted()) {
             throw new IllegalStateException("the audit log cannot be written [" + file + "]");
         }
-        return new AuditLog(
-                properties.audit().requests(), () -> source.current().auditFilter(), node, out::doAppend, meters);
+        return new AuditLog(properties.audit().requests(), source::current, node, out::doAppend, meters);
     }
 
     private static OutputStreamAppender<String> rollingFile(String file, ContextBase context) {

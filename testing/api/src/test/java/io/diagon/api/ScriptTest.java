@@ -83,7 +83,8 @@ class ScriptTest extends SharedClusterTest {
     void aScoreScriptExplainsItself() throws Exception {
         String explained = call("POST", "/parts/_explain/0", """
             {'query': {'script_score': {'query': {'match_all': {}},
-             'script': {'source': 'if (explanation != null) { explanation.set(doc.tag.value) } return 2'}}}}"""); assertThat(explained).contains("'value':2.0,'description':'A'");
+             'script': {'source': 'if (explanation != null) { explanation.set(doc.tag.value) } return 2'}}}}""");
+        assertThat(explained).contains("'value':2.0,'description':'A'");
     }
 
     @ParameterizedTest

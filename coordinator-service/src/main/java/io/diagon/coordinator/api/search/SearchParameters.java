@@ -119,7 +119,8 @@ public final class SearchParameters {
                 values.find(PARTIAL_RESULTS).orElse(null),
                 values.find(REQUEST_CACHE).orElse(null),
                 fanOut,
-pipeline(body == null ? Json.EMPTY_OBJECT : body), values.find(CANCEL_AFTER).orElse(null));
+                pipeline(body == null ? Json.EMPTY_OBJECT : body),
+                values.find(CANCEL_AFTER).orElse(null));
     }
 
     private PipelineChoice pipeline(Json body) {

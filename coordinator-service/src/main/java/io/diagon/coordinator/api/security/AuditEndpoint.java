@@ -2,11 +2,14 @@ package io.diagon.coordinator.api.security;
 
 import static io.diagon.error.SearchException.invalid;
 
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.resources.Resource.AuditFilter;
+import io.diagon.coordinator.core.access.resources.Resource.Compliance;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestResponse;
@@ -22,8 +25,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.stereotype.Component;
 
 /**
- * {@code api/audit}: which events the audit log leaves out. The other options of OpenSearch are read-only, and describe
- * what the log does.
+ * {@code api/audit}: which events the audit log leaves out, and what the compliance log watches. The other options of
+ * OpenSearch are read-only, and describe what the log does.
  */
 @Component
 @ConditionalOnBooleanProperty(NetworkSettings.SECURITY)
@@ -33,11 +36,7 @@ final class AuditEndpoint implements RestEndpoint {
           "log_request_body": false,
                    "resolve_indices": true, "exclude_sensitive_headers": true, "ignore_headers": [],
                    "ignore_url_params": []},
-         "compliance": {"enabled": false, "internal_config": false, "external_config": false,
-          "read_metadata_only": true, "read_watched_fields": {},
-                        "read_ignore_users": [], "write_metadata_only": true, "write_log_diffs": false,
-                        "write_watched_indices": [],
-                        "write_ignore_users": []}}""");
+         "compliance": {"external_config": false, "write_log_diffs": false}}""");
 
     /** Those that OpenSearch knows for REST requests. The log has events of only some. */
     private static final List<String> CATEGORIES = List.of(
@@ -49,8 +48,10 @@ final class AuditEndpoint implements RestEndpoint {
             "SSL_EXCEPTION");
 
     private final SecurityStore store;
+    private final ClusterStateWatcher watcher;
 
-    AuditEndpoint(SecurityStore store) {
+    AuditEndpoint(SecurityStore store, ClusterStateWatcher watcher) {
+        this.watcher = watcher;
         this.store = store;
     }
 
@@ -58,11 +59,7 @@ final class AuditEndpoint implements RestEndpoint {
     public void register(RestRoutes routes) {
         String path = SecurityApi.PATH + "audit";
         SecurityApi.on(
-                routes,
-                RestMethod.GET,
-                path,
-                Action.MANAGE_AUDIT,
-                _ -> SecurityApi.json(200, show(store.current().auditFilter())));
+                routes, RestMethod.GET, path, Action.MANAGE_AUDIT, _ -> SecurityApi.json(200, show(store.current())));
         SecurityApi.on(
                 routes,
                 RestMethod.PUT,
@@ -85,19 +82,45 @@ final class AuditEndpoint implements RestEndpoint {
                 .toList();
     }
 
-    private static Json show(AuditFilter filter) {
-        Json own = ResourceKind.toJson(filter);
+    private static Json show(SecuritySnapshot known) {
+        Json own = ResourceKind.toJson(known.auditFilter());
         Json config = READ_ONLY
                 .with("enabled", own.at("enabled"))
+                .with("compliance", READ_ONLY.at("compliance").withAll(ResourceKind.toJson(known.compliance())))
                 .with("audit", READ_ONLY.at("audit").withAll(own.with("enabled", null)));
         return ResourceKind.toJson(Map.of("_readonly", readOnlyPaths(), "config", config));
     }
 
     /** @param edit gets the response of a GET, and returns the new configuration */
     private RestResponse change(UnaryOperator<Json> edit) {
-        store.change(known -> List.of(
-                ResourceKind.AUDIT.change(SecuritySnapshot.CONFIG, parse(edit.apply(show(known.auditFilter()))))));
+        store.change(known -> {
+            Json config = edit.apply(show(known));
+            var filter = ResourceKind.AUDIT.change(SecuritySnapshot.CONFIG, parse(config));
+            Compliance compliance = parseCompliance(config);
+            if (compliance.equals(known.compliance())) {
+                return List.of(filter);
+            }
+            FeatureLevels.requireReached(watcher.current().featureLevel(), FeatureLevels.VERSION_1_1, "compliance");
+            return List.of(filter, ResourceKind.COMPLIANCE.change(SecuritySnapshot.CONFIG, compliance));
+        });
         return SecurityApi.status(200, "'config' updated.");
+    }
+
+    private static Json writable(Json config, String group) {
+        Json options = config.at(group);
+        for (String name : READ_ONLY.at(group).members().keySet()) {
+            options = options.with(name, null);
+        }
+        return options;
+    }
+
+    /** As in OpenSearch, only {@code enabled} is true by default. */
+    private static Compliance parseCompliance(Json config) {
+        Json options = writable(config, "compliance");
+        return options.isNull()
+                ? Compliance.OFF
+                : ResourceKind.read(
+                        options.with("enabled", ResourceKind.toJson(options.flag("enabled", true))), Compliance.class);
     }
 
     private static AuditFilter parse(Json config) {
@@ -114,11 +137,8 @@ final class AuditEndpoint implements RestEndpoint {
             throw invalid("the configuration is an object with [enabled], [audit] and [compliance]");
         }
         Json own = ResourceKind.toJson(AuditFilter.NONE)
-                .withAll(config.at("audit"))
+                .withAll(writable(config, "audit"))
                 .withAll(config.at("enabled").under("enabled"));
-        for (String name : READ_ONLY.at("audit").members().keySet()) {
-            own = own.with(name, null);
-        }
         AuditFilter filter = ResourceKind.read(own, AuditFilter.class);
         if (!CATEGORIES.containsAll(filter.disabledRestCategories())) {
             throw invalid("[disabled_rest_categories] takes " + CATEGORIES);

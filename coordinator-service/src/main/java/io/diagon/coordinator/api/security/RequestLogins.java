@@ -268,7 +268,8 @@ public final class RequestLogins implements RestSecurity {
                             denials.add(denial);
                         }
                     },
-                    matched::add);
+                    matched::add,
+                    audit.compliance(request, user.name()));
             String indices = access.inTenant(expression);
             access.checkExpression(state.get(), indices);
             if (!indices.isEmpty() && audit.isLogged(ofRoute, request.method())) {

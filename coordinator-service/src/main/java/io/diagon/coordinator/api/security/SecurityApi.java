@@ -13,6 +13,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.Map;
+import java.util.Optional;
 import org.springframework.http.HttpStatus;
 
 /** The requests and responses of the security API, whose errors have another form than those of other APIs. */
@@ -41,13 +42,28 @@ final class SecurityApi {
                 action,
                 request -> {
                     try {
-                        return handler.handle(request);
+                        RestResponse response = handler.handle(request);
+                        kindOf(method, path)
+                                .ifPresent(kind -> request.access()
+                                        .compliance()
+                                        .onConfiguration(kind, request.variable("name", ""), method != RestMethod.GET));
+                        return response;
                     } catch (SearchException failure) {
                         return status(
                                 failure.code().status(), failure.toFailure().getReason());
                     }
                 },
                 parameters);
+    }
+
+    /** The kind of resources that a route reads or changes. */
+    private static Optional<String> kindOf(RestMethod method, String path) {
+        return method == RestMethod.PUT && path.equals(PATH + "account")
+                ? Optional.of(ResourceKind.USERS.path())
+                : ResourceKind.ALL.stream()
+                        .map(ResourceKind::path)
+                        .filter(kind -> (path + '/').startsWith(PATH + kind + '/'))
+                        .findFirst();
     }
 
     static Json body(RestRequest request) {

@@ -22,25 +22,37 @@ import java.util.function.Consumer;
  * @param denials gets each refusal for the audit log, also those of single items
  * @param targets gets the indices that the body of a request names, for the audit log
  */
-public record Access(Identity user, String tenant, Action action, Consumer<String> denials, Consumer<String> targets) {
+public record Access(
+        Identity user,
+        String tenant,
+        Action action,
+        Consumer<String> denials,
+        Consumer<String> targets,
+        ComplianceLog compliance) {
     /** For what the coordinator does on its own. */
-    public static final Access UNRESTRICTED = new Access(Identity.UNRESTRICTED, "", Action.SEARCH, _ -> {}, _ -> {});
+    public static final Access UNRESTRICTED =
+            new Access(Identity.UNRESTRICTED, "", Action.SEARCH, _ -> {}, _ -> {}, ComplianceLog.NONE);
 
     /** For a request without a login. It permits nothing. */
-    public static final Access GUEST =
-            new Access(Identity.of("guest", "", Privileges.of(Set.of())), "", Action.LOGIN, _ -> {}, _ -> {});
+    public static final Access GUEST = new Access(
+            Identity.of("guest", "", Privileges.of(Set.of())), "", Action.LOGIN, _ -> {}, _ -> {}, ComplianceLog.NONE);
 
     /** Fails unless the user may use a route with this action. */
     public static Access toRoute(
-            Identity user, String tenant, Action action, Consumer<String> denials, Consumer<String> targets) {
-        Access access = new Access(user, tenant, action.onIndices(), denials, targets);
+            Identity user,
+            String tenant,
+            Action action,
+            Consumer<String> denials,
+            Consumer<String> targets,
+            ComplianceLog compliance) {
+        Access access = new Access(user, tenant, action.onIndices(), denials, targets, compliance);
         access.require(action);
         return access;
     }
 
     /** The access of the same user and request for another action. Checks no permission. */
     public Access to(Action other) {
-        return new Access(user, tenant, other, denials, targets);
+        return new Access(user, tenant, other, denials, targets, compliance);
     }
 
     /** Whether the user may do the action on all documents and fields of all indices. */

@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.access;
 
 import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
+import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Instant;
@@ -22,7 +23,7 @@ import java.util.function.Supplier;
 /**
  * Writes who did what from where, one JSON object per line, with the field names of OpenSearch's audit log. It has no
  * bodies, parameters or credentials. A thread of its own writes the lines. If it falls behind, events are dropped and
- * counted: requests never wait for the log. Thread-safe.
+ * counted: requests never wait for the log. Only the {@link ComplianceLog} differs in all this. Thread-safe.
  */
 public final class AuditLog implements AutoCloseable {
     private static final int QUEUE = 10_000;
@@ -40,14 +41,18 @@ public final class AuditLog implements AutoCloseable {
     public enum Category {
         FAILED_LOGIN,
         MISSING_PRIVILEGES,
-        GRANTED_PRIVILEGES
+        GRANTED_PRIVILEGES,
+        COMPLIANCE_DOC_READ,
+        COMPLIANCE_DOC_WRITE,
+        COMPLIANCE_INTERNAL_CONFIG_READ,
+        COMPLIANCE_INTERNAL_CONFIG_WRITE
     }
 
     /** @param uri with or without its parameters */
     public record Request(String address, String method, String uri) {}
 
     private final Requests requests;
-    private final Supplier<Resource.AuditFilter> filter;
+    private final Supplier<SecuritySnapshot> resources;
     private final String node;
     private final Consumer<String> lines;
     private final Map<Category, Counter> counters = new EnumMap<>(Category.class);
@@ -55,12 +60,12 @@ public final class AuditLog implements AutoCloseable {
 
     public AuditLog(
             Requests requests,
-            Supplier<Resource.AuditFilter> filter,
+            Supplier<SecuritySnapshot> resources,
             String node,
             Consumer<String> lines,
             MeterRegistry meters) {
         this.requests = requests;
-        this.filter = filter;
+        this.resources = resources;
         this.node = node;
         this.lines = lines;
         for (Category category : Category.values()) {
@@ -138,20 +143,40 @@ public final class AuditLog implements AutoCloseable {
         String permission = details.getOrDefault("audit_request_privilege", "").toString();
         // The log has every change of its own filter.
         if (!permission.equals(Action.MANAGE_AUDIT.permission())
-                && filter.get().drops(category.name(), user, permission, path)) {
+                && resources.get().auditFilter().drops(category.name(), user, permission, path)) {
             return;
         }
+        Map<String, Object> event = event(category, request, user, details);
+        event.put("audit_rest_request_method", shortened(request.method));
+        // What was done is never cut off.
+        event.put("audit_rest_request_path", category == Category.GRANTED_PRIVILEGES ? path : shortened(path));
+        event.put("audit_rest_response_status", status);
+        writer.execute(() -> lines.accept(ResourceKind.JSON.writeValueAsString(event)));
+    }
+
+    /** The compliance log of a request. */
+    public ComplianceLog compliance(Request request, String user) {
+        return new ComplianceLog(user, this::watched, (category, details) -> {
+            Objects.requireNonNull(counters.get(category)).increment();
+            lines.accept(ResourceKind.JSON.writeValueAsString(event(category, request, user, details)));
+        });
+    }
+
+    private Resource.Compliance watched() {
+        SecuritySnapshot known = resources.get();
+        return known.compliance().enabled() && known.auditFilter().enabled()
+                ? known.compliance()
+                : Resource.Compliance.OFF;
+    }
+
+    private Map<String, Object> event(Category category, Request request, String user, Map<String, Object> details) {
         Map<String, Object> event = new TreeMap<>(details);
         event.put("@timestamp", Instant.now().toString());
         event.put("audit_category", category);
         event.put("audit_node_name", node);
         event.put("audit_request_effective_user", shortened(user));
         event.put("audit_request_remote_address", request.address);
-        event.put("audit_rest_request_method", shortened(request.method));
-        // What was done is never cut off.
-        event.put("audit_rest_request_path", category == Category.GRANTED_PRIVILEGES ? path : shortened(path));
-        event.put("audit_rest_response_status", status);
-        writer.execute(() -> lines.accept(ResourceKind.JSON.writeValueAsString(event)));
+        return event;
     }
 
     private static String shortened(String text) {

@@ -18,6 +18,7 @@ public sealed interface Resource
                 Resource.Tenant,
                 Resource.PrivateTenant,
                 Resource.AuditFilter,
+                Resource.Compliance,
                 Resource.UsedAssertion,
                 AuthenticationConfig {
     /** @param hash of the password, by bcrypt */
@@ -98,6 +99,25 @@ public sealed interface Resource
      * @param version of the resources in which it first appears
      */
     record UsedAssertion(String user, long expiresAt, long version) implements Resource {}
+
+    /**
+     * The reads and writes that the audit log records one by one.
+     *
+     * @param readWatchedFields patterns of fields by pattern of indices; none: all fields
+     */
+    record Compliance(
+            boolean enabled,
+            boolean internalConfig,
+            boolean readMetadataOnly,
+            Map<String, List<String>> readWatchedFields,
+            List<String> readIgnoreUsers,
+            boolean writeMetadataOnly,
+            List<String> writeWatchedIndices,
+            List<String> writeIgnoreUsers)
+            implements Resource {
+        public static final Compliance OFF =
+                new Compliance(false, false, true, Map.of(), List.of(), true, List.of(), List.of());
+    }
 
     /**
      * The events that the audit log leaves out.

@@ -50,11 +50,13 @@ public record ResourceKind<T extends Resource>(String path, Class<T> type, Map<S
 
     public static final ResourceKind<Resource.AuditFilter> AUDIT =
             new ResourceKind<>("audit", Resource.AuditFilter.class, Map.of());
+    public static final ResourceKind<Resource.Compliance> COMPLIANCE =
+            new ResourceKind<>("compliance", Resource.Compliance.class, Map.of());
 
     static final ResourceKind<Resource.UsedAssertion> USED_ASSERTIONS =
             new ResourceKind<>("usedassertions", Resource.UsedAssertion.class, Map.of());
 
-    static final List<ResourceKind<?>> ALL = List.of(
+    public static final List<ResourceKind<?>> ALL = List.of(
             USERS,
             ROLES,
             MAPPINGS,
@@ -63,6 +65,7 @@ public record ResourceKind<T extends Resource>(String path, Class<T> type, Map<S
             CONFIG,
             TENANTS,
             PRIVATE_TENANTS,
+            COMPLIANCE,
             AUDIT,
             USED_ASSERTIONS);
 

@@ -62,7 +62,7 @@ public final class ResourceRules {
                     throw invalid("another tenant has the index of [" + name + "]");
                 }
             }
-            case Resource.PrivateTenant _, Resource.UsedAssertion _, Resource.AuditFilter _ -> {}
+            case Resource.PrivateTenant _, Resource.UsedAssertion _, Resource.Compliance _, Resource.AuditFilter _ -> {}
             case AuthenticationConfig _ ->
                 refuseIf(!name.equals(SecuritySnapshot.CONFIG), "a configuration with another name than config");
         }

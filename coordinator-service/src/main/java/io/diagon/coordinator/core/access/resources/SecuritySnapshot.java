@@ -81,6 +81,11 @@ public final class SecuritySnapshot {
         return all(ResourceKind.AUDIT).getOrDefault(CONFIG, Resource.AuditFilter.NONE);
     }
 
+    /** {@code Compliance.OFF} if none is stored. */
+    public Resource.Compliance compliance() {
+        return all(ResourceKind.COMPLIANCE).getOrDefault(CONFIG, Resource.Compliance.OFF);
+    }
+
     /** Reads the {@code kibana} section of the configuration; the default if there is no configuration. */
     public Tenancy tenancy() {
         AuthenticationConfig config = all(ResourceKind.CONFIG).get(CONFIG);

@@ -213,13 +213,31 @@ public final class DocumentReader {
 
         /** Sends the first requests. The results are in the order of the items. */
         PendingResult<List<GetResult>> start() {
-            return send().then(fanOut -> {
+            return send().thenStart(fanOut -> {
                 receive(fanOut);
                 while (!missing.isEmpty()) {
                     receive(send().finish());
                 }
-                return List.of(results);
+                return options.access().compliance().watchesReads()
+                        ? PendingResult.blocking(this::reported)
+                        : PendingResult.done(List.of(results));
             });
+        }
+
+        private List<GetResult> reported() {
+            for (GetResult result : results) {
+                GetResponse.Document found = result.document;
+                if (found != null) {
+                    options.access()
+                            .compliance()
+                            .onRead(
+                                    result.index,
+                                    result.item.document().getId(),
+                                    fields -> fields.addSource("", found.getSource())
+                                            .addSource("", found.getStoredFields()));
+                }
+            }
+            return List.of(results);
         }
 
         private PendingResult<ShardFanOut<ShardDocuments>> send() {

@@ -97,6 +97,7 @@ public final class SearchPhases {
                 .thenStart(queried -> phraseCollation.start(queried, state))
                 .thenStart(reducePhase::start)
                 .thenStart(this::fetch)
+                .thenStart(WatchedReads::report)
                 .thenStart(response -> GroupSearches.start(response, group -> start(group, planning)))
                 .thenStart(SearchPhases::runResponseProcessors)
                 .recover(CopyLostException.class, _ -> startAgain(run, planning));

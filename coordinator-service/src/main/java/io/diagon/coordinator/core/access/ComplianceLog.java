@@ -1,0 +1,142 @@
+package io.diagon.coordinator.core.access;
+
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.access.AuditLog.Category;
+import io.diagon.coordinator.core.access.resources.Resource.Compliance;
+import io.diagon.coordinator.core.access.resources.ResourceKind;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.write.WriteOperation;
+import io.diagon.protocol.write.WriteResult;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Records in the audit log what one request reads of watched fields, and what it writes to watched indices. The methods
+ * that record block until the line is written, so a user can not hide an event behind many others. Thread-safe.
+ */
+public final class ComplianceLog {
+    static final ComplianceLog NONE = new ComplianceLog("", () -> Compliance.OFF, (_, _) -> {});
+    /** An event has at most about so many characters of a document. */
+    static final int MAX_BODY = 64 << 10;
+
+    private static final String BODY = "audit_request_body";
+
+    private final String user;
+    private final Supplier<Compliance> config;
+    private final BiConsumer<Category, Map<String, Object>> events;
+
+    ComplianceLog(String user, Supplier<Compliance> config, BiConsumer<Category, Map<String, Object>> events) {
+        this.user = user;
+        this.config = config;
+        this.events = events;
+    }
+
+    /** Whether any read of this user may be recorded. Does not block. */
+    public boolean watchesReads() {
+        Compliance watched = config.get();
+        return !watched.readWatchedFields().isEmpty() && !Wildcards.matchesAny(watched.readIgnoreUsers(), user);
+    }
+
+    /** The same for writes. */
+    public boolean watchesWrites() {
+        Compliance watched = config.get();
+        return !watched.writeWatchedIndices().isEmpty() && !Wildcards.matchesAny(watched.writeIgnoreUsers(), user);
+    }
+
+    /**
+     * Records a read if it has a watched field.
+     *
+     * @param id empty: the read covers many documents
+     * @param read adds the fields; called only for a watched index
+     */
+    public void onRead(String index, String id, Consumer<WatchedFields> read) {
+        Compliance watched = config.get();
+        List<String> patterns = watched.readWatchedFields().entrySet().stream()
+                .filter(entry -> Wildcards.matches(entry.getKey(), index))
+                .flatMap(entry -> entry.getValue().isEmpty() ? Stream.of("*") : entry.getValue().stream())
+                .flatMap(field -> Stream.of(field, field + ".*"))
+                .toList();
+        if (patterns.isEmpty() || !watchesReads()) {
+            return;
+        }
+        WatchedFields fields = new WatchedFields(patterns);
+        read.accept(fields);
+        if (!fields.values().isEmpty()) {
+            Object body = watched.readMetadataOnly()
+                    ? Map.of("field_names", fields.values().keySet())
+                    : fields.values();
+            Map<String, Object> event = about(index, id);
+            event.put(BODY, ResourceKind.JSON.writeValueAsString(body));
+            events.accept(Category.COMPLIANCE_DOC_READ, event);
+        }
+    }
+
+    /** Records a write if it has changed a watched index. An update that returns the source is also a read. */
+    public void onWrite(String index, WriteOperation write, WriteResult result) {
+        if (write.getUpdate().getReturnSource()) {
+            onRead(
+                    index,
+                    write.getId(),
+                    fields -> fields.addSource("", result.getSource())
+                            .addSource("", result.getTranslated().getSource()));
+        }
+        String operation =
+                switch (result.getOutcome()) {
+                    case CREATED -> "CREATE";
+                    case UPDATED -> "UPDATE";
+                    case DELETED -> "DELETE";
+                    case FAILED, NOT_FOUND, NOOP, UNRECOGNIZED -> "";
+                };
+        Compliance watched = config.get();
+        if (operation.isEmpty() || !watchesWrites() || !Wildcards.matchesAny(watched.writeWatchedIndices(), index)) {
+            return;
+        }
+        Map<String, Object> event = about(index, write.getId());
+        event.put("audit_compliance_operation", operation);
+        event.put("audit_compliance_doc_version", result.getVersion());
+        ByteString body = sent(write, result);
+        if (!watched.writeMetadataOnly() && !body.isEmpty()) {
+            event.put(BODY, body.substring(0, Math.min(body.size(), MAX_BODY)).toStringUtf8());
+        }
+        events.accept(Category.COMPLIANCE_DOC_WRITE, event);
+    }
+
+    private static ByteString sent(WriteOperation write, WriteResult result) {
+        if (!write.hasUpdate()) {
+            return write.getSource();
+        }
+        boolean isUpsert = result.getOutcome() == WriteResult.Outcome.CREATED
+                && !write.getUpdate().getDocAsUpsert();
+        return isUpsert ? write.getUpdate().getUpsert() : write.getUpdate().getPartialDocument();
+    }
+
+    /**
+     * Records that the security API has read or changed resources.
+     *
+     * @param name empty: the request names none in its path
+     */
+    public void onConfiguration(String kind, String name, boolean isWrite) {
+        Compliance watched = config.get();
+        if (watched.internalConfig()
+                && !Wildcards.matchesAny(isWrite ? watched.writeIgnoreUsers() : watched.readIgnoreUsers(), user)) {
+            events.accept(
+                    isWrite ? Category.COMPLIANCE_INTERNAL_CONFIG_WRITE : Category.COMPLIANCE_INTERNAL_CONFIG_READ,
+                    Map.of("audit_trace_doc_id", kind, "audit_compliance_resource", name));
+        }
+    }
+
+    private static Map<String, Object> about(String index, String id) {
+        return new HashMap<>(Map.of(
+                "audit_trace_indices",
+                List.of(index),
+                "audit_trace_resolved_indices",
+                List.of(index),
+                "audit_trace_doc_id",
+                id));
+    }
+}
