@@ -71,6 +71,24 @@ class SqlTest extends SharedClusterTest {
         => [[3,null,0.07,-1,"it's",false,true]]
         SELECT DATE '2020-01-31' + INTERVAL 1 MONTH, WEEK('2008-02-20', 1), DATE_FORMAT('1998-01-02', '%D %M') \
         => [["2020-02-29 00:00:00",8,"2nd January"]]
+        SELECT date_format(since, 'yyyy-MM-dd HH:00:00.000'), count(*) FROM staff WHERE age > 25 GROUP BY 1 ORDER BY 1 \
+        => [["2020-01-31 10:00:00.000",1],["2021-06-01 00:00:00.000",1]]
+        SELECT date_format('2024-02-15 13:04:05.678', "EEE 'at' %T.SSSZ"), str_to_date('20240215', 'yyyyMMdd') \
+        => [["Thu at 13:04:05.678Z","2024-02-15 00:00:00"]]
+        SELECT '5%' LIKE '5!%' ESCAPE '!', '5x' LIKE '5\\%' ESCAPE '\\', 'a\\b' LIKE 'a\\_' ESCAPE '!' \
+        => [[true,false,true]]
+        SELECT age FROM staff WHERE age IS DISTINCT FROM 30 ORDER BY age => [[null],[25],[40]]
+        SELECT count(*) FROM staff a JOIN staff b ON a.team IS NOT DISTINCT FROM b.team => [[6]]
+        SELECT age FROM staff s WHERE age >= ALL (SELECT age FROM staff WHERE team = s.team) ORDER BY 1 => [[25],[40]]
+        SELECT 26 > ANY (SELECT age FROM staff), 1 < ALL (SELECT age FROM staff), 1 = ALL (SELECT floor FROM teams) \
+        => [[true,null,false]]
+        SELECT ip FROM odd WHERE ip > SOME (SELECT ip FROM odd) => [["10.0.0.1"]]
+        SELECT *, t.* FROM (SELECT age, team AS id FROM staff WHERE age = 30) s FULL JOIN teams t USING (id) \
+        ORDER BY id => [["a",30,1,1,"a"],["c",null,3,3,"c"]]
+        SELECT tags, grouping(tags), count(*) FROM staff GROUP BY ROLLUP(tags) ORDER BY 2, 1 \
+        => [[null,0,2],["x",0,1],["y",0,2],[null,1,4]]
+        SELECT team, age, count(*) FROM staff WHERE age > 25 GROUP BY 1, 2 WITH ROLLUP ORDER BY 1, 2 \
+        => [[null,null,2],["a",null,2],["a",30,1],["a",40,1]]
         SELECT name, pay FROM staff WHERE pay = 1.1 => [["Bob Lee",1.1]]
         SELECT age FROM staff WHERE NOT age = 30 ORDER BY age DESC => [[40],[25]]
         SELECT age FROM staff ORDER BY age LIMIT 1, 2 => [[25],[30]]
@@ -105,6 +123,9 @@ class SqlTest extends SharedClusterTest {
         => [[1,70]]
         SELECT team, id FROM staff FULL JOIN teams ON team = id AND age < 35 ORDER BY 1, 2 \
         => [[null,null],[null,"c"],["a",null],["a","a"],["b",null]]
+        SELECT age FROM teams t JOIN staff s ON team = id \
+        WHERE multi_match('query'='ann', 'fields'='name') AND query_string([t.id^2], 'a') => [[30]]
+        SELECT id FROM teams GROUP BY ROLLUP(id) ORDER BY id => [[null],["a"],["c"]]
         SELECT count(*) FROM staff, teams, many WHERE team = id AND n = age + floor => [[2]]
         SELECT age FROM staff s WHERE age = (SELECT max(age) FROM staff WHERE team = s.team) => [[40]]
         SELECT id, (SELECT count(*) FROM staff WHERE team = id) FROM teams ORDER BY id => [["a",2],["c",0]]
@@ -154,6 +175,10 @@ class SqlTest extends SharedClusterTest {
         SELECT max(CAST(big AS int)) FROM staff => out of range
         SELECT sum(price) FROM odd => excludes a field from _source
         SELECT i.nam FROM carts c, c.item i => unknown field [i.nam]
+        SELECT 1 FROM staff JOIN teams USING (age) => unknown field [age]
+        SELECT grouping(age) FROM staff GROUP BY ROLLUP(team) => [grouping] takes keys of GROUP BY
+        SELECT 'a' LIKE 'a' ESCAPE '!!' => ESCAPE takes one character
+        SELECT date_format(since, 'ddd') FROM staff => repeats a letter too often [ddd]
         DELETE FROM staff => expected SELECT
         """)
     void aMistakeIsNamed(String query, String details) {
@@ -179,6 +204,7 @@ class SqlTest extends SharedClusterTest {
                 "SELECT " + "NOT ".repeat(5000) + "true",
                 "SELECT " + "CASE ".repeat(30) + "1" + " WHEN 1 THEN 1 WHEN 2 THEN 2 END".repeat(30),
                 "SELECT 1" + " UNION SELECT 1".repeat(50),
+                "SELECT 1 FROM staff GROUP BY team" + ", ROLLUP(age)".repeat(50),
                 IntStream.range(0, 25)
                         .mapToObj("EXISTS (SELECT 1 FROM staff WHERE age > t.floor + %d)"::formatted)
                         .collect(Collectors.joining(" AND ", "SELECT 1 FROM teams t WHERE ", "")))) {

@@ -3,6 +3,7 @@ package io.diagon.sql.function;
 import io.diagon.sql.value.JsonValues;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -35,6 +36,14 @@ final class Conditions {
                 .body(call -> any(call, value -> Patterns.like(Values.toText(value), call.text(1))));
         table.function("like with case(text, pattern)", Type.BOOLEAN)
                 .body(call -> any(call, value -> Patterns.likeWithCase(Values.toText(value), call.text(1))));
+        table.function("pattern with escape(pattern, escape)", Type.KEYWORD)
+                .body(call -> Patterns.withBackslashes(call.text(0), call.text(1)));
+        table.function("extremes of rows(least, greatest, nulls)", Type.STRUCT)
+                .takingNulls()
+                .body(Conditions::extremes);
+        table.function("compare with any(value, operator, candidates)", Type.BOOLEAN)
+                .takingNulls()
+                .body(Conditions::compareWithAny);
         table.function("regexp_match, regex_match(text, regex)", Type.BOOLEAN)
                 .example("regexp_match('Oslo', 's.o')", "true")
                 .body(call -> any(
@@ -95,6 +104,33 @@ final class Conditions {
                     return holds.test(value);
                 })
                 : holds.test(call.get(0));
+    }
+
+    /** The least and the greatest value, and a null if a row has none. Without rows, the result is null. */
+    private static @Nullable Object extremes(Arguments call) {
+        return call.orNull(2) == null
+                ? null
+                : Arrays.asList(call.orNull(0), call.orNull(1), Values.toBoolean(call.get(2)) ? null : call.orNull(0));
+    }
+
+    /** Without candidates, the result is false even for a null. */
+    private static @Nullable Object compareWithAny(Arguments call) {
+        if (!(call.orNull(2) instanceof List<?> candidates)) {
+            return false;
+        }
+        if (call.orNull(0) == null) {
+            return null;
+        }
+        String operator = call.text(1);
+        if (any(
+                call,
+                value -> candidates.stream()
+                        .filter(Objects::nonNull)
+                        .mapToInt(each -> Values.compare(value, each))
+                        .anyMatch(sign -> operator.contains(sign < 0 ? "<" : sign > 0 ? ">" : "=")))) {
+            return true;
+        }
+        return candidates.stream().anyMatch(Objects::isNull) ? null : false;
     }
 
     /** Without a match, a null in the list makes the result unknown. */

@@ -60,12 +60,15 @@ final class Conversions {
                                     .plus(DateFunctions.seconds(
                                             call.real(0) / (Math.abs(call.real(0)) < MAX_SECONDS ? 1 : 1000)))
                             : call.time(0);
-                    return DateFormats.format(time, toMySql(call.text(1), time));
+                    return DateFormats.format(time, toMySql(call.text(1), time), DateFormats.Syntax.SPECIFIERS);
                 });
         table.function("convert mktime(time, format)", Type.DOUBLE)
                 .body(call -> (call.get(0) instanceof LocalDateTime time
                                 ? time
-                                : DateFormats.parse(call.text(0), toMySql(call.text(1), Times.ofMillis(0))))
+                                : DateFormats.parse(
+                                        call.text(0),
+                                        toMySql(call.text(1), Times.ofMillis(0)),
+                                        DateFormats.Syntax.SPECIFIERS))
                         .toEpochSecond(ZoneOffset.UTC));
         table.function("convert auto(text)", Type.DOUBLE)
                 .body(call -> MEMORY.matcher(call.text(0).strip()).matches()

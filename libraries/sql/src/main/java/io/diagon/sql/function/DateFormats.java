@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToIntBiFunction;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,7 +25,20 @@ import org.jspecify.annotations.Nullable;
 /** The formats of MySQL's {@code DATE_FORMAT}, and its eight ways to count weeks. */
 final class DateFormats {
     private static final int MAX_LENGTH = 1000;
-    private static final Pattern SPECIFIER = Pattern.compile("%(.)|[^%]+", Pattern.DOTALL);
+
+    /** How a format is cut into parts. The group 1 is the letter after a percent sign, and 2 is a pattern of Java. */
+    enum Syntax {
+        /** Only a percent sign has a meaning. */
+        SPECIFIERS("%(.)|[^%]+"),
+        /** OpenSearch also reads these letters of Java, and quotes. Superset's time grains have only those. */
+        WITH_LETTERS("%(.)|((?:[aydmshHMYDSEL]++|'[^'%]*+')++)|.");
+
+        private final Pattern part;
+
+        Syntax(String part) {
+            this.part = Pattern.compile(part, Pattern.DOTALL);
+        }
+    }
 
     /** The patterns of {@link DateTimeFormatter}, by the letter after the {@code %}. */
     private static final Map<String, String> PATTERNS = Stream.of(
@@ -72,17 +86,36 @@ final class DateFormats {
         return formats == null ? null : formats.get(type.equals("date") ? 0 : type.equals("time") ? 1 : 2);
     }
 
-    private static Matcher specifiers(String format) {
+    private static Matcher parts(String format, Syntax syntax) {
         if (format.length() > MAX_LENGTH) {
             throw invalid("the format of a date has at most [" + MAX_LENGTH + "] characters");
         }
-        return SPECIFIER.matcher(format);
+        return syntax.part.matcher(format);
+    }
+
+    /** Returns null unless the part is a pattern of Java. */
+    private static @Nullable DateTimeFormatter letters(MatchResult part) {
+        try {
+            return part.groupCount() < 2 || part.group(2) == null
+                    ? null
+                    : DateTimeFormatter.ofPattern(part.group(), Locale.ENGLISH);
+        } catch (IllegalArgumentException malformed) {
+            throw invalid("the format of a date repeats a letter too often [" + part.group() + "]", malformed);
+        }
     }
 
     static String format(LocalDateTime time, String format) {
-        return specifiers(format)
-                .replaceAll(part -> Matcher.quoteReplacement(
-                        part.group(1) == null ? part.group() : specifier(time, part.group(1))));
+        return format(time, format, Syntax.WITH_LETTERS);
+    }
+
+    static String format(LocalDateTime time, String format, Syntax syntax) {
+        return parts(format, syntax).replaceAll(part -> {
+            DateTimeFormatter letters = letters(part);
+            return Matcher.quoteReplacement(
+                    letters != null
+                            ? letters.format(time)
+                            : part.group(1) == null ? part.group() : specifier(time, part.group(1)));
+        });
     }
 
     private static String specifier(LocalDateTime time, String letter) {
@@ -104,11 +137,12 @@ final class DateFormats {
     }
 
     /** @throws DateTimeException if the text does not begin with the format */
-    static LocalDateTime parse(String text, String format) {
+    static LocalDateTime parse(String text, String format, Syntax syntax) {
         DateTimeFormatterBuilder builder =
                 new DateTimeFormatterBuilder().parseCaseInsensitive().parseLenient();
-        for (Matcher part = specifiers(format); part.find(); ) {
-            String pattern = part.group(1) == null ? null : PATTERNS.get(part.group(1));
+        for (Matcher part = parts(format, syntax); part.find(); ) {
+            String pattern =
+                    part.group(1) != null ? PATTERNS.get(part.group(1)) : letters(part) == null ? null : part.group();
             builder = pattern != null
                     ? builder.appendPattern(pattern)
                     : builder.appendLiteral(Objects.requireNonNullElse(part.group(1), part.group()));

@@ -91,7 +91,7 @@ final class DateFunctions {
                 .body(call -> DateFormats.format(call.time(0), call.text(1)));
         table.function("str_to_date(text, format)", Type.TIMESTAMP)
                 .example("str_to_date('15.02.2024', '%d.%m.%Y')", "2024-02-15 00:00:00")
-                .body(call -> DateFormats.parse(call.text(0), call.text(1)));
+                .body(call -> DateFormats.parse(call.text(0), call.text(1), DateFormats.Syntax.WITH_LETTERS));
         table.function("get_format(type, standard)", Type.KEYWORD)
                 .example("get_format(DATE, 'USA')", "%m.%d.%Y")
                 .body(call -> DateFormats.standard(call.text(0), call.text(1)));

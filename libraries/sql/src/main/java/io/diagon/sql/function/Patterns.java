@@ -103,6 +103,23 @@ public final class Patterns {
                 + (parts.size() > 1 ? ".*" + parts.getLast() : "");
     }
 
+    /** Makes the backslash the escape character of a pattern of {@code LIKE}. An empty escape means none. */
+    static String withBackslashes(String pattern, String escape) {
+        if (escape.codePointCount(0, escape.length()) > 1) {
+            throw invalid("ESCAPE takes one character [" + escape + "]");
+        }
+        StringBuilder rewritten = new StringBuilder();
+        int[] characters = checked(pattern).codePoints().toArray();
+        for (int i = 0; i < characters.length; i++) {
+            boolean escapes = escape.indexOf(characters[i]) == 0;
+            if (escapes && ++i == characters.length) {
+                throw invalid("the pattern ends with its escape character [" + pattern + "]");
+            }
+            rewritten.append(escapes || characters[i] == '\\' ? "\\" : "").appendCodePoint(characters[i]);
+        }
+        return rewritten.toString();
+    }
+
     /** The pattern of a {@code wildcard} query. */
     public static String likeToWildcard(String pattern) {
         return String.join(

@@ -45,7 +45,7 @@ public record ExpressionPlanner(
         Map<String, Expr> aliases,
         @Nullable Grouping grouping,
         boolean allowsWindows) {
-    public static final Set<String> COMPARISONS = Set.of("=", "<", "<=", ">", ">=", "between", "in");
+    public static final Set<String> COMPARISONS = Set.of("=", "<=>", "<", "<=", ">", ">=", "between", "in");
 
     private static final Map<String, Type> CASTS = byNames(Map.of(
             "boolean bool", Type.BOOLEAN,
@@ -197,7 +197,37 @@ public record ExpressionPlanner(
             values.add(Expressions.widen(operand, type));
             columns.add(Expressions.widen(column, type));
         }
+        if (!subquery.operator().equals("=")) {
+            if (addresses().isAddress(operands.getFirst(), values.getFirst())
+                    || inner.columns().getFirst().label().equals("ip")) {
+                values.replaceAll(AddressOrder::key);
+                columns.replaceAll(AddressOrder::key);
+            }
+            return Expressions.call(
+                    "compare with any",
+                    values.getFirst(),
+                    Expressions.literal(subquery.operator()),
+                    extremes(inner, columns.getFirst()));
+        }
         return RexSubQuery.in(Relation.project(inner.node(), columns, Set.of()), ImmutableList.copyOf(values));
+    }
+
+    /** An inequality holds for any row if it holds for the least or the greatest. So the engine can read the rows. */
+    private static RexNode extremes(Relation rows, RexNode column) {
+        Grouping all = new Grouping(rows.columns().size());
+        RexNode isNull = Expressions.choose(List.of(
+                RelTypes.REX.makeCall(SqlStdOperatorTable.IS_NULL, column),
+                Expressions.literal(1L),
+                Expressions.literal(0L)));
+        RexNode extremes = Expressions.call(
+                "extremes of rows",
+                all.add(Aggregate.MIN, List.of(column), false, null),
+                all.add(Aggregate.MAX, List.of(column), false, null),
+                all.add(Aggregate.MAX, List.of(isNull), false, null));
+        return RexSubQuery.scalar(Relation.project(
+                all.apply(rows.node(), Set.of()),
+                List.of(RexUtil.shift(extremes, -rows.columns().size())),
+                Set.of()));
     }
 
     private RexNode scalar(Expr.Call call) {
@@ -237,6 +267,18 @@ public record ExpressionPlanner(
             case "not" -> RelTypes.REX.makeCall(SqlStdOperatorTable.NOT, Expressions.condition(arguments.getFirst()));
             case "isnull" -> RelTypes.REX.makeCall(SqlStdOperatorTable.IS_NULL, arguments);
             case "isnotnull" -> RelTypes.REX.makeCall(SqlStdOperatorTable.IS_NOT_NULL, arguments);
+            case "<=>" ->
+                planning.text()
+                        .located(
+                                call.offset(),
+                                () -> Expressions.notDistinct(arguments.getFirst(), arguments.getLast()));
+            case "grouping" -> {
+                checkArguments(call, 1, Integer.SIZE - 1);
+                if (grouping == null || !arguments.stream().allMatch(grouping::isKey)) {
+                    throw invalid(call, "[grouping] takes keys of GROUP BY");
+                }
+                yield grouping.addIndicator(arguments);
+            }
             case "case", "if" -> Expressions.choose(arguments);
             case "typeof" ->
                 Expressions.literal(

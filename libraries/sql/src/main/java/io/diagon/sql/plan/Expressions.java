@@ -20,6 +20,7 @@ import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexUtil;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,17 @@ public final class Expressions {
                         : other);
         return call(
                 Functions.get(operator), Stream.concat(Stream.of(first), others).toList());
+    }
+
+    /** {@code IS NOT DISTINCT FROM}: like {@code =}, but two nulls are equal, and the result is never null. */
+    static RexNode notDistinct(RexNode one, RexNode other) {
+        if (RexUtil.isNull(one) || RexUtil.isNull(other)) {
+            return RelTypes.REX.makeCall(SqlStdOperatorTable.IS_NULL, RexUtil.isNull(one) ? other : one);
+        }
+        RexNode equal = compare("=", List.of(one, other));
+        return equal instanceof RexCall columns && columns.isA(SqlKind.EQUALS)
+                ? RelTypes.REX.makeCall(SqlStdOperatorTable.IS_NOT_DISTINCT_FROM, columns.getOperands())
+                : RelTypes.REX.makeCall(SqlStdOperatorTable.IS_TRUE, equal);
     }
 
     /** Beside another type, a text is read as that type. */

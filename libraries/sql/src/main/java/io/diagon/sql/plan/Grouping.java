@@ -2,6 +2,7 @@ package io.diagon.sql.plan;
 
 import io.diagon.error.SearchException;
 import io.diagon.sql.function.Aggregate;
+import io.diagon.sql.function.Scalar;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
 import java.util.ArrayList;
@@ -11,12 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelCollations;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.AggregateCall;
 import org.apache.calcite.rel.core.CorrelationId;
 import org.apache.calcite.rel.logical.LogicalAggregate;
+import org.apache.calcite.rel.logical.LogicalUnion;
+import org.apache.calcite.rel.logical.LogicalValues;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
@@ -51,9 +55,17 @@ public final class Grouping {
         }
     }
 
+    /** A call of {@code GROUPING} is a key that each set of keys replaces with a constant. */
+    private static final Scalar INDICATOR = Scalar.internal("grouping", Type.INTEGER, _ -> {
+        throw SearchException.invalid("[grouping] is not allowed in GROUP BY");
+    });
+
     private final int inputWidth;
     private final Map<RexNode, Integer> keys = new LinkedHashMap<>();
     private final Map<Call, Integer> calls = new LinkedHashMap<>();
+
+    /** The columns of the groups, if sets of keys have changed which of them may be null. */
+    private @Nullable RelDataType rowType;
 
     public Grouping(int inputWidth) {
         this.inputWidth = inputWidth;
@@ -74,6 +86,13 @@ public final class Grouping {
         positionIn(keys, key);
     }
 
+    /** Returns a number with a bit for each of these keys. It is set in the groups that lack the key. */
+    RexNode addIndicator(List<RexNode> ofKeys) {
+        RexNode indicator = INDICATOR.of(ofKeys);
+        addKey(indicator);
+        return indicator;
+    }
+
     boolean isKey(RexNode expression) {
         return keys.containsKey(expression);
     }
@@ -89,7 +108,48 @@ public final class Grouping {
 
     /** Builds the aggregation over the input. Its columns are the keys and then the aggregates. */
     public RelNode apply(RelNode input, Set<CorrelationId> correlations) {
-        Map<RexNode, Integer> columns = new LinkedHashMap<>(keys);
+        return groups(input, correlations, List.copyOf(keys.keySet()));
+    }
+
+    /**
+     * Unites the groups by each set of keys. Totals do not come from finer groups, because a row with several values
+     * is in several of those.
+     */
+    RelNode apply(RelNode input, Set<CorrelationId> correlations, List<Set<RexNode>> sets) {
+        if (sets.equals(List.of(keys.keySet()))) {
+            return apply(input, correlations);
+        }
+        List<RelNode> parts = new ArrayList<>();
+        for (Set<RexNode> set : sets) {
+            List<RexNode> present = keys.keySet().stream().filter(set::contains).toList();
+            RelNode groups = present.isEmpty() && calls.isEmpty()
+                    ? LogicalValues.createOneRow(input.getCluster())
+                    : groups(input, correlations, present);
+            List<RexNode> columns = RelTypes.REX.identityProjects(groups.getRowType());
+            Stream<RexNode> allKeys = keys.keySet().stream()
+                    .map(key -> set.contains(key) ? columns.get(present.indexOf(key)) : constantFor(key, set));
+            parts.add(Relation.project(
+                    groups,
+                    Stream.concat(allKeys, columns.stream().skip(present.size()).limit(calls.size()))
+                            .toList(),
+                    Set.of()));
+        }
+        RelNode all = parts.size() == 1 ? parts.getFirst() : LogicalUnion.create(parts, true);
+        rowType = all.getRowType();
+        return all;
+    }
+
+    private static RexNode constantFor(RexNode absentKey, Set<RexNode> set) {
+        return absentKey instanceof RexCall call && INDICATOR.equals(Scalar.of(call))
+                ? Expressions.literal(call.getOperands().stream()
+                        .mapToLong(key -> set.contains(key) ? 0 : 1)
+                        .reduce(0, (bits, bit) -> 2 * bits + bit))
+                : RelTypes.REX.makeNullLiteral(absentKey.getType());
+    }
+
+    private RelNode groups(RelNode input, Set<CorrelationId> correlations, List<RexNode> byKeys) {
+        Map<RexNode, Integer> columns = new LinkedHashMap<>();
+        byKeys.forEach(key -> positionIn(columns, key));
         List<AggregateCall> aggregates = new ArrayList<>();
         for (Call call : calls.keySet()) {
             aggregates.add(AggregateCall.create(
@@ -115,7 +175,7 @@ public final class Grouping {
         return LogicalAggregate.create(
                 Relation.project(input, List.copyOf(columns.keySet()), correlations),
                 List.of(),
-                ImmutableBitSet.range(keys.size()),
+                ImmutableBitSet.range(byKeys.size()),
                 null,
                 aggregates);
     }
@@ -124,7 +184,10 @@ public final class Grouping {
     public RexNode rewrite(RexNode expression, IntFunction<SearchException> ungrouped) {
         return expression.accept(new RexShuttle() {
             private Optional<RexNode> key(RexNode node) {
-                return Optional.ofNullable(keys.get(node)).map(position -> new RexInputRef(position, node.getType()));
+                return Optional.ofNullable(keys.get(node))
+                        .map(position -> rowType == null
+                                ? new RexInputRef(position, node.getType())
+                                : RexInputRef.of(position, rowType));
             }
 
             @Override

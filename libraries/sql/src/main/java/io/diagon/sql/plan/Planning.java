@@ -18,7 +18,11 @@ import java.util.Map;
 import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.hep.HepPlanner;
 import org.apache.calcite.plan.hep.HepProgram;
+import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.logical.LogicalTableScan;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexShuttle;
+import org.apache.calcite.rex.RexSubQuery;
 import org.jspecify.annotations.Nullable;
 
 /** What all parts of one query share while it is planned. One thread uses it. */
@@ -100,6 +104,21 @@ public final class Planning {
         if (++scans > MAX_TABLES) {
             throw text.invalid(offset, "a plan reads at most [" + MAX_TABLES + "] tables");
         }
+    }
+
+    /** Counts the tables of a plan that runs once more. */
+    public void countTables(RelNode plan, int offset) {
+        if (plan.getInputs().isEmpty()) {
+            countTable(offset);
+        }
+        plan.getInputs().forEach(input -> countTables(input, offset));
+        plan.accept(new RexShuttle() {
+            @Override
+            public RexNode visitSubQuery(RexSubQuery subquery) {
+                countTables(subquery.rel, offset);
+                return super.visitSubQuery(subquery);
+            }
+        });
     }
 
     void countSubquery() {

@@ -4,6 +4,7 @@ import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.syntax.Select;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -75,6 +76,7 @@ public record QueryPlanner(Planning planning, Map<String, Supplier<Relation>> na
                 named.getOrDefault(table.pattern(), () -> planning.scan(table.pattern(), table.offset()))
                         .get()
                         .named(table.alias().isEmpty() ? table.pattern() : table.alias());
+            case Select.JoinUsing(Select.Join pairs, List<Expr.Name> fields) -> joinUsing(pairs, fields, outer);
             case Select.Derived derived -> plan(derived.query(), outer).named(derived.alias());
             case Select.Join join -> {
                 Relation left = from(join.left(), outer);
@@ -109,6 +111,49 @@ public record QueryPlanner(Planning planning, Map<String, Supplier<Relation>> na
                 LogicalJoin.create(
                         left.node(), right.node(), List.of(), RexUtil.flatten(RelTypes.REX, condition), Set.of(), type),
                 columns);
+    }
+
+    /** Each common field becomes one of the first columns. The columns of its two sides then need their tables. */
+    private Relation joinUsing(Select.Join pairs, List<Expr.Name> fields, @Nullable Scope outer) {
+        Relation left = from(pairs.left(), outer);
+        Relation right = from(pairs.right(), outer);
+        int offset = fields.getFirst().offset();
+        List<List<Expr.Column>> keys = fields.stream()
+                .map(field -> List.of(
+                        new Expr.Column(position(left, field), offset),
+                        new Expr.Column(left.columns().size() + position(right, field), offset)))
+                .toList();
+        List<Expr> equalities = keys.stream()
+                .<Expr>map(sides -> new Expr.Call("=", List.copyOf(sides), offset))
+                .toList();
+        Expr on = keys.size() == 1 ? equalities.getFirst() : new Expr.Call("and", equalities, offset);
+        Relation joined = join(new Select.Join(pairs.type(), pairs.left(), pairs.right(), on), left, right, outer);
+
+        List<Relation.Column> columns = new ArrayList<>(joined.columns());
+        keys.stream()
+                .flatMap(List::stream)
+                .forEach(side ->
+                        columns.set(side.index(), columns.get(side.index()).qualified()));
+        List<RexNode> values = new ArrayList<>(joined.references(columns.size()));
+        for (List<Expr.Column> sides : keys.reversed()) {
+            int kept = (pairs.type().equals("right") ? sides.getLast() : sides.getFirst()).index();
+            RexNode value = pairs.type().equals("full")
+                    ? Expressions.call(
+                            "coalesce",
+                            joined.reference(kept),
+                            joined.reference(sides.getLast().index()))
+                    : joined.reference(kept);
+            Relation.Column field = joined.columns().get(kept);
+            Type type = RelTypes.typeOf(value);
+            String label = type == RelTypes.typeOf(joined.reference(kept)) ? field.label() : type.toString();
+            values.addFirst(value);
+            columns.addFirst(new Relation.Column("", field.title(), field.title(), label, true));
+        }
+        return new Relation(Relation.project(joined.node(), values, Set.of()), columns);
+    }
+
+    private int position(Relation table, Expr.Name field) {
+        return new Scope(planning, table.columns(), table.node().getRowType(), null).position(field);
     }
 
     private Relation combine(Select.Combination combination, @Nullable Scope outer) {

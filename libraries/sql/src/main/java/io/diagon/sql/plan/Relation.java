@@ -36,6 +36,11 @@ public record Relation(RelNode node, List<Column> columns) {
             return new Column(table, newName, newName, label, inStar);
         }
 
+        /** Returns this column for a query that must name its table, also before a star. */
+        Column qualified() {
+            return new Column(table, "", title, label, isInStar);
+        }
+
         boolean hasQualifiedName(String text) {
             return text.endsWith(title) && table.lines().anyMatch(alias -> text.equals(alias + "." + title));
         }

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.calcite.rex.RexNode;
 
 /**
@@ -74,21 +76,50 @@ record RelevanceCalls(ExpressionPlanner planner) {
                 List<Expr> fields = plain.getFirst() instanceof Expr.Call list ? list.arguments() : plain.subList(0, 1);
                 options.put("fields", fields.stream().map(this::constant).toList());
             }
-            if (planner.scope().columns().stream()
-                            .map(Relation.Column::table)
-                            .filter(table -> !table.isEmpty())
-                            .distinct()
-                            .count()
-                    > 1) {
-                throw planner.invalid(call, "[" + call.name() + "] needs a query with one table");
-            }
-            // Any column of the table will do, and no command of PPL computes this one.
-            int column = planner.scope().columns().stream()
-                    .map(Relation.Column::name)
-                    .toList()
-                    .indexOf(Highlights.COLUMN);
-            return Relevance.call(planner.scope().reference(Math.max(0, column)), type, options);
+            return Relevance.call(anyColumn(table(call, options)), type, options);
         });
+    }
+
+    /**
+     * Returns the first table of a join that has all fields of the call, and removes its alias from their names. It is
+     * empty without a join.
+     */
+    private String table(Expr.Call call, Map<String, Object> options) {
+        List<Relation.Column> columns = planner.scope().columns();
+        List<String> tables = columns.stream()
+                .map(Relation.Column::table)
+                .filter(table -> !table.isEmpty())
+                .distinct()
+                .toList();
+        if (tables.size() <= 1) {
+            return "";
+        }
+        List<?> fields = (List<?>) options.getOrDefault("fields", List.of());
+        for (String table : tables) {
+            Set<String> known = columns.stream()
+                    .filter(column -> column.table().equals(table))
+                    .map(Relation.Column::title)
+                    .collect(Collectors.toSet());
+            List<String> names = fields.stream()
+                    .map(Object::toString)
+                    .map(name -> name.startsWith(table + ".") ? name.substring(table.length() + 1) : name)
+                    .toList();
+            if (!names.isEmpty() && names.stream().allMatch(name -> known.contains(name.split("\\^", 2)[0]))) {
+                options.put("fields", names);
+                return table;
+            }
+        }
+        throw planner.invalid(call, "in a join, [" + call.name() + "] needs fields of one table, without patterns");
+    }
+
+    /** Any column of the table will do, and no command of PPL computes that of the highlights. */
+    private RexNode anyColumn(String table) {
+        List<Relation.Column> columns = planner.scope().columns();
+        return planner.scope()
+                .reference(IntStream.range(0, columns.size())
+                        .filter(i -> table.isEmpty() || columns.get(i).table().equals(table))
+                        .reduce((first, i) -> columns.get(i).name().equals(Highlights.COLUMN) ? i : first)
+                        .orElse(0));
     }
 
     private RexNode highlight(Expr.Call call) {

@@ -118,7 +118,8 @@ public final class Scope {
                             .noneMatch(each -> prefix.equals(each.table() + ".")
                                     && !each.table().equals(columns.get(column).table()))
                     && RelTypes.typeOf(reference(column)) == Type.STRUCT
-                    && columns.stream().noneMatch(each -> each.name().startsWith(prefix))) {
+                    && columns.stream()
+                            .noneMatch(each -> !each.isInStar() && each.name().startsWith(prefix))) {
                 String path = String.join(
                         ".", name.parts().subList(length, name.parts().size()));
                 return Optional.of(Expressions.member(reference(column), path));

@@ -55,14 +55,7 @@ final class SelectPlanner {
         RelNode node = nested.rows(input.node(), select);
         select.items().stream().flatMap(nested::items).forEach(this::expand);
         ExpressionPlanner full = plain.with(aliases, grouping, true);
-        for (Expr group : select.groups()) {
-            // Tableau groups by the position of an aggregate, and means no group.
-            RexNode key =
-                    plain.with(aliases, grouping, false).plan(byPosition(group).orElse(group));
-            if (!grouping.hasAggregate(key)) {
-                grouping.addKey(key);
-            }
-        }
+        List<Set<RexNode>> sets = addKeys(node);
         if (!select.groups().isEmpty()) {
             items.removeIf(item -> item.value() instanceof Expr.Column column && !grouping.isKey(plain.plan(column)));
         }
@@ -78,7 +71,7 @@ final class SelectPlanner {
                 : plain.with(aliases, grouping, false).condition(select.having());
         Set<CorrelationId> correlations = plain.scope().takeCorrelations();
         if (!grouping.isEmpty()) {
-            node = grouping.apply(node, correlations);
+            node = grouping.apply(node, correlations, sets);
             values.replaceAll(value -> overGroups(value, correlations));
             having = having == null ? null : overGroups(having, correlations);
         }
@@ -94,6 +87,37 @@ final class SelectPlanner {
         return node.getRowType().getFieldCount() == columns.size()
                 ? all
                 : new Relation(Relation.project(node, all.references(columns.size()), Set.of()), columns);
+    }
+
+    /** Returns the sets of keys to group by. Only {@code ROLLUP} makes several, and each reads the rows again. */
+    private List<Set<RexNode>> addKeys(RelNode rows) {
+        List<Set<RexNode>> sets = new ArrayList<>(List.of(new HashSet<>()));
+        for (Expr group : select.groups()) {
+            if (group instanceof Expr.Call rollup && rollup.name().equals("rollup")) {
+                plain.checkArguments(rollup, 1, Integer.MAX_VALUE);
+                List<Set<RexNode>> finest = List.copyOf(sets);
+                for (Expr key : rollup.arguments()) {
+                    for (Set<RexNode> set : finest) {
+                        plain.planning().countTables(rows, key.offset());
+                        sets.add(finest.size(), new HashSet<>(set));
+                    }
+                    addKey(key, finest);
+                }
+            } else {
+                addKey(group, sets);
+            }
+        }
+        return sets;
+    }
+
+    private void addKey(Expr group, List<Set<RexNode>> sets) {
+        // Tableau groups by the position of an aggregate, and means no group.
+        RexNode key =
+                plain.with(aliases, grouping, false).plan(byPosition(group).orElse(group));
+        if (!grouping.hasAggregate(key)) {
+            grouping.addKey(key);
+            sets.forEach(set -> set.add(key));
+        }
     }
 
     /** Appends the keys of addresses. */
@@ -119,8 +143,8 @@ final class SelectPlanner {
             int before = items.size();
             for (int i = 0; i < input.columns().size(); i++) {
                 Relation.Column column = input.columns().get(i);
-                if (column.isInStar() && (table.isEmpty() || table.equals(column.table()))) {
-                    items.add(new Select.Item(new Expr.Column(i, offset), column.name(), ""));
+                if (column.isInStar() && (table.isEmpty() ? !column.name().isEmpty() : table.equals(column.table()))) {
+                    items.add(new Select.Item(new Expr.Column(i, offset), column.title(), ""));
                 }
             }
             // An index without fields has rows without columns.
@@ -151,7 +175,7 @@ final class SelectPlanner {
     /** A field is called by its name without its table, and any other expression by its text. */
     private Relation.Column column(Select.Item item, RexNode value) {
         int field = item.value() instanceof Expr.Name name ? plain.scope().find(name) : -1;
-        String title = field >= 0 ? input.columns().get(field).name() : item.text();
+        String title = field >= 0 ? input.columns().get(field).title() : item.text();
         return new Relation.Column(
                 "", item.alias().isEmpty() ? title : item.alias(), title, plain.label(item.value(), value), true);
     }
@@ -184,7 +208,7 @@ final class SelectPlanner {
                 expression,
                 column -> plain.invalid(
                         place,
-                        "the field [" + input.columns().get(column).name()
+                        "the field [" + input.columns().get(column).title()
                                 + "] must be in GROUP BY or in an aggregate"));
         rewritten.accept(new RexShuttle() {
             @Override

@@ -23,8 +23,6 @@ import org.apache.calcite.rel.RelFieldCollation;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
-import org.apache.calcite.rex.RexSubQuery;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,22 +153,8 @@ record Pipe(
 
     /** Counts the tables of a plan that runs twice. */
     Pipe again() {
-        countTables(node);
+        query.planning.countTables(node, query.offset());
         return this;
-    }
-
-    private void countTables(RelNode part) {
-        if (part.getInputs().isEmpty()) {
-            query.planning.countTable(query.offset());
-        }
-        part.getInputs().forEach(this::countTables);
-        part.accept(new RexShuttle() {
-            @Override
-            public RexNode visitSubQuery(RexSubQuery subquery) {
-                countTables(subquery.rel);
-                return super.visitSubQuery(subquery);
-            }
-        });
     }
 
     Pipe where(Expr condition) {

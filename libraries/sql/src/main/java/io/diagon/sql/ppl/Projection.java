@@ -61,7 +61,7 @@ final class Projection {
         values.set(position, value);
         input.positions(column -> isMember(column, name)).forEach(i -> {
             Column member = input.columns().get(i);
-            if (RelTypes.typeOf(value) != Type.STRUCT) {
+            if (RelTypes.typeOf(value) != Type.STRUCT || RelTypes.typeOf(input.reference(position)) != Type.STRUCT) {
                 columns.set(i, Pipe.column("", ""));
                 return;
             }

@@ -60,8 +60,8 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
             case IS_NOT_TRUE -> row -> !first.holds(row);
             case IS_FALSE -> row -> Boolean.FALSE.equals(first.unwrapped(row));
             case IS_NOT_FALSE -> row -> !Boolean.FALSE.equals(first.unwrapped(row));
-            case IS_NOT_DISTINCT_FROM -> row -> Objects.equals(first.unwrapped(row), operands[1].unwrapped(row));
-            case IS_DISTINCT_FROM -> row -> !Objects.equals(first.unwrapped(row), operands[1].unwrapped(row));
+            case IS_NOT_DISTINCT_FROM -> this::isSame;
+            case IS_DISTINCT_FROM -> row -> !isSame(row);
             case EQUALS -> comparison(sign -> sign == 0);
             case NOT_EQUALS -> comparison(sign -> sign != 0);
             case LESS_THAN -> comparison(sign -> sign < 0);
@@ -84,6 +84,10 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
                 throw SearchException.invalid(
                         "the plan needs an operator that is not supported [" + call.getOperator() + "]");
         };
+    }
+
+    private boolean isSame(@Nullable Object[] row) {
+        return Objects.equals(Values.asKey(operands[0].unwrapped(row)), Values.asKey(operands[1].unwrapped(row)));
     }
 
     private Lambda lambda(@Nullable Object[] row) {

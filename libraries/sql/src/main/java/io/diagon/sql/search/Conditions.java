@@ -60,6 +60,9 @@ record Conditions(Search search) {
         List<RexNode> operands = call.getOperands();
         return switch (call.getKind()) {
             case NOT -> translate(operands.getFirst(), !wanted);
+            case IS_TRUE, IS_NOT_TRUE ->
+                translate(operands.getFirst(), true)
+                        .map(query -> call.isA(SqlKind.IS_TRUE) == wanted ? query : not(query));
             case AND, OR -> {
                 List<Query> parts = operands.stream()
                         .limit(MAX_CLAUSES)

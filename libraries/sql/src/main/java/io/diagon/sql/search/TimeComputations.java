@@ -46,15 +46,16 @@ final class TimeComputations {
 
     /** The formats whose smallest part is a day, an hour, a minute or a second. */
     private static final List<Map.Entry<Pattern, Long>> FORMATS = List.of(
-            Map.entry(format(""), DAY),
-            Map.entry(format("HhIklp"), HOUR),
-            Map.entry(format("HhIklpi"), MINUTE),
-            Map.entry(format("HhIklpirSsT"), SECOND));
+            Map.entry(format("", "aHhmsS"), DAY),
+            Map.entry(format("HhIklp", "msS"), HOUR),
+            Map.entry(format("HhIklpi", "sS"), MINUTE),
+            Map.entry(format("HhIklpirSsT", "S"), SECOND));
 
     private TimeComputations() {}
 
-    private static Pattern format(String letters) {
-        return Pattern.compile("(?:[^%]|%[abcDdejMmUuVvWwXxYy" + letters + "])*+");
+    /** @param finer the pattern letters of Java that show a smaller part */
+    private static Pattern format(String letters, String finer) {
+        return Pattern.compile("(?:[^%" + finer + "]|%[abcDdejMmUuVvWwXxYy" + letters + "])*+");
     }
 
     static Computation of(String function, List<RexNode> operands, Computations all) {

@@ -50,9 +50,16 @@ public sealed interface Expr {
         }
     }
 
-    /** @param operand that of {@code IN}; null: the query is that of {@code EXISTS}, or a value */
+    /**
+     * @param operand that of {@code IN} or {@code ANY}; null: the query is that of {@code EXISTS}, or a value
+     * @param operator compares the operand with each row
+     */
     record Subquery(
-            Select query, boolean isExists, @Nullable Expr operand, int offset) implements Expr {}
+            Select query, boolean isExists, @Nullable Expr operand, String operator, int offset) implements Expr {
+        Subquery(Select query, boolean isExists, @Nullable Expr operand, int offset) {
+            this(query, isExists, operand, "=", offset);
+        }
+    }
 
     record Order(Expr key, boolean isDescending, boolean hasNullsFirst) {}
 

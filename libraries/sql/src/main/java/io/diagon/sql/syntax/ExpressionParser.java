@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 /** Parses expressions by precedence climbing. It reads each token once. */
 public final class ExpressionParser {
     private static final Set<String> COMPARISONS = Set.of("=", "==", "<>", "!=", "<", "<=", ">", ">=");
+    private static final Map<String, String> OPPOSITES =
+            Map.of("=", "<>", "<>", "=", "<", ">=", "<=", ">", ">", "<=", ">=", "<");
     private static final List<Map<String, String>> ARITHMETIC = List.of(
             Map.of("+", "add", "-", "subtract", "||", "concat"),
             Map.of("*", "multiply", "/", "divide", "div", "div", "%", "mod", "mod", "mod"));
@@ -54,13 +56,18 @@ public final class ExpressionParser {
             boolean isNegated = tokens.accept("not");
             if (tokens.accept("is")) {
                 isNegated = tokens.accept("not");
-                left = tokens.accept("null") || tokens.accept("missing")
-                        ? new Expr.Call("isnull", offset, left)
-                        : new Expr.Call(
-                                "ifnull",
-                                offset,
-                                new Expr.Call("=", offset, left, primary()),
-                                new Expr.Literal(false, offset));
+                if (tokens.accept("distinct", "from")) {
+                    isNegated = !isNegated;
+                    left = new Expr.Call("<=>", offset, left, sum());
+                } else {
+                    left = tokens.accept("null") || tokens.accept("missing")
+                            ? new Expr.Call("isnull", offset, left)
+                            : new Expr.Call(
+                                    "ifnull",
+                                    offset,
+                                    new Expr.Call("=", offset, left, primary()),
+                                    new Expr.Literal(false, offset));
+                }
             } else if (tokens.accept("between")) {
                 Expr low = sum();
                 tokens.expect("and");
@@ -70,14 +77,13 @@ public final class ExpressionParser {
             } else if (tokens.peek().is("like")
                     || tokens.peek().is("regexp")
                     || (isPpl && (tokens.peek().is("ilike") || tokens.peek().is("contains")))) {
-                left = new Expr.Call(tokens.next().lowerCase(), offset, left, sum());
+                String operator = tokens.next().lowerCase();
+                left = new Expr.Call(operator, offset, left, operator.endsWith("like") ? likePattern() : sum());
             } else if (isNegated) {
                 throw tokens.expected("BETWEEN, IN, LIKE or REGEXP");
             } else if (tokens.peek().kind() == Token.Kind.SYMBOL
                     && COMPARISONS.contains(tokens.peek().text())) {
-                String operator = tokens.next().text();
-                isNegated = operator.equals("<>") || operator.equals("!=");
-                left = new Expr.Call(isNegated || operator.equals("==") ? "=" : operator, offset, left, sum());
+                left = comparison(left, offset);
             } else {
                 return left;
             }
@@ -86,6 +92,33 @@ public final class ExpressionParser {
                 tokens.descend();
             }
         }
+    }
+
+    private Expr likePattern() {
+        Expr pattern = sum();
+        return (tokens.peek(1).kind() == Token.Kind.STRING || tokens.peek(1).is("?")) && tokens.accept("escape")
+                ? new Expr.Call("pattern with escape", pattern.offset(), pattern, primary())
+                : pattern;
+    }
+
+    /** A comparison holds for all rows unless its opposite holds for any. */
+    private Expr comparison(Expr left, int offset) {
+        String operator = tokens.next().text().replace("==", "=").replace("!=", "<>");
+        if (!isPpl && tokens.accept("all", "(")) {
+            return new Expr.Call("not", offset, any(left, Objects.requireNonNull(OPPOSITES.get(operator)), offset));
+        }
+        if (!isPpl && (tokens.accept("any", "(") || tokens.accept("some", "("))) {
+            return any(left, operator, offset);
+        }
+        return operator.equals("<>")
+                ? new Expr.Call("not", offset, new Expr.Call("=", offset, left, sum()))
+                : new Expr.Call(operator, offset, left, sum());
+    }
+
+    private Expr any(Expr left, String operator, int offset) {
+        Select rows = query.get();
+        tokens.expect(")");
+        return new Expr.Subquery(rows, false, left, operator, offset);
     }
 
     private Expr in(Expr operand, int offset) {

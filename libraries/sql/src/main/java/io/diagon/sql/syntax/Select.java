@@ -42,6 +42,9 @@ public sealed interface Select {
 
     record Derived(Select query, String alias) implements From {}
 
+    /** @param pairs a join without a condition */
+    record JoinUsing(Join pairs, List<Expr.Name> fields) implements From {}
+
     /**
      * @param type {@code inner}, {@code left}, {@code right} or {@code full}
      * @param condition null: all pairs

@@ -155,9 +155,16 @@ public final class SqlParser {
                 tokens.list(this::item),
                 tokens.accept("from") ? from() : null,
                 tokens.accept("where") ? expressions.parse() : null,
-                tokens.accept("group", "by") ? tokens.list(expressions::parse) : List.of(),
+                tokens.accept("group", "by") ? groups() : List.of(),
                 tokens.accept("having") ? expressions.parse() : null,
                 Select.Tail.NONE);
+    }
+
+    private List<Expr> groups() {
+        List<Expr> keys = tokens.list(expressions::parse);
+        return tokens.accept("with", "rollup")
+                ? List.of(new Expr.Call("rollup", keys, keys.getFirst().offset()))
+                : keys;
     }
 
     private Select.Item item() {
@@ -199,9 +206,17 @@ public final class SqlParser {
                     : tokens.next().lowerCase().replace("cross", "inner");
             tokens.accept("outer");
             tokens.expect("join");
-            left = new Select.Join(type, left, table(), tokens.accept("on") ? expressions.parse() : null);
+            Select.Join join = new Select.Join(type, left, table(), tokens.accept("on") ? expressions.parse() : null);
+            left = join.condition() == null && tokens.accept("using", "(") ? using(join) : join;
         }
         return left;
+    }
+
+    private Select.From using(Select.Join pairs) {
+        int offset = tokens.peek().start();
+        List<Expr.Name> fields = tokens.list(() -> new Expr.Name(tokens.list(".", tokens::name), offset));
+        tokens.expect(")");
+        return new Select.JoinUsing(pairs, fields.stream().distinct().toList());
     }
 
     private Select.From table() {

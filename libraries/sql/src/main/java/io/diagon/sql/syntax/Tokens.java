@@ -91,6 +91,9 @@ public final class Tokens {
      */
     private Token quoted(int start) {
         String query = text.text();
+        if (!tokens.isEmpty() && tokens.getLast().is("escape") && query.startsWith("'\\'", start)) {
+            return new Token(Token.Kind.STRING, "\\", start, start + 3); // as tools write it in standard SQL
+        }
         char quote = query.charAt(start);
         StringBuilder value = new StringBuilder();
         for (int at = start + 1; at < query.length(); at++) {
