@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.coordinator.api.lifecycle.IndexAction;
 import io.diagon.coordinator.api.lifecycle.ManagedIndices;
 import io.diagon.coordinator.api.lifecycle.Policies;
+import io.diagon.coordinator.api.lifecycle.PolicyHistory;
 import io.diagon.coordinator.api.lifecycle.PolicyJobs;
 import io.diagon.coordinator.api.lifecycle.Rollovers;
 import io.diagon.coordinator.api.lifecycle.SnapshotPolicy;
@@ -45,6 +46,7 @@ import org.springframework.context.annotation.Import;
     Rollovers.class,
     Policies.class,
     IndexAction.Clients.class,
+    PolicyHistory.class,
     ManagedIndices.class
 })
 @EnableConfigurationProperties(LifecycleConfiguration.SnapshotProperties.class)
@@ -93,6 +95,7 @@ class LifecycleConfiguration {
     Jobs jobs(
             IndexAction.Clients cluster,
             ManagedIndices indices,
+            PolicyHistory history,
             Policies policies,
             Registration registration,
             SnapshotProperties properties,
@@ -102,7 +105,7 @@ class LifecycleConfiguration {
         Optional<Json> policy = json(properties.policy());
         policy.ifPresent(body -> SnapshotPolicy.parse(name, body));
         Jobs jobs = new Jobs(cluster.commands()::state, registration.id(), cluster.clock(), Thread::startVirtualThread);
-        PolicyJobs.schedule(jobs, cluster, indices, meters);
+        PolicyJobs.schedule(jobs, cluster, indices, history, meters);
         AtomicBoolean isConfigured = new AtomicBoolean();
         jobs.scheduleLocally("configuration", Duration.ofSeconds(5), state -> {
             if (isConfigured.get() || state.oldestNode(NodeRole.DATA).isEmpty()) {

@@ -80,13 +80,6 @@ public final class ClusterSettings {
             "true",
             AutoCreateIndex::parse,
             "whether a write creates its index: `true`, `false`, or patterns with `+` and `-`");
-    public static final Setting<Integer> SQL_SIZE_LIMIT =
-            ALL.dynamic("plugins.query.size_limit", "10000", ValueType.integer(0), "rows per response of SQL and PPL");
-    public static final Setting<Boolean> SQL_PUSHDOWN = ALL.dynamic(
-            "plugins.calcite.pushdown.enabled",
-            "true",
-            ValueType.bool(),
-            "whether the engine runs parts of SQL and PPL");
     public static final Setting<Integer> MAX_BUCKETS = ALL.dynamic(
             "search.max_buckets",
             "65535",
@@ -151,16 +144,6 @@ public final class ClusterSettings {
             "",
             ClusterSettings::masters,
             "the leader adds and removes masters until the Raft group has these; empty: the group stays as it is");
-    public static final Setting<Boolean> ISM_ENABLED = ALL.dynamic(
-            "plugins.index_state_management.enabled",
-            "true",
-            ValueType.bool(),
-            "whether [index policies](../guides/lifecycle.md#policies) run");
-    public static final Setting<Duration> ISM_INTERVAL = ALL.dynamic(
-            "plugins.index_state_management.job_interval",
-            "5",
-            (text, setting) -> ValueType.duration("1s").parse(text.matches("\\d+") ? text + "m" : text, setting),
-            "how often the conditions of index policies are checked. A number without a unit is in minutes");
     public static final Setting<Boolean> DESTRUCTIVE_REQUIRES_NAME = ALL.dynamic(
             "action.destructive_requires_name",
             "false",
@@ -246,6 +229,8 @@ public final class ClusterSettings {
         ALL.addAll(ShardRuleSettings.ALL);
         BackpressureSettings.all().forEach(setting -> ALL.add(setting, "of search backpressure, as in OpenSearch"));
         TopQuerySettings.all().forEach(setting -> ALL.add(setting, "see [top queries](../guides/insights.md)"));
+        ALL.addAll(QuerySettings.ALL);
+        ALL.addAll(PolicySettings.OF_CLUSTER);
     }
 
     private ClusterSettings() {}

@@ -124,16 +124,6 @@ public final class IndexSettings {
             "1",
             ValueType.integer(1),
             "has no effect, like `max_merge_count`");
-    public static final Setting<String> ROLLOVER_ALIAS = ALL.dynamic(
-            "index.plugins.index_state_management.rollover_alias",
-            "",
-            ValueType.text(),
-            "the alias that the `rollover` action of a [policy](../guides/lifecycle.md#policies) rolls over");
-    public static final Setting<Boolean> ROLLOVER_SKIP = ALL.dynamic(
-            "index.plugins.index_state_management.rollover_skip",
-            "false",
-            ValueType.bool(),
-            "whether a policy skips its `rollover` action");
     public static final Setting<Boolean> REORDER = ALL.fixed(
             "index.reorder",
             "false",
@@ -341,6 +331,7 @@ public final class IndexSettings {
             "like `read_only`, but the index can be deleted. The flood stage watermark sets it");
 
     static {
+        ALL.addAll(PolicySettings.OF_INDEX);
         Stream.of(SlowLogThresholds.QUERY, SlowLogThresholds.FETCH, SlowLogThresholds.INDEX)
                 .flatMap(List::stream)
                 .forEach(setting -> ALL.add(setting, "the data node logs a slower operation as a warning"));

@@ -4,11 +4,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Knows the settings of which version 1.0 takes only the default. Its nodes would ignore another value. */
+/** Knows the settings that nodes of version 1.0 would ignore, so that they take only their default there. */
 public final class SettingLevels {
     private static final List<Setting<?>> OF_VERSION_1_1 = Stream.<List<Setting<?>>>of(
                     RequestSettings.ALL.all(),
                     ShardRuleSettings.ALL.all(),
+                    QuerySettings.ofVersion11(),
+                    PolicySettings.ofVersion11(),
                     List.of(
                             IndexSettings.MAX_POINT_IN_TIME_SLICES,
                             IndexSettings.ALLOWS_UNMAPPED_FIELDS,

@@ -3,7 +3,7 @@ package io.diagon.sql;
 import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.error.SearchException;
-import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.QuerySettings;
 import io.diagon.sql.plan.OperatorPlanner;
 import io.diagon.sql.plan.Planning;
 import io.diagon.sql.plan.QueryPlanner;
@@ -117,7 +117,7 @@ public record Sql(Request request, Cluster cluster) {
 
     /** One more than a response has, to learn whether it is complete. A request with a cursor gets all rows. */
     private int maxRows() {
-        long limit = ClusterSettings.SQL_SIZE_LIMIT.in(cluster.state().settings());
+        long limit = cluster.setting(QuerySettings.SIZE_LIMIT);
         return request.fetchSize() > 0 ? Integer.MAX_VALUE : (int) Math.min(Integer.MAX_VALUE, limit + 1);
     }
 

@@ -176,6 +176,68 @@ class LifecycleTest extends SharedClusterTest {
     }
 
     @Test
+    void anIndexRollsOverWithDocumentsAndGoesWithoutAliases() throws Exception {
+        rest.put(ISM + "policies/lean", """
+                {"policy": {"default_state": "hot", "ism_template": {"index_patterns": ["lean-*"]}, "states": [
+                  {"name": "hot", "actions": [{"rollover": {"prevent_empty_rollover": true,
+                     "any_of": [{"min_index_age": "1ms"}, {"min_index_age": "1d", "min_doc_count": 5}]}}],
+                   "transitions": [{"state_name": "named", "conditions": {"no_alias": false}},
+                                   {"state_name": "gone", "conditions": {"no_alias": true}}]},
+                  {"name": "named"}, {"name": "gone"}]}}""");
+        rest.put("/lean-0", "{\"settings\": {\"opendistro.index_state_management.auto_manage\": false}}");
+        rest.put("/lean-1", """
+                {"aliases": {"lean": {}},
+                 "settings": {"opendistro.index_state_management": {"rollover_alias": "lean", "policy_id": "x"}}}""");
+        await(ISM + "explain/lean-1", "/lean-1/info/message", "Pending rollover [index=lean-1]");
+        send("POST", "/lean/_doc?refresh=true", "{}");
+        await(ISM + "explain/lean-1", "/lean-1/state/name", "gone");
+        assertThat(rest.get(ISM + "explain/lean-0")
+                        .path("total_managed_indices")
+                        .asInt())
+                .isZero();
+    }
+
+    private static void setForPolicies(String members) {
+        rest.put("/_cluster/settings", "{\"transient\": {\"plugins.index_state_management\": {" + members + "}}}");
+    }
+
+    @Test
+    @Tag("full")
+    void theHistoryRecordsAForbiddenActionAndADeletionAndExpires() throws Exception {
+        String policy = """
+                {"policy": {"default_state": "s",
+                            "states": [{"name": "s", "actions": [{"retry": {"count": 0}, "delete": {}}]}]}}""";
+        rest.put(ISM + "policies/brief", policy);
+        String steps = "/.opendistro-ism-managed-index-history*/_count?q=managed_index_meta_data.index.raw:brief";
+        try {
+            setForPolicies("\"history.enabled\": true, \"allow_list\": [\"open\", \"close\"]");
+            assertThat(rest.send("PUT", ISM + "policies/other", policy).status())
+                    .isEqualTo(400);
+            rest.put("/brief", "");
+            send("POST", ISM + "add/brief", "{\"policy_id\": \"brief\"}");
+            awaitCount(steps, 1);
+            assertThat(send("GET", ISM + "explain/brief", "")).contains("allow_list");
+
+            setForPolicies("\"allow_list\": null");
+            send("POST", ISM + "retry/brief", "");
+            awaitCount(steps, 2);
+            assertThat(rest.send("HEAD", "/brief", "").status()).isEqualTo(404);
+
+            setForPolicies("""
+                    "history": {"max_docs": 1, "rollover_check_period": "1s", "rollover_retention_period": "1s"}""");
+            awaitCount(steps, 0);
+        } finally {
+            setForPolicies("\"*\": null");
+        }
+    }
+
+    private static void awaitCount(String path, int count) {
+        Poll.until(
+                path + " is " + count,
+                () -> rest.send("GET", path, "").json().path("count").asInt(-1) == count);
+    }
+
+    @Test
     void aFailedActionIsExplainedAndRetriedAndThePolicyIsChanged() throws Exception {
         send("PUT", ISM + "policies/first", """
                 {"policy": {"default_state": "a", "states": [{"name": "a", "actions": [{"retry": {"count": 0}, \

@@ -125,6 +125,9 @@ class SqlTest extends SharedClusterTest {
         => [[null,null],[null,"c"],["a",null],["a","a"],["b",null]]
         SELECT age FROM teams t JOIN staff s ON team = id \
         WHERE multi_match('query'='ann', 'fields'='name') AND query_string([t.id^2], 'a') => [[30]]
+        SELECT item.name, sum(item.n) FROM carts WHERE id < 3 GROUP BY ROLLUP(1) ORDER BY 1 \
+        => [[null,5],["jam",2],["tea",3]]
+        SELECT count(*) FROM staff WHERE pay <= ALL (SELECT pay FROM staff WHERE pay > 0) => [[1]]
         SELECT id FROM teams GROUP BY ROLLUP(id) ORDER BY id => [[null],["a"],["c"]]
         SELECT count(*) FROM staff, teams, many WHERE team = id AND n = age + floor => [[2]]
         SELECT age FROM staff s WHERE age = (SELECT max(age) FROM staff WHERE team = s.team) => [[40]]
@@ -295,6 +298,46 @@ class SqlTest extends SharedClusterTest {
         } finally {
             send("PUT", "/_cluster/settings", "{\"transient\": {\"*\": null}}");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = " => ", quoteCharacter = '~', textBlock = """
+        sql.enabled => false => SELECT 1 => disabled
+        ppl.enabled => false => source=teams => disabled
+        sql.cursor.keep_alive => 99d => SELECT n FROM many => too large
+        query.memory_limit => 1kb => SELECT count(*) FROM many a JOIN many b USING (n) => memory_limit
+        ppl.query.timeout => 1ms => source=many | cross join on true many | cross join on true many | stats c => cancel
+        ppl.syntax.legacy.preferred => false => source=staff | stats c by team | eval c = c / 4 => [[0.5,"a"]
+        ppl.pattern.mode => AGGREGATION => source=teams | patterns id => pattern_count
+        """)
+    void aSettingHasItsEffect(String setting, String value, String query, String part) {
+        String change = "{\"transient\": {\"plugins." + setting + "\": %s}}";
+        rest.put("/_plugins/_query/settings", change.formatted('"' + value + '"'));
+        try {
+            String path = query.startsWith("SELECT") ? "/_plugins/_sql" : "/_plugins/_ppl";
+            assertThat(rest.send("POST", path, body(query).put("fetch_size", 1).toString())
+                            .json()
+                            .toString())
+                    .contains(part);
+        } finally {
+            rest.put("/_plugins/_query/settings", change.formatted("null"));
+        }
+    }
+
+    @Test
+    void theRouteOfTheSettingsRefusesOthers() {
+        assertThat(rest.send("PUT", "/_plugins/_query/settings", "{\"transient\": {\"*\": null}}")
+                        .status())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void aDateIsComparedWithATextInItsFormat() {
+        rest.put(
+                "/films",
+                "{\"mappings\": {\"properties\": {\"out\": {\"type\": \"date\", \"format\": \"dd-MMM-yy\"}}}}");
+        rest.put("/films/_doc/1?refresh=true", "{\"out\": \"03-Jan-24\"}");
+        aQueryHasTheseRows("SELECT '02-Feb-24' < out FROM films WHERE out = '03-Jan-24'", "[[false]]");
     }
 
     @Test

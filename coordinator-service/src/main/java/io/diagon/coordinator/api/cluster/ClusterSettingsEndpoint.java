@@ -19,6 +19,7 @@ import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.UpdateClusterSettingsCommand;
 import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.QuerySettings;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -55,6 +56,23 @@ final class ClusterSettingsEndpoint implements RestEndpoint {
                 TimeoutParameters.UNUSED);
         routes.put(
                 "/_cluster/settings", Action.PUT_CLUSTER_SETTINGS, this::put, FLAT_SETTINGS, TimeoutParameters.CHANGE);
+        routes.put(
+                "/_plugins/_query/settings",
+                Action.PUT_CLUSTER_SETTINGS,
+                this::putQuerySettings,
+                FLAT_SETTINGS,
+                TimeoutParameters.CHANGE);
+    }
+
+    private RestResponse putQuerySettings(RestRequest request) {
+        for (Json scope : request.json().members().values()) {
+            for (String name : SettingsParser.parseClusterSettings(scope).keySet()) {
+                if (!QuerySettings.covers(name)) {
+                    throw SearchException.invalid("this is no setting of SQL or PPL [" + name + "]");
+                }
+            }
+        }
+        return put(request);
     }
 
     private RestResponse get(RestRequest request) {

@@ -24,6 +24,7 @@ import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
+import io.diagon.settings.PolicySettings;
 import io.diagon.settings.ValueType;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The actions of index policies. */
 final class IndexActions {
@@ -173,14 +175,41 @@ final class IndexActions {
         return (index, cluster) -> move.run(index, cluster) && index.getUploadsCount() == index.getNumberOfShards();
     }
 
+    /** A rollover is due if all conditions of one of these groups are met. */
+    private static List<List<IndexCondition>> rolloverConditions(Json options) {
+        List<IndexCondition> single = IndexCondition.parse(
+                options.with("copy_alias", null)
+                        .with("prevent_empty_rollover", null)
+                        .with("any_of", null),
+                ROLLOVER_CONDITIONS);
+        if (!options.members().containsKey("any_of")) {
+            return single.isEmpty()
+                    ? List.of(List.of())
+                    : single.stream().map(List::of).toList();
+        }
+        List<List<IndexCondition>> groups = options.required("any_of").asList().stream()
+                .map(group -> IndexCondition.parse(group, ROLLOVER_CONDITIONS))
+                .toList();
+        if (!single.isEmpty() || groups.isEmpty() || groups.stream().anyMatch(List::isEmpty)) {
+            throw options.invalid("[any_of] needs groups with conditions, and allows no condition beside it");
+        }
+        return groups;
+    }
+
     private static IndexAction rollover(Json options) {
-        List<IndexCondition> conditions = IndexCondition.parse(options.with("copy_alias", null), ROLLOVER_CONDITIONS);
+        List<List<IndexCondition>> groups = rolloverConditions(options);
+        boolean needsDocuments = options.members().containsKey("prevent_empty_rollover")
+                && options.required("prevent_empty_rollover").asBoolean();
+        List<IndexCondition> required = needsDocuments ? List.of(IndexCondition.NOT_EMPTY) : List.of();
+        List<IndexCondition> conditions = Stream.concat(
+                        required.stream(), groups.stream().flatMap(List::stream))
+                .toList();
         boolean copiesAliases = options.flag("copy_alias", false);
         return (index, cluster) -> {
             String target = index.hasBacking()
                     ? index.getBacking().getDataStream()
-                    : IndexSettings.ROLLOVER_ALIAS.in(index.getSettingsMap());
-            if (IndexSettings.ROLLOVER_SKIP.in(index.getSettingsMap()) || index.containsRolloverMillis(target)) {
+                    : PolicySettings.ROLLOVER_ALIAS.in(index.getSettingsMap());
+            if (PolicySettings.ROLLOVER_SKIP.in(index.getSettingsMap()) || index.containsRolloverMillis(target)) {
                 return true;
             }
             if (target.isEmpty()) {
@@ -190,7 +219,8 @@ final class IndexActions {
             if (!plan.oldIndex().getName().equals(index.getName())) {
                 throw failed("Missing alias or not the write index when rollover [index=" + index.getName() + "]");
             }
-            if (plan.isDue()) {
+            boolean isDue = plan.meetsAll(required) && groups.stream().anyMatch(plan::meetsAll);
+            if (isDue) {
                 RolloverCommand.Builder command = plan.command().toBuilder();
                 if (copiesAliases && !index.hasBacking()) {
                     index.getAliasesMap()
@@ -203,7 +233,7 @@ final class IndexActions {
                 }
                 cluster.commands().execute(ClusterCommand.newBuilder().setRollover(command), TIMEOUT);
             }
-            return plan.isDue();
+            return isDue;
         };
     }
 

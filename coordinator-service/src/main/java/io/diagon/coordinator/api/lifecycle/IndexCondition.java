@@ -17,6 +17,8 @@ import java.util.function.Supplier;
  * @param text the name and the threshold, as responses show them
  */
 public record IndexCondition(Measure measure, long threshold, String text) {
+    static final IndexCondition NOT_EMPTY = new IndexCondition(Measure.DOCUMENTS, 1, "not empty");
+
     /** Sizes and documents are those of the primaries. */
     public enum Measure {
         INDEX_AGE,
@@ -24,7 +26,9 @@ public record IndexCondition(Measure measure, long threshold, String text) {
         STATE_AGE,
         DOCUMENTS,
         SIZE,
-        PRIMARY_SHARD_SIZE
+        PRIMARY_SHARD_SIZE,
+        /** The threshold is 1 if the index must have no alias, and 0 if it must have one. */
+        NO_ALIAS
     }
 
     boolean isZeroAmount() {
@@ -45,6 +49,7 @@ public record IndexCondition(Measure measure, long threshold, String text) {
                 switch (measure) {
                     case INDEX_AGE, ROLLOVER_AGE, STATE_AGE -> TimeValues.millis(value.asText(), name);
                     case DOCUMENTS -> value.asLong();
+                    case NO_ALIAS -> value.asBoolean() ? 1 : 0;
                     case SIZE, PRIMARY_SHARD_SIZE -> ByteSizeValues.parse(value.asText(), name);
                 };
         if (threshold < 0) {
@@ -64,6 +69,7 @@ public record IndexCondition(Measure measure, long threshold, String text) {
                                 .max()
                                 .orElse(-1);
                     case STATE_AGE -> nowMillis - index.getManaged().getStateMillis();
+                    case NO_ALIAS -> index.getAliasesMap().isEmpty() == (threshold == 1) ? threshold : -1;
                     case DOCUMENTS -> StatsCollector.docs(stats.get());
                     case SIZE -> StatsCollector.bytes(stats.get());
                     case PRIMARY_SHARD_SIZE ->

@@ -9,6 +9,7 @@ import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.ManagedIndex;
 import io.diagon.protocol.lifecycle.Policy;
+import io.diagon.settings.PolicySettings;
 import io.diagon.settings.TimeValues;
 import io.diagon.settings.ValueType;
 import java.util.LinkedHashMap;
@@ -36,7 +37,9 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
             "min_doc_count",
             Measure.DOCUMENTS,
             "min_size",
-            Measure.SIZE);
+            Measure.SIZE,
+            "no_alias",
+            Measure.NO_ALIAS);
 
     public record State(List<Step> actions, List<Transition> transitions) {
         boolean has(String action) {
@@ -58,6 +61,19 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
             int retries,
             String backoff,
             long delayMillis) {
+        /** Fails if the cluster settings forbid the action. */
+        void requireAllowed(Map<String, String> settings) {
+            if (!Wildcards.matchesAny(PolicySettings.ALLOWED_ACTIONS.in(settings), name)) {
+                throw SearchException.invalid("the setting [allow_list] lacks the action [" + name + "]");
+            }
+            String repository = options.textOr("repository", "");
+            if (name.equals("snapshot")
+                    && Wildcards.matchesAny(PolicySettings.DENIED_REPOSITORIES.in(settings), repository)) {
+                throw SearchException.invalid(
+                        "the setting [snapshot.deny_list] has the repository [" + repository + "]");
+            }
+        }
+
         /** How long to wait after this number of failures. */
         long delayMillis(int failures) {
             return (long) (delayMillis
@@ -139,6 +155,15 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
             }
         }
         return parsed;
+    }
+
+    /** Whether a coordinator of version 1.0 would refuse a member of the policy. */
+    static boolean needsVersion11(Json policy) {
+        return Stream.of(
+                        "transitions.conditions.no_alias",
+                        "actions.rollover.prevent_empty_rollover",
+                        "actions.rollover.any_of")
+                .anyMatch(path -> !policy.valuesAt("states." + path).isEmpty());
     }
 
     /** Rejects unknown keys, duplicate or undefined states, and {@code error_notification}. */

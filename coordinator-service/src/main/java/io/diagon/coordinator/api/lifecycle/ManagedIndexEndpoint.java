@@ -240,40 +240,10 @@ final class ManagedIndexEndpoint implements RestEndpoint {
             json.writeNullProperty("enabled").writeEndObject();
             return;
         }
-        IndexPolicy.State state = IndexPolicy.stateOf(managed);
-        boolean isActing = managed.getAction() < state.actions().size();
-        boolean isCompleted = !isActing && state.transitions().isEmpty() && !managed.hasNextPolicy();
-        json.writeStringProperty("index", index.getName())
-                .writeStringProperty("index_uuid", index.getUuid())
-                .writeStringProperty("policy_id", name)
-                .writeNumberProperty("policy_seq_no", managed.getPolicy().getSeqNo())
-                .writeNumberProperty("policy_primary_term", 1)
-                .writeBooleanProperty("rolled_over", index.getRolloverMillisCount() > 0)
-                .writeNumberProperty("index_creation_date", index.getCreationMillis())
-                .writeBooleanProperty("policy_completed", isCompleted);
-        json.writeObjectPropertyStart("state")
-                .writeStringProperty("name", managed.getState())
-                .writeNumberProperty("start_time", managed.getStateMillis())
-                .writeEndObject();
-        json.writeObjectPropertyStart("action")
-                .writeStringProperty(
-                        "name",
-                        isActing ? state.actions().get(managed.getAction()).name() : "transition")
-                .writeNumberProperty("start_time", managed.getActionMillis())
-                .writeNumberProperty("index", isActing ? managed.getAction() : -1)
-                .writeBooleanProperty("failed", managed.getFailed())
-                .writeNumberProperty("consumed_retries", managed.getRetries())
-                .writeNumberProperty("last_retry_time", managed.getRetryMillis())
-                .writeEndObject();
-        json.writeObjectPropertyStart("retry_info")
-                .writeBooleanProperty("failed", managed.getFailed())
-                .writeNumberProperty("consumed_retries", managed.getRetries())
-                .writeEndObject();
-        JsonMembers.writeObject(json, "info", () -> json.writeStringProperty("message", managed.getMessage()));
+        PolicyProgress.write(index, managed, json);
         if (showsPolicy) {
             RawJson.write(json.writeName("policy"), managed.getPolicy().getDefinition());
         }
-        json.writeBooleanProperty("enabled", !managed.getFailed() && !isCompleted)
-                .writeEndObject();
+        json.writeEndObject();
     }
 }

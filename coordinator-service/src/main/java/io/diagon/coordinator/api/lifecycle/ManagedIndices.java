@@ -9,8 +9,8 @@ import io.diagon.protocol.cluster.ManageIndexCommand;
 import io.diagon.protocol.lifecycle.ManagedIndex;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.Split;
-import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
+import io.diagon.settings.PolicySettings;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -36,9 +36,11 @@ public final class ManagedIndices {
     private final Semaphore shortSteps = new Semaphore(STEPS_AT_A_TIME);
 
     private final IndexAction.Clients cluster;
+    private final PolicyHistory history;
 
-    public ManagedIndices(IndexAction.Clients cluster) {
+    public ManagedIndices(IndexAction.Clients cluster, PolicyHistory history) {
         this.cluster = cluster;
+        this.history = history;
     }
 
     /** Changes the progress of an index for a user. The edit is repeated if the policy has taken a step meanwhile. */
@@ -97,7 +99,8 @@ public final class ManagedIndices {
             if (!index.hasManaged() && !isRestricted(index)) {
                 String name = index.hasBacking() ? index.getBacking().getDataStream() : index.getName();
                 // A hidden index is marked as having no policy. So it gets none when it becomes visible.
-                boolean isHidden = !index.hasBacking() && IndexSettings.HIDDEN.in(index.getSettingsMap());
+                boolean isLeftOut = (!index.hasBacking() && IndexSettings.HIDDEN.in(index.getSettingsMap()))
+                        || !PolicySettings.AUTO_MANAGE.in(index.getSettingsMap());
                 List<Match> matches = templates.stream()
                         .filter(match -> match.template().matches(name))
                         .toList();
@@ -107,7 +110,7 @@ public final class ManagedIndices {
                         .findFirst()
                         .ifPresent(match -> store(
                                 index,
-                                isHidden || !match.equals(matches.getFirst())
+                                isLeftOut || !match.equals(matches.getFirst())
                                         ? ManagedIndex.newBuilder()
                                         : begin(
                                                 match.policy(),
@@ -140,8 +143,7 @@ public final class ManagedIndices {
 
     private Optional<IndexMetadata> running(String uuid) {
         ClusterState state = cluster.commands().state();
-        return state.indexByUuid(uuid)
-                .filter(index -> isRunning(index) && ClusterSettings.ISM_ENABLED.in(state.settings()));
+        return state.indexByUuid(uuid).filter(index -> isRunning(index) && PolicySettings.ENABLED.in(state.settings()));
     }
 
     private static boolean isAtLongAction(IndexMetadata index) {
@@ -154,13 +156,22 @@ public final class ManagedIndices {
     /** Takes one step. Returns whether the index has reached another action or state. */
     private boolean advance(IndexMetadata index) {
         ManagedIndex.Builder next = step(index, index.getManaged());
-        if (next.build().equals(index.getManaged())
-                || cluster.commands().state().indexByUuid(index.getUuid()).isEmpty()) {
+        ManagedIndex before = index.getManaged();
+        if (next.build().equals(before)) {
             return false;
         }
-        store(index, next);
-        return next.getAction() != index.getManaged().getAction()
-                || next.getStateMillis() != index.getManaged().getStateMillis();
+        boolean exists = cluster.commands().state().indexByUuid(index.getUuid()).isPresent();
+        if (exists) {
+            store(index, next);
+        }
+        boolean hasAdvanced =
+                next.getStateMillis() != before.getStateMillis() || next.getAction() != before.getAction();
+        if (hasAdvanced) {
+            history.add(index, before.toBuilder().setMessage(next.getMessage()).build());
+        } else if (next.getFailed() || next.getRetries() > before.getRetries()) {
+            history.add(index, next.build());
+        }
+        return exists && hasAdvanced;
     }
 
     static boolean isRunning(IndexMetadata index) {
@@ -233,6 +244,7 @@ public final class ManagedIndices {
             return next;
         }
         try {
+            step.requireAllowed(cluster.commands().state().settings());
             return step.action().run(index, cluster)
                     ? next.setAction(next.getAction() + 1)
                             .setActionMillis(cluster.clock().millis())

@@ -46,7 +46,17 @@ public final class Policies {
     /** @param seqNo of the policy that this one replaces; negative: there must be none */
     public Policy put(Policy.Kind kind, String name, Json definition, long seqNo) {
         if (kind == Policy.Kind.INDEX) {
-            checkTemplates(name, IndexPolicy.parseNew(definition));
+            IndexPolicy policy = IndexPolicy.parseNew(definition);
+            checkTemplates(name, policy);
+            ClusterState cluster = commands.state();
+            policy.states()
+                    .values()
+                    .forEach(state -> state.actions().forEach(step -> step.requireAllowed(cluster.settings())));
+            if (cluster.featureLevel() < FeatureLevels.VERSION_1_1 && IndexPolicy.needsVersion11(definition)) {
+                throw new SearchException(
+                        ErrorCode.UNSUPPORTED_OPERATION,
+                        "finish the upgrade first: older nodes cannot read the conditions of this policy");
+            }
         } else {
             SnapshotPolicy.parse(name, definition);
         }

@@ -1,15 +1,18 @@
 package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.jobs.Jobs;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Policy;
-import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.PolicySettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -18,7 +21,12 @@ public final class PolicyJobs {
     private PolicyJobs() {}
 
     /** Also registers the gauge of the age of snapshots, which every coordinator reports. */
-    public static void schedule(Jobs jobs, IndexAction.Clients cluster, ManagedIndices indices, MeterRegistry meters) {
+    public static void schedule(
+            Jobs jobs,
+            IndexAction.Clients cluster,
+            ManagedIndices indices,
+            PolicyHistory history,
+            MeterRegistry meters) {
         jobs.schedule(
                 "snapshot policy",
                 _ -> Duration.ZERO,
@@ -26,10 +34,18 @@ public final class PolicyJobs {
                 new SnapshotJobs(cluster)::run);
         jobs.schedule(
                 "policy of index",
-                state -> ClusterSettings.ISM_INTERVAL.in(state.settings()),
+                state -> PolicySettings.INTERVAL.in(state.settings()),
                 PolicyJobs::managed,
                 name -> Optional.ofNullable(cluster.commands().state().indices().get(name))
-                        .ifPresent(index -> indices.run(index.getUuid())));
+                        .ifPresent(index -> {
+                            awaitTurn(cluster.commands(), index.getUuid());
+                            indices.run(index.getUuid());
+                        }));
+        jobs.schedule(
+                "history of",
+                state -> PolicySettings.HISTORY_CHECK_PERIOD.in(state.settings()),
+                state -> PolicySettings.HISTORY.in(state.settings()) ? Stream.of("policies") : Stream.of(),
+                _ -> history.maintain());
         AtomicLong attached = new AtomicLong();
         jobs.schedule(
                 "policies for",
@@ -56,8 +72,21 @@ public final class PolicyJobs {
                         true));
     }
 
+    /** A change of the settings ends the wait, so a shorter interval applies at once. */
+    private static void awaitTurn(IndexCommands commands, String uuid) {
+        Duration delay = delay(commands.state().settings(), uuid);
+        commands.await(state -> !delay(state.settings(), uuid).equals(delay), delay);
+    }
+
+    /** The delay of an index is the same in each run, so its runs stay one interval apart. */
+    static Duration delay(Map<String, String> settings, String uuid) {
+        double share = PolicySettings.JITTER.in(settings) * new SplittableRandom(uuid.hashCode()).nextDouble();
+        return Duration.ofMillis(
+                (long) (share * PolicySettings.INTERVAL.in(settings).toMillis()));
+    }
+
     private static Stream<String> managed(ClusterState state) {
-        return ClusterSettings.ISM_ENABLED.in(state.settings())
+        return PolicySettings.ENABLED.in(state.settings())
                 ? state.indices().values().stream()
                         .filter(ManagedIndices::isRunning)
                         .map(IndexMetadata::getName)

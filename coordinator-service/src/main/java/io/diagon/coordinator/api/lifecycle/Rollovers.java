@@ -56,6 +56,10 @@ public final class Rollovers {
         public boolean isDue() {
             return conditions.isEmpty() || conditions.containsValue(true);
         }
+
+        boolean meetsAll(List<IndexCondition> some) {
+            return some.stream().allMatch(condition -> conditions.getOrDefault(condition.text(), false));
+        }
     }
 
     /** Takes the condition names of the rollover API, such as {@code max_age} and {@code max_docs}. */

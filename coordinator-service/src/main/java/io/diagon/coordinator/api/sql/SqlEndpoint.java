@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
+import io.diagon.coordinator.core.tasks.SearchTasks;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.http.GlobalParameters;
@@ -18,15 +19,21 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.settings.QuerySettings;
+import io.diagon.settings.Setting;
 import io.diagon.sql.Request;
 import io.diagon.sql.Result;
 import io.diagon.sql.Sql;
 import io.diagon.sql.syntax.Language;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -34,16 +41,28 @@ import tools.jackson.databind.json.JsonMapper;
 @Component
 final class SqlEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> SANITIZE = Parameter.flag("sanitize");
+    private static final Parameter<Void> NO_CSV = Parameter.withoutEffect("sanitize", "The response is no CSV.");
+    private static final Logger LOG = LoggerFactory.getLogger(SqlEndpoint.class);
+    private static final int LOGGED_CHARACTERS = 1000;
     private static final List<String> FORMATS = List.of("jdbc", "csv", "raw");
 
     private final ClusterStateWatcher watcher;
     private final Searches searches;
     private final TaskRegistry tasks;
+    private final SearchTasks timeouts;
+    private final QueryStats stats;
 
-    SqlEndpoint(ClusterStateWatcher watcher, Searches searches, TaskRegistry tasks) {
+    SqlEndpoint(
+            ClusterStateWatcher watcher,
+            Searches searches,
+            TaskRegistry tasks,
+            SearchTasks timeouts,
+            InstantSource clock) {
         this.watcher = watcher;
         this.searches = searches;
         this.tasks = tasks;
+        this.timeouts = timeouts;
+        this.stats = new QueryStats(clock);
     }
 
     @Override
@@ -51,9 +70,20 @@ final class SqlEndpoint implements RestEndpoint {
         for (Language language : Language.values()) {
             String path = "/_plugins/_" + language.name().toLowerCase(Locale.ROOT);
             routes.post(path, action(language), request -> query(request, language), SANITIZE);
-            routes.post(path + "/_explain", action(language), request -> run(request, language, SqlEndpoint::explain));
-            routes.post(path + "/close", action(language), request -> close(request, language));
+            routes.post(
+                    path + "/_explain",
+                    action(language),
+                    request -> run(request, language, SqlEndpoint::explain),
+                    NO_CSV);
+            routes.post(path + "/close", action(language), request -> close(request, language), NO_CSV);
+            routes.get(path + "/stats", Action.NODES_STATS, _ -> stats(), NO_CSV);
+            routes.post(path + "/stats", Action.NODES_STATS, _ -> stats(), NO_CSV);
         }
+    }
+
+    /** The clients expect this JSON as plain text. */
+    private RestResponse stats() {
+        return RestResponse.text(JsonMapper.shared().writeValueAsString(stats.values()));
     }
 
     private static Action action(Language language) {
@@ -108,11 +138,27 @@ final class SqlEndpoint implements RestEndpoint {
     }
 
     private RestResponse run(RestRequest request, Language language, Function<Sql, RestResponse> work) {
+        stats.countRequest(language);
+        long start = System.nanoTime();
         try {
+            Map<String, String> settings = watcher.current().settings();
+            Setting<Boolean> enabled = language == Language.SQL ? QuerySettings.SQL_ENABLED : QuerySettings.PPL_ENABLED;
+            if (!enabled.in(settings)) {
+                throw invalid("the language is disabled by the setting [" + enabled.name() + "]");
+            }
             Request parsed = Request.parse(language, request.json(), request.memory());
+            if (parsed.fetchSize() > 0) {
+                stats.countCursor(language);
+            }
             Task task = tasks.register(action(language).permission(), parsed::description, request.memory(), null);
+            Duration timeout = QuerySettings.PPL_TIMEOUT.in(settings);
+            if (language == Language.PPL && timeout.isPositive()) {
+                timeouts.cancelAfter(timeout, task, request.memory());
+            }
             try (UserCluster cluster = new UserCluster(searches, watcher.current(), request, task)) {
                 return cluster.run(() -> work.apply(new Sql(parsed, cluster)));
+            } finally {
+                logIfSlow(parsed, Duration.ofNanos(System.nanoTime() - start), settings);
             }
         } catch (SearchPhaseException failure) {
             return error(language, failure.ofFirstShard());
@@ -121,8 +167,20 @@ final class SqlEndpoint implements RestEndpoint {
         }
     }
 
-    private static RestResponse error(Language language, SearchException failure) {
+    private static void logIfSlow(Request request, Duration took, Map<String, String> settings) {
+        if (took.toSeconds() >= QuerySettings.SLOW_SECONDS.in(settings)) {
+            String start = request.query().substring(0, Math.min(request.query().length(), LOGGED_CHARACTERS));
+            LOG.warn(
+                    "slow {} query took [{}] ms [{}]",
+                    request.language(),
+                    took.toMillis(),
+                    start.replaceAll("\\p{Cntrl}", " "));
+        }
+    }
+
+    private RestResponse error(Language language, SearchException failure) {
         ErrorCode code = failure.code();
+        stats.countFailure(language, code.status());
         String type =
                 switch (code) {
                     case PARSING -> "SyntaxCheckException";

@@ -25,8 +25,9 @@ import io.diagon.protocol.aggregation.ShardTables;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
+import io.diagon.settings.QuerySettings;
+import io.diagon.settings.Setting;
 import io.diagon.sql.run.Cluster;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,6 @@ import java.util.function.Supplier;
  * it.
  */
 final class UserCluster implements Cluster, AutoCloseable {
-    private static final long KEEP_ALIVE_MILLIS = Duration.ofMinutes(1).toMillis();
     private static final SearchOptions OPTIONS =
             SearchOptions.ALL_SHARDS.withPipeline(PipelineChoice.DEFAULT.forRequest());
 
@@ -103,6 +103,11 @@ final class UserCluster implements Cluster, AutoCloseable {
     }
 
     @Override
+    public <T> T setting(Setting<T> setting) {
+        return setting.in(state.settings());
+    }
+
+    @Override
     public List<IndexMetadata> resolve(String indices) {
         return searches.prepare(nextCaller(), indices, SearchSource.DEFAULTS, OPTIONS).targets().stream()
                 .map(SearchRequest.Target::index)
@@ -130,7 +135,8 @@ final class UserCluster implements Cluster, AutoCloseable {
                                 : searches.searchOn(readers, search.withTargets(targets)),
                         "");
             }
-            ScrollPage first = searches.scroll(search, KEEP_ALIVE_MILLIS);
+            ScrollPage first = searches.scroll(
+                    search, setting(QuerySettings.CURSOR_KEEP_ALIVE).toMillis());
             return page(first.response(), first.scrollId());
         } catch (SearchPhaseException failure) {
             throw failure.ofFirstShard();
@@ -147,7 +153,13 @@ final class UserCluster implements Cluster, AutoCloseable {
 
     @Override
     public Page nextPage(String scrollId) {
-        return page(searches.nextPage(nextCaller(), scrollId, KEEP_ALIVE_MILLIS, OPTIONS), scrollId);
+        return page(
+                searches.nextPage(
+                        nextCaller(),
+                        scrollId,
+                        setting(QuerySettings.CURSOR_KEEP_ALIVE).toMillis(),
+                        OPTIONS),
+                scrollId);
     }
 
     private Page page(SearchResponse response, String scrollId) {

@@ -5,6 +5,7 @@ import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ final class Conditions {
                 .body(Conditions::extremes);
         table.function("compare with any(value, operator, candidates)", Type.BOOLEAN)
                 .takingNulls()
+                .takingArrays()
                 .body(Conditions::compareWithAny);
         table.function("regexp_match, regex_match(text, regex)", Type.BOOLEAN)
                 .example("regexp_match('Oslo', 's.o')", "true")
@@ -118,7 +120,7 @@ final class Conditions {
         if (!(call.orNull(2) instanceof List<?> candidates)) {
             return false;
         }
-        if (call.orNull(0) == null) {
+        if (Values.unwrap(call.orNull(0)) == null) {
             return null;
         }
         String operator = call.text(1);

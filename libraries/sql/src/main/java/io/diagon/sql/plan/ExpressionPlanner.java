@@ -295,7 +295,10 @@ public record ExpressionPlanner(
                         call,
                         Functions.get(name).minArguments(),
                         Functions.get(name).maxArguments());
-                yield planning.text().located(call.offset(), () -> Expressions.compare(name, arguments));
+                yield planning.text()
+                        .located(
+                                call.offset(),
+                                () -> Expressions.compare(name, new DateLiterals(planning, scope).read(arguments)));
             }
             default -> {
                 Scalar function = Functions.find(name).orElseThrow(() -> unknownFunction(call));

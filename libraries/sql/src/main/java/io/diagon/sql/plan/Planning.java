@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.hep.HepPlanner;
 import org.apache.calcite.plan.hep.HepProgram;
@@ -123,6 +124,10 @@ public final class Planning {
 
     void countSubquery() {
         hasSubqueries = true;
+    }
+
+    Stream<IndexTable> resolvedTables() {
+        return tables.values().stream();
     }
 
     boolean hasSubqueries() {

@@ -1,5 +1,6 @@
 package io.diagon.sql.ppl;
 
+import io.diagon.settings.QuerySettings;
 import io.diagon.sql.plan.Expressions;
 import io.diagon.sql.plan.Relation.Column;
 import io.diagon.sql.ppl.Pipe.Named;
@@ -62,7 +63,7 @@ final class Joins {
                 input, options.has("left") ? options.field("left", "").toString() : "");
         Pipe right = Sources.named(
                 dataset, options.has("right") ? options.field("right", "").toString() : "");
-        int max = options.count("max", 0);
+        int max = options.count("max", input.setting(QuerySettings.LEGACY_SYNTAX) ? 0 : 1);
         if (on instanceof Expr.Name field && left.find(field.toString()) >= 0 && right.find(field.toString()) >= 0) {
             fields.add(field);
         } else if (on != null || (kind.equals("cross") && fields.isEmpty())) {

@@ -1,6 +1,7 @@
 package io.diagon.sql.ppl;
 
 import io.diagon.error.SearchException;
+import io.diagon.settings.QuerySettings;
 import io.diagon.sql.function.Patterns;
 import io.diagon.sql.function.Scalar;
 import io.diagon.sql.plan.Relation;
@@ -54,7 +55,8 @@ final class LogPatterns {
         String name = options.field("new_field", "patterns_field").toString();
         Pipe pipe = input.append(message);
         Expr samples = pipe.last();
-        pipe = options.choice("method", List.of("simple_pattern", "brain")).equals("brain")
+        pipe = options.choice("method", List.of("simple_pattern", "brain"), pipe.setting(QuerySettings.PATTERN_METHOD))
+                        .equals("brain")
                 ? brain(pipe, name, results, options)
                 : pipe.set(
                         name,
@@ -63,16 +65,22 @@ final class LogPatterns {
                                 samples,
                                 TextCommands.regex(pipe, options.text("pattern", "[a-zA-Z0-9]+")),
                                 "<*>"));
-        if (options.choice("mode", List.of("label", "aggregation")).equals("aggregation")) {
+        if (options.choice("mode", List.of("label", "aggregation"), pipe.setting(QuerySettings.PATTERN_MODE))
+                .equals("aggregation")) {
             results.addAll(List.of(
                     new Named(name, pipe.at(pipe.find(name))),
                     new Named("pattern_count", pipe.call("count")),
-                    new Named("sample_logs", pipe.call("take", samples, options.count("max_sample_count", 10)))));
+                    new Named(
+                            "sample_logs",
+                            pipe.call(
+                                    "take",
+                                    samples,
+                                    options.count("max_sample_count", pipe.setting(QuerySettings.PATTERN_SAMPLES))))));
             pipe = pipe.group(results);
             samples = pipe.last();
         }
         RexNode pattern = pipe.reference(pipe.find(name));
-        return options.flag("show_numbered_token", false)
+        return options.flag("show_numbered_token", pipe.setting(QuerySettings.PATTERN_NUMBERS))
                 ? new Projection(pipe)
                         .set(name, NUMBERED.of(List.of(pattern)), "keyword")
                         .set("tokens", TOKENS.of(List.of(pattern, pipe.planner().plan(samples))), "struct")

@@ -89,9 +89,13 @@ final class Options {
 
     /** The first value is the default. */
     String choice(String name, List<String> values) {
+        return choice(name, values, values.getFirst());
+    }
+
+    String choice(String name, List<String> values, String otherwise) {
         return get(
                 name,
-                values.getFirst(),
+                otherwise,
                 text -> values.stream()
                         .filter(text::equalsIgnoreCase)
                         .findFirst()

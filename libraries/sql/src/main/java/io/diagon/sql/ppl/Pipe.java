@@ -1,5 +1,6 @@
 package io.diagon.sql.ppl;
 
+import io.diagon.settings.Setting;
 import io.diagon.sql.plan.AddressOrder;
 import io.diagon.sql.plan.ExpressionPlanner;
 import io.diagon.sql.plan.Grouping;
@@ -60,6 +61,10 @@ record Pipe(
 
     Tokens tokens() {
         return query.tokens;
+    }
+
+    <T> T setting(Setting<T> setting) {
+        return query.execution.cluster().setting(setting);
     }
 
     Words words() {

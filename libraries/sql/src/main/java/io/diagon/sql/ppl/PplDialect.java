@@ -1,5 +1,6 @@
 package io.diagon.sql.ppl;
 
+import io.diagon.settings.QuerySettings;
 import io.diagon.sql.function.Functions;
 import io.diagon.sql.plan.Dialect;
 import io.diagon.sql.plan.ExpressionPlanner;
@@ -82,6 +83,13 @@ record PplDialect(Lambdas lambdas) implements Dialect {
         if (call.name().equals("add") && types.equals(List.of(Type.KEYWORD, Type.KEYWORD))) {
             return Expressions.call(Functions.get("concat"), operands);
         }
+        if (call.name().equals("divide") && types.stream().allMatch(Type::isWhole) && !isLegacy(planner)) {
+            return planner.scalar(
+                    call,
+                    operands.stream()
+                            .map(each -> Expressions.convert(each, Type.DOUBLE))
+                            .toList());
+        }
         Optional<List<RexNode>> keys = ARITHMETIC.contains(call.name())
                 ? Optional.empty()
                 : planner.addresses().keys(call, operands);
@@ -106,6 +114,10 @@ record PplDialect(Lambdas lambdas) implements Dialect {
                         .toList());
     }
 
+    private static boolean isLegacy(ExpressionPlanner planner) {
+        return planner.planning().execution().cluster().setting(QuerySettings.LEGACY_SYNTAX);
+    }
+
     static String escapeLike(String text) {
         return text.replaceAll("[%_\\\\]", "\\\\$0");
     }
@@ -113,7 +125,9 @@ record PplDialect(Lambdas lambdas) implements Dialect {
     private static RexNode like(ExpressionPlanner planner, Expr.Call call) {
         planner.checkArguments(call, 2, call.name().equals("like") ? 3 : 2);
         List<Expr> arguments = call.arguments();
-        boolean hasCase = arguments.size() == 3 && Values.toBoolean(constant(planner, arguments.getLast()));
+        boolean hasCase = arguments.size() == 3
+                ? Values.toBoolean(constant(planner, arguments.getLast()))
+                : call.name().equals("like") && !isLegacy(planner);
         return Expressions.call(
                 hasCase ? "like with case" : "like",
                 planner.plan(arguments.getFirst()),

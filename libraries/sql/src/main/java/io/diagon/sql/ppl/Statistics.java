@@ -1,5 +1,6 @@
 package io.diagon.sql.ppl;
 
+import io.diagon.settings.QuerySettings;
 import io.diagon.sql.ppl.Pipe.Named;
 import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.syntax.Tokens;
@@ -20,7 +21,8 @@ final class Statistics {
         List<Named> results = pipe.tokens().list(() -> Aggregates.withFilter(pipe, Aggregates.one(pipe)));
         List<Named> keys = Aggregates.keys(pipe);
         results.addAll(keys);
-        return pipe.where(Aggregates.hasGroup(pipe, keys, options.read().flag("bucket_nullable", true)))
+        return pipe.where(Aggregates.hasGroup(
+                        pipe, keys, options.read().flag("bucket_nullable", pipe.setting(QuerySettings.LEGACY_SYNTAX))))
                 .group(results);
     }
 
@@ -82,7 +84,7 @@ final class Statistics {
                     Expr value = Pipe.over((Expr.Call) each.value(), window);
                     return new Named(
                             each.name(),
-                            options.flag("bucket_nullable", true)
+                            options.flag("bucket_nullable", pipe.setting(QuerySettings.LEGACY_SYNTAX))
                                     ? value
                                     : pipe.call("if", Aggregates.hasGroup(pipe, keys, false), value, null));
                 })
@@ -126,8 +128,8 @@ final class Statistics {
         List<Named> groups = Aggregates.keys(input);
         List<Named> results = new ArrayList<>(groups);
         fields.forEach(field -> results.add(new Named(field)));
-        Pipe pipe =
-                input.where(Aggregates.hasGroup(input, results, options.read().flag("usenull", true)));
+        Pipe pipe = input.where(Aggregates.hasGroup(
+                input, results, options.read().flag("usenull", input.setting(QuerySettings.LEGACY_SYNTAX))));
         List<Expr> keys = IntStream.range(0, results.size()).mapToObj(input::at).toList();
         results.add(new Named(
                 options.flag("showcount", true) ? options.text("countfield", "count") : "", input.call("count")));

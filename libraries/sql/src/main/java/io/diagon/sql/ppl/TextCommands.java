@@ -2,6 +2,7 @@ package io.diagon.sql.ppl;
 
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.settings.QuerySettings;
 import io.diagon.sql.function.Patterns;
 import io.diagon.sql.function.Scalar;
 import io.diagon.sql.plan.Expressions;
@@ -24,9 +25,6 @@ import org.opensearch.grok.GrokCaptureConfig;
 
 /** The commands that read fields out of a text, or change it. */
 final class TextCommands {
-    /** The manual defines {@code max_match=0} as this many matches. */
-    private static final int MANY_MATCHES = 10;
-
     private TextCommands() {}
 
     /** Returns the regular expression, or fails with the place of the command. */
@@ -69,7 +67,12 @@ final class TextCommands {
                 regex,
                 group -> matches == 1
                         ? pipe.call("first group", field, regex, group)
-                        : pipe.call("all groups", field, regex, group, matches == 0 ? MANY_MATCHES : matches)));
+                        : pipe.call(
+                                "all groups",
+                                field,
+                                regex,
+                                group,
+                                matches == 0 ? pipe.setting(QuerySettings.REX_MATCHES) : matches)));
         if (options.has("offset_field")) {
             fields.add(new Named(options.text("offset_field", ""), pipe.call("offsets of groups", field, regex)));
         }

@@ -87,7 +87,7 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
     }
 
     private boolean isSame(@Nullable Object[] row) {
-        return Objects.equals(Values.asKey(operands[0].unwrapped(row)), Values.asKey(operands[1].unwrapped(row)));
+        return Objects.equals(Values.asKey(operands[0].evaluate(row)), Values.asKey(operands[1].evaluate(row)));
     }
 
     private Lambda lambda(@Nullable Object[] row) {

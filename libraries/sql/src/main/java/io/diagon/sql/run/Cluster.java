@@ -10,6 +10,7 @@ import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.SortKey;
+import io.diagon.settings.Setting;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,9 @@ public interface Cluster {
 
     /** Has only the indices and fields that the user may search. */
     ClusterState state();
+
+    /** The value of a cluster setting. It stays the same during the query. */
+    <T> T setting(Setting<T> setting);
 
     /** @param indices an index expression */
     List<IndexMetadata> resolve(String indices);

@@ -3,6 +3,7 @@ package io.diagon.sql.run;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.settings.QuerySettings;
 import io.diagon.sql.value.Values;
 import java.util.HashMap;
 import java.util.Map;
@@ -74,7 +75,20 @@ public final class Execution {
             throw new SearchException(ErrorCode.TASK_CANCELLED, "the query was cancelled");
         }
         if (++steps % STEPS_BETWEEN_PAUSES == 0) {
+            checkMemory();
             Thread.yield();
+        }
+    }
+
+    /** The request breaker protects the node at each allocation, so this limit can be checked seldom. */
+    private void checkMemory() {
+        long limit = cluster.setting(QuerySettings.MEMORY_LIMIT)
+                .of(Runtime.getRuntime().maxMemory());
+        if (cluster.memory().bytes() > limit) {
+            throw new SearchException(
+                    ErrorCode.CIRCUIT_BREAKING,
+                    "the query needs more bytes than [" + QuerySettings.MEMORY_LIMIT.name() + "] allows [" + limit
+                            + "]");
         }
     }
 

@@ -18,10 +18,13 @@ import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.Setting;
 import io.diagon.sql.run.Cluster;
 import io.diagon.sql.value.RelTypes;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -179,6 +182,21 @@ public final class IndexTable extends RelOptAbstractTable {
                 .findFirst()
                 .orElse(indices.getLast())
                 .getMapping());
+    }
+
+    /** Returns the times that the text means in the formats of the date field. */
+    public Set<Instant> readDate(String field, String text) {
+        Set<Instant> times = new HashSet<>();
+        for (IndexMetadata index : indices) {
+            FieldCatalog.forEachField(index.getMapping(), (name, mapping) -> {
+                if (name.equals(field)
+                        && (mapping.getType() == FieldType.DATE || mapping.getType() == FieldType.DATE_NANOS)) {
+                    Optional.ofNullable(FieldCatalog.dateFormat(mapping, "").parse(text, ZoneOffset.UTC, false))
+                            .ifPresent(times::add);
+                }
+            });
+        }
+        return times;
     }
 
     /** The search for all rows. */

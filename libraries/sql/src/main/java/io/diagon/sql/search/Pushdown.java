@@ -2,7 +2,7 @@ package io.diagon.sql.search;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.QuerySettings;
 import io.diagon.sql.run.Cluster;
 import java.util.List;
 import java.util.function.Function;
@@ -44,7 +44,7 @@ public enum Pushdown {
     }
 
     private static boolean isEnabled(Cluster cluster) {
-        return ClusterSettings.SQL_PUSHDOWN.in(cluster.state().settings());
+        return cluster.setting(QuerySettings.PUSHDOWN);
     }
 
     static SearchException refusal(String reason) {

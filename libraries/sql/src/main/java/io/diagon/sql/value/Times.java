@@ -55,6 +55,11 @@ public final class Times {
                 .atOffset(parts.group(8) == null ? ZoneOffset.UTC : ZoneOffset.of(parts.group(8)));
     }
 
+    /** Whether the text looks like one that {@link #parse} reads. */
+    public static boolean hasFormOfSql(String text) {
+        return TIMESTAMP.matcher(text.strip()).matches();
+    }
+
     private static LocalDateTime ofDigits(long digits) {
         boolean hasTime = digits > 99_999_999;
         int date = Math.toIntExact(hasTime ? digits / 1_000_000 : digits);

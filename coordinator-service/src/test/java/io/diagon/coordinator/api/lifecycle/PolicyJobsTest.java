@@ -1,0 +1,28 @@
+package io.diagon.coordinator.api.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.settings.SettingLevels;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PolicyJobsTest {
+    @Test
+    void theOlderNameOfASettingWaitsForTheEndOfAnUpgrade() {
+        String older = "opendistro.index_state_management.enabled";
+        assertThat(SettingLevels.needingVersion11(
+                        Map.of(older, "false", "plugins.index_state_management.enabled", "false")))
+                .containsExactly(older);
+    }
+
+    @Test
+    void jitterSpreadsTheIndicesOverItsShareOfTheInterval() {
+        Map<String, String> settings = Map.of(
+                "plugins.index_state_management.jitter", "0.3", "opendistro.index_state_management.job_interval", "10");
+        assertThat(IntStream.range(0, 100)
+                        .mapToObj(i -> PolicyJobs.delay(settings, "index" + i).toMinutes()))
+                .containsOnly(0L, 1L, 2L);
+        assertThat(PolicyJobs.delay(Map.of(), "index")).isZero();
+    }
+}
