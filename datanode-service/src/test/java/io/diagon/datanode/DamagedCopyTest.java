@@ -12,7 +12,6 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Random;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -197,23 +196,6 @@ class DamagedCopyTest extends ReplicatedShardFixture {
 
     @Test
     void primaryCommitsBeforeAMissingLogFailsIt() throws Exception {
-        loseLogBefore(primary -> flush(primary));
-    }
-
-    @Test
-    @Tag("full")
-    void primaryCommitsBeforeAMissingLogGetsItsNextFile() throws Exception {
-        Random random = new Random(1);
-        byte[] noise = new byte[1 << 20];
-        loseLogBefore(primary -> {
-            for (int i = 0; i < 200; i++) {
-                random.nextBytes(noise);
-                bulk(primary, index("large", HexFormat.of().formatHex(noise)));
-            }
-        });
-    }
-
-    private void loseLogBefore(Consumer<Copy> roll) throws Exception {
         startMaster(Map.of());
         Copy primary = startPrimary("a", "p");
         Path log = shard("a").resolve("translog");
@@ -221,9 +203,37 @@ class DamagedCopyTest extends ReplicatedShardFixture {
         write(primary);
         Files.move(log, temporary.resolve("lost"));
 
-        assertThatThrownBy(() -> roll.accept(primary)).hasMessageContaining("translog failed");
+        assertThatThrownBy(() -> flush(primary)).hasMessageContaining("translog failed");
 
         master.awaitFailure("p");
+        copy(temporary.resolve("empty"), log);
+        master.reopen(primary.id(), "p");
+        master.awaitStarted("p");
+        expectDocuments(primary);
+    }
+
+    @Test
+    @Tag("full")
+    void primaryCommitsIfALargeLogGetsNoNextFile() throws Exception {
+        startMaster(Map.of());
+        Copy primary = startPrimary("a", "p");
+        Path log = shard("a").resolve("translog");
+        copy(log, temporary.resolve("empty"));
+        write(primary);
+        Files.createDirectories(log.resolve("translog-3.tlog/obstacle"));
+        Random random = new Random(1);
+        byte[] noise = new byte[1 << 20];
+
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 100; i++) {
+                        random.nextBytes(noise);
+                        bulk(primary, index("large", HexFormat.of().formatHex(noise)));
+                    }
+                })
+                .hasMessageContaining("translog failed");
+
+        master.awaitFailure("p");
+        Files.move(log, temporary.resolve("lost"));
         copy(temporary.resolve("empty"), log);
         master.reopen(primary.id(), "p");
         master.awaitStarted("p");
