@@ -27,6 +27,8 @@
     <module>libraries/ingest</module>
     <module>libraries/sql</module>
     <module>libraries/storage</module>
+    <module>libraries/azure</module>
+    <module>libraries/gcs</module>
     <module>libraries/client</module>
     <module>libraries/embeddings</module>
     <module>libraries/attachments</module>

@@ -373,11 +373,11 @@ remoteStore:
   # -- Name of the repository
   name: remote-store
   repository:
-    # -- `s3` or `fs`
+    # -- `s3`, `azure`, `gcs` or `fs`. For `azure` and `gcs`, the image of the data nodes needs the module
     type: s3
     # -- Settings of the repository, such as `{bucket: indices, base_path: search, region: eu-west-1}`
     settings: {}
-  # -- For `s3`: Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. Default: that of `snapshots`, or the identity of the data nodes' ServiceAccount
+  # -- Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY` (`s3`), `AZURE_STORAGE_CONNECTION_STRING` (`azure`) or `credentials.json` (`gcs`). Default: that of `snapshots`, or the identity of the data nodes' ServiceAccount
   existingSecret: ""
   # -- For `fs`: claim of a volume that all data nodes and search nodes can mount (`ReadWriteMany`)
   existingClaim: ""
@@ -389,11 +389,11 @@ snapshots:
   # -- Name of the repository and of the policy. With the name of `remoteStore`, snapshots use that repository and share its files
   name: backup
   repository:
-    # -- `s3` or `fs`
+    # -- `s3`, `azure`, `gcs` or `fs`. For `azure` and `gcs`, the image of the data nodes needs the module
     type: s3
     # -- Settings of the repository, such as `{bucket: backups, base_path: search, region: eu-west-1}`
     settings: {}
-  # -- For `s3`: Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. Default: the identity of the data nodes' ServiceAccount
+  # -- Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY` (`s3`), `AZURE_STORAGE_CONNECTION_STRING` (`azure`) or `credentials.json` (`gcs`). Default: the identity of the data nodes' ServiceAccount
   existingSecret: ""
   # -- For `fs`: claim of a volume that all data nodes can mount (`ReadWriteMany`)
   existingClaim: ""

@@ -26,8 +26,15 @@
 {{- $group := .into -}}
 {{- range $name, $store := dict "snapshots" .root.Values.snapshots "remote-store" .root.Values.remoteStore -}}
 {{- if $store.enabled -}}
+{{- $type := (include "diagon.remoteStore.hasSnapshots" $.root.Values | empty | ternary $store $.root.Values.remoteStore).repository.type -}}
 {{- with $store.existingSecret -}}
+{{- if eq $type "gcs" -}}
+{{- $_ := set $group "extraVolumes" (append ($group.extraVolumes | default list) (dict "name" "gcs" "secret" (dict "secretName" .)) | uniq) -}}
+{{- $_ := set $group "extraVolumeMounts" (append ($group.extraVolumeMounts | default list) (dict "name" "gcs" "mountPath" "/etc/diagon-gcs" "readOnly" true) | uniq) -}}
+{{- $_ := set $group "extraEnv" (append ($group.extraEnv | default list) (dict "name" "GOOGLE_APPLICATION_CREDENTIALS" "value" "/etc/diagon-gcs/credentials.json") | uniq) -}}
+{{- else -}}
 {{- $_ := set $group "extraEnvFrom" (append ($group.extraEnvFrom | default list) (dict "secretRef" (dict "name" .)) | uniq) -}}
+{{- end -}}
 {{- end -}}
 {{- with $store.existingClaim -}}
 {{- $_ := set $group "extraVolumes" (append ($group.extraVolumes | default list) (dict "name" $name "persistentVolumeClaim" (dict "claimName" .))) -}}
@@ -54,13 +61,19 @@ s3-endpoints: {{ uniq . | join "," | quote }}
 {{- end }}
 {{- end -}}
 
+{{/* The name of the required setting that a repository in object storage lacks, or nothing */}}
+{{- define "diagon.repositories.missingSetting" -}}
+{{- $name := eq .type "azure" | ternary "container" "bucket" -}}
+{{- if and (ne .type "fs") (not (index .settings $name)) }}{{ $name }}{{ end -}}
+{{- end -}}
+
 {{/* Arguments: dict values, into (receives the list `snapshots`) */}}
 {{- define "diagon.validate.snapshots" -}}
 {{- $problems := list -}}
 {{- with .values.snapshots -}}
 {{- $hasRepository := and .enabled (not (include "diagon.remoteStore.hasSnapshots" $.values)) -}}
-{{- if and $hasRepository (eq .repository.type "s3") (not .repository.settings.bucket) -}}
-{{- $problems = append $problems "snapshots go to S3, but there is no bucket: set snapshots.repository.settings.bucket" -}}
+{{- with and $hasRepository (include "diagon.repositories.missingSetting" .repository) -}}
+{{- $problems = append $problems (printf "snapshots go to object storage, but there is no %s: set snapshots.repository.settings.%s" . .) -}}
 {{- end -}}
 {{- if and $hasRepository (eq .repository.type "fs") (not .existingClaim) -}}
 {{- $problems = append $problems "snapshots go to a file system, but there is no volume: set snapshots.existingClaim" -}}

@@ -96,8 +96,8 @@
 {{- $values := .root.Values -}}
 {{- $store := $values.remoteStore -}}
 {{- if $store.enabled -}}
-{{- if and (eq $store.repository.type "s3") (not $store.repository.settings.bucket) -}}
-{{- $problems = append $problems "indices upload to S3, but there is no bucket: set remoteStore.repository.settings.bucket" -}}
+{{- with include "diagon.repositories.missingSetting" $store.repository -}}
+{{- $problems = append $problems (printf "indices upload to object storage, but there is no %s: set remoteStore.repository.settings.%s" . .) -}}
 {{- end -}}
 {{- if and (eq $store.repository.type "fs") (not $store.existingClaim) -}}
 {{- $problems = append $problems "indices upload to a file system, but there is no volume: set remoteStore.existingClaim" -}}
@@ -106,7 +106,7 @@
 {{- $problems = append $problems "the remote store is read-only, so every upload would fail: remove remoteStore.repository.settings.readonly" -}}
 {{- end -}}
 {{- with $values.snapshots -}}
-{{- if and .enabled .existingSecret $store.existingSecret (ne .existingSecret $store.existingSecret) -}}
+{{- if and .enabled .existingSecret $store.existingSecret (ne .existingSecret $store.existingSecret) (or (eq .name $store.name) (eq .repository.type $store.repository.type)) -}}
 {{- $problems = append $problems "snapshots.existingSecret and remoteStore.existingSecret differ, but both set the same environment variables: use one Secret for both buckets" -}}
 {{- end -}}
 {{- if and .enabled (eq .name $store.name) (or .repository.settings .existingClaim) -}}

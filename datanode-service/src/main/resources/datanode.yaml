@@ -76,5 +76,7 @@ logging:
     org.springframework: warn
     org.apache: warn
     org.opensearch: "off" # its analyzers log the mistakes of users, who get them as errors
+    com.azure: "off" # it warns of a header in each write. The node logs the failures of a repository
+    reactor.core.publisher.Operators: "off" # it logs each cancelled read of Azure as an error
     org.springframework.cloud.kubernetes: error # the node itself logs what it can not read, once
     # One JSON object a line: --logging.structured.format.console=ecs

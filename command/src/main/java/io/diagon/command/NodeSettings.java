@@ -50,6 +50,8 @@ final class NodeSettings {
         set.accept("diagon.path.repo", directory.path().resolve("repositories"));
         set.accept("diagon.embeddings.module", installation.module("embeddings"));
         set.accept("diagon.ingest.attachment-module", installation.module("attachments"));
+        set.accept("diagon.path.modules.azure", installation.module("azure"));
+        set.accept("diagon.path.modules.gcs", installation.module("gcs"));
         set.accept("logging.file.name", directory.log());
         set.accept("logging.threshold.console", "off");
         set.accept("logging.logback.rollingpolicy.total-size-cap", "1GB");

@@ -215,7 +215,7 @@ class DamagedCopyTest extends ReplicatedShardFixture {
     @Test
     @Tag("full")
     void primaryCommitsIfALargeLogGetsNoNextFile() throws Exception {
-        startMaster(Map.of());
+        startMaster(Map.of("index.refresh_interval", "-1"));
         Copy primary = startPrimary("a", "p");
         Path log = shard("a").resolve("translog");
         copy(log, temporary.resolve("empty"));

@@ -130,7 +130,7 @@ abstract class ReplicatedShardFixture {
                 List.of(masterAddress),
                 grace,
                 timeout,
-                new DataNodeSettings.SnapshotStorage(List.of(), List.of(), 0, false),
+                new DataNodeSettings.SnapshotStorage(List.of(), List.of(), Map.of(), 0, false),
                 new DataNodeSettings.Limits(2, 100, 2, 100, 10 << 20, 10, 1 << 20, 1 << 30));
         DataNode node = new DataNode(
                 settings,

@@ -104,6 +104,7 @@ public final class StandaloneApplication implements AutoCloseable {
                             "spring.autoconfigure.exclude=org.springframework.boot.tomcat.autoconfigure.actuate.web."
                                     + "server.TomcatReactiveManagementContextAutoConfiguration",
                             "logging.level.org.opensearch=off", // as in a data node, whose levels the next role resets
+                            "logging.level.com.azure=off",
                             "diagon.shutdown.grace=0s",
                             "diagon.path.data="
                                     + defaultDirectory(System.getenv("XDG_DATA_HOME"), System.getProperty("user.home")),

@@ -54,12 +54,14 @@ public record DataNodeProperties(
      * @param dictionaries a directory with the files of analyzers, such as synonyms; the same files on all data nodes
      * @param s3Endpoints patterns of the servers to which repositories may send the node's S3 credentials, besides
      *     Amazon's
+     * @param modules the directories of optional modules, by the type of repository
      */
     public record Directories(
             @DefaultValue("data") String data,
             @DefaultValue List<String> repo,
             @DefaultValue("dictionaries") String dictionaries,
-            @DefaultValue List<String> s3Endpoints) {}
+            @DefaultValue List<String> s3Endpoints,
+            @DefaultValue Map<String, String> modules) {}
 
     /**
      * @param name a readable name; unset: {@code data-node-} and the gRPC port
@@ -147,6 +149,7 @@ public record DataNodeProperties(
                 new DataNodeSettings.SnapshotStorage(
                         path.repo().stream().map(Path::of).toList(),
                         path.s3Endpoints(),
+                        path.modules(),
                         search.fileCacheSize().toBytes(),
                         node.role() == Role.SEARCH),
                 limits());

@@ -72,14 +72,19 @@ public final class Snapshots {
         Map<String, String> settings = repository.getSettingsMap();
         return List.of(
                 RepositorySettings.BUCKET.in(settings),
+                RepositorySettings.CONTAINER.in(settings),
                 RepositorySettings.BASE_PATH.in(settings).replace("/", ""));
     }
 
     /** Repositories with equal locations have the same blobs. */
     public static List<String> location(Repository repository) {
-        return Stream.of(RepositorySettings.LOCATION, RepositorySettings.BUCKET, RepositorySettings.BASE_PATH)
-                .map(setting -> setting.in(repository.getSettingsMap()))
-                .toList();
+        Map<String, String> settings = repository.getSettingsMap();
+        return List.of(
+                repository.getType(),
+                RepositorySettings.LOCATION.in(settings),
+                RepositorySettings.BUCKET.in(settings),
+                RepositorySettings.CONTAINER.in(settings),
+                RepositorySettings.BASE_PATH.in(settings));
     }
 
     /** The snapshots that are being made or wait for their turn. */

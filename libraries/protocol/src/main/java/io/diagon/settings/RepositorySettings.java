@@ -23,6 +23,7 @@ public final class RepositorySettings {
     public static final Setting<String> LOCATION = text("location");
 
     public static final Setting<String> BUCKET = text("bucket");
+    public static final Setting<String> CONTAINER = text("container");
     public static final Setting<String> BASE_PATH = text("base_path");
     public static final Setting<String> ENDPOINT = text("endpoint");
     public static final Setting<String> REGION = text("region");
@@ -44,6 +45,9 @@ public final class RepositorySettings {
 
     public static final Setting<Integer> MAX_RETRIES = Setting.fixed("max_retries", "8", ValueType.integer(0, 100));
     public static final Setting<Duration> READ_TIMEOUT = Setting.fixed("read_timeout", "50s", ValueType.duration("1s"));
+
+    /** A data node has one set of credentials for each type. */
+    private static final Setting<String> CLIENT = Setting.fixed("client", "default", ValueType.choice("default"));
 
     /** Every change of a snapshot records all repositories. */
     private static final int MAX_BYTES = 4096;
@@ -67,12 +71,28 @@ public final class RepositorySettings {
                     ENCRYPTION_TYPE,
                     PART_BYTES,
                     MAX_RETRIES,
-                    READ_TIMEOUT));
+                    READ_TIMEOUT),
+            "azure",
+            List.of(CONTAINER, BASE_PATH, CLIENT, MAX_RETRIES, READ_TIMEOUT),
+            "gcs",
+            List.of(BUCKET, BASE_PATH, CLIENT, MAX_RETRIES, READ_TIMEOUT));
 
     private RepositorySettings() {}
 
     private static Setting<String> text(String name) {
         return Setting.fixed(name, "", ValueType.text());
+    }
+
+    /** Whether an optional module has the client of this type. Version 1.0 knows no such type. */
+    public static boolean needsModule(Repository repository) {
+        return !List.of("fs", "s3").contains(repository.getType());
+    }
+
+    /** The start of the names of all objects in a directory below the base path. It is empty, or ends with a slash. */
+    public static String prefix(Map<String, String> settings, String directory) {
+        return (BASE_PATH.in(settings) + "/" + directory + "/")
+                .replaceAll("/+", "/")
+                .replaceFirst("^/", "");
     }
 
     /** Validates the type and the settings, and rejects unknown ones. It does not access the storage. */

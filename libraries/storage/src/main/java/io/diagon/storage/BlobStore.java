@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.ReadableByteChannel;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -27,6 +29,18 @@ public interface BlobStore extends AutoCloseable {
         PUT,
         LIST,
         DELETE
+    }
+
+    /** The service of an optional module. */
+    interface Factory {
+        /**
+         * Sends no request.
+         *
+         * @param directory below the base path
+         * @param requests hears of each request
+         * @throws IOException if the node has no usable credentials
+         */
+        BlobStore open(Map<String, String> settings, String directory, Consumer<Request> requests) throws IOException;
     }
 
     /** Readers see the whole blob or none. */

@@ -70,9 +70,7 @@ public final class S3BlobStore implements BlobStore {
      */
     public S3BlobStore(Map<String, String> settings, String directory, Consumer<Request> requests) {
         this.bucket = RepositorySettings.BUCKET.in(settings);
-        this.prefix = (RepositorySettings.BASE_PATH.in(settings) + "/" + directory + "/")
-                .replaceAll("/+", "/")
-                .replaceFirst("^/", "");
+        this.prefix = RepositorySettings.prefix(settings, directory);
         this.partBytes = Math.min(RepositorySettings.PART_BYTES.in(settings), MAX_PART_BYTES);
         this.encryption = switch (RepositorySettings.ENCRYPTION_TYPE.in(settings)) {
             case "aws:kms" -> "aws:kms";

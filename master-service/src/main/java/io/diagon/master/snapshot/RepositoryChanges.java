@@ -1,6 +1,7 @@
 package io.diagon.master.snapshot;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
@@ -27,6 +28,10 @@ public final class RepositoryChanges {
     /** Rejects a change of a repository in use. One with uploads cannot move or become read-only. */
     public static Decision put(ClusterState state, Repository repository) {
         RepositorySettings.check(repository);
+        if (RepositorySettings.needsModule(repository) && state.featureLevel() < FeatureLevels.VERSION_1_1) {
+            throw RepositorySettings.invalid(
+                    repository, "finish the upgrade first: version 1.0 lacks the type [" + repository.getType() + "]");
+        }
         Repository known = state.snapshots().getRepositoriesMap().get(repository.getName());
         if (repository.equals(known)) {
             return Decision.NOTHING;

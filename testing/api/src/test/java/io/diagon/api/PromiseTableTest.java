@@ -20,12 +20,14 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Each promise holds in each state of an index, or gets an error that the guides name. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PromiseTableTest extends SecureClusterTest {
     /** Restarts run one after the other, so only the full suite has them. */
     private static final List<IndexState> STATES = select(IndexState.values(), "diagon.states").stream()
@@ -37,11 +39,16 @@ class PromiseTableTest extends SecureClusterTest {
     private static final Map<String, ConfigurableApplicationContext> NODES = new HashMap<>();
     private static final Map<IndexState, Future<Map<Promise, Throwable>>> COLUMNS = new EnumMap<>(IndexState.class);
 
+    /** The definition of the repository for uploads and snapshots. */
+    String repository() {
+        return "{\"type\": \"fs\", \"settings\": {\"location\": \"table\"}}";
+    }
+
     @BeforeAll
-    static void checkColumns() {
+    void checkColumns() {
         RestClient rest = new RestClient(URL, LOGIN);
         List.of("data-1", "data-2", "search-1").forEach(PromiseTableTest::start);
-        rest.put("/_snapshot/bucket", "{\"type\": \"fs\", \"settings\": {\"location\": \"table\"}}");
+        rest.put("/_snapshot/bucket", repository());
         PromiseTable table = new PromiseTable(new TableCluster(
                 rest,
                 "bucket",
@@ -76,6 +83,7 @@ class PromiseTableTest extends SecureClusterTest {
     @AfterAll
     static void stopNodes() {
         NODES.values().parallelStream().forEach(ConfigurableApplicationContext::close);
+        NODES.clear();
     }
 
     private static <E extends Enum<E>> List<E> select(E[] all, String property) {

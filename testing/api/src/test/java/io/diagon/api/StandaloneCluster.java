@@ -43,9 +43,15 @@ record StandaloneCluster(List<Integer> ports, Path directory) {
                 // Beside the fault tests, the first script can take more than 10 s to load its compiler.
                 "--diagon.search.node.call-timeout=60s",
                 "--diagon.search.timeout=120s",
-                "--diagon.ingest.attachment-module=" + Repository.ROOT.resolve("libraries/attachments/target/module"),
-                "--diagon.embeddings.module=" + Repository.ROOT.resolve("libraries/embeddings/target/module"));
+                "--diagon.path.modules.azure=" + module("azure"),
+                "--diagon.path.modules.gcs=" + module("gcs"),
+                "--diagon.ingest.attachment-module=" + module("attachments"),
+                "--diagon.embeddings.module=" + module("embeddings"));
         return Stream.concat(own, Stream.of(more)).toArray(String[]::new);
+    }
+
+    static Path module(String name) {
+        return Repository.ROOT.resolve("libraries/" + name + "/target/module");
     }
 
     /** Starts a further data node in this JVM. The other nodes reach it through sockets. */
@@ -57,6 +63,8 @@ record StandaloneCluster(List<Integer> ports, Path directory) {
                 "--diagon.grpc.port=" + ports.getLast(),
                 "--diagon.masters=" + masters(),
                 "--diagon.path.data=" + directory().resolve(name),
+                "--diagon.path.modules.azure=" + module("azure"),
+                "--diagon.path.modules.gcs=" + module("gcs"),
                 "--diagon.path.repo=" + directory().resolve("repositories"));
         return new SpringApplicationBuilder(DataNodeApplication.class)
                 .properties("spring.config.name=datanode", "management.metrics.use-global-registry=false")

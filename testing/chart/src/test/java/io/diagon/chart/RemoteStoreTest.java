@@ -36,6 +36,19 @@ class RemoteStoreTest {
     }
 
     @Test
+    void azureGetsItsSecretAsVariablesAndGoogleAsAFile() {
+        Render render = Render.with(
+                NEWEST,
+                "remoteStore: {enabled: true, existingSecret: a, repository: {type: azure, settings: {container: c}}}",
+                "snapshots: {enabled: true, existingSecret: g, repository: {type: gcs, settings: {bucket: b}}}");
+        assertThat(render.workloads().filter(pods -> pods.name().equals(DATA)).map(pods -> pods.text("spec")))
+                .singleElement()
+                .asString()
+                .contains("secretRef={name=a}", "secretName=g}", "GOOGLE_APPLICATION_CREDENTIALS")
+                .doesNotContain("secretRef={name=g}");
+    }
+
+    @Test
     void eachRepositoryIsInItsOwnVolume() {
         Render render = Render.with(
                 NEWEST,

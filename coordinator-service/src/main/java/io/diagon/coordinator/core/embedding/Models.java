@@ -5,19 +5,14 @@ import static io.diagon.error.SearchException.invalid;
 import io.diagon.embedding.EmbeddingModel;
 import io.diagon.embedding.ModelRuntime;
 import io.diagon.error.SearchException;
+import io.diagon.files.OptionalModule;
 import io.diagon.index.SemanticFields;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Opens each model when it is first used. Thread-safe. */
@@ -66,17 +61,8 @@ final class Models implements AutoCloseable {
     }
 
     private static ModelRuntime load(Path module) {
-        try (var jars = Files.newDirectoryStream(module, "*.jar")) {
-            List<URL> urls = new ArrayList<>();
-            for (Path jar : jars) {
-                urls.add(jar.toUri().toURL());
-            }
-            return ServiceLoader.load(
-                            ModelRuntime.class,
-                            new URLClassLoader(urls.toArray(URL[]::new), Models.class.getClassLoader()))
-                    .findFirst()
-                    .orElseThrow(() ->
-                            new IOException("the directory does not contain the embeddings module [" + module + "]"));
+        try {
+            return OptionalModule.load(ModelRuntime.class, module);
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }

@@ -37,11 +37,16 @@ public record DataNodeSettings(
     /**
      * @param directories in which repositories of the type {@code fs} may be
      * @param s3Endpoints patterns of the values that the setting {@code endpoint} may have
+     * @param modules the directories of optional modules, by the type of repository
      * @param cacheBytes disk space for the pages of remote segments; 0: a quarter of the disk
      * @param searchOnly whether the node takes only search replicas
      */
     public record SnapshotStorage(
-            List<Path> directories, List<String> s3Endpoints, long cacheBytes, boolean searchOnly) {}
+            List<Path> directories,
+            List<String> s3Endpoints,
+            Map<String, String> modules,
+            long cacheBytes,
+            boolean searchOnly) {}
 
     /**
      * Upper limits of what the node uses.

@@ -3,12 +3,15 @@ package io.diagon.datanode.storage.repository;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Snapshots;
 import io.diagon.datanode.base.settings.DataNodeSettings;
+import io.diagon.files.OptionalModule;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.snapshot.Repository;
 import io.diagon.settings.RepositorySettings;
 import io.diagon.storage.BlobStore;
 import io.diagon.storage.FileBlobStore;
 import io.diagon.storage.S3BlobStore;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -32,6 +35,8 @@ public final class Repositories implements AutoCloseable {
     private final Supplier<ClusterState> state;
     private final List<Path> directories;
     private final List<String> s3Endpoints;
+    private final Map<String, String> moduleDirectories;
+    private final Map<String, BlobStore.Factory> modules = new HashMap<>();
     private final Map<Repository, Open> open = new HashMap<>();
     private final RepositoryCounters counters = new RepositoryCounters();
     private final RangeReads reads = new RangeReads();
@@ -40,6 +45,7 @@ public final class Repositories implements AutoCloseable {
     public Repositories(DataNodeSettings.SnapshotStorage storage, Supplier<ClusterState> state) {
         this.state = state;
         this.s3Endpoints = storage.s3Endpoints();
+        this.moduleDirectories = storage.modules();
         this.directories = storage.directories().stream()
                 .map(directory -> directory.toAbsolutePath().normalize())
                 .toList();
@@ -75,6 +81,9 @@ public final class Repositories implements AutoCloseable {
     private BlobStore store(Repository definition) {
         RepositorySettings.check(definition);
         try {
+            if (RepositorySettings.needsModule(definition)) {
+                return module(definition.getType()).open(definition.getSettingsMap(), DIRECTORY, this::count);
+            }
             if (definition.getType().equals("s3")) {
                 String endpoint = RepositorySettings.ENDPOINT.in(definition.getSettingsMap());
                 if (!endpoint.isEmpty() && !isAllowed(endpoint)) {
@@ -95,9 +104,22 @@ public final class Repositories implements AutoCloseable {
                             definition,
                             "location [" + location
                                     + "] doesn't match any of the locations specified by diagon.path.repo"));
-        } catch (IllegalArgumentException malformed) {
-            throw RepositorySettings.invalid(definition, String.valueOf(malformed.getMessage()));
+        } catch (IllegalArgumentException | IOException unusable) {
+            throw RepositorySettings.invalid(definition, String.valueOf(unusable.getMessage()));
         }
+    }
+
+    private BlobStore.Factory module(String type) throws IOException {
+        BlobStore.Factory module = modules.get(type);
+        if (module == null) {
+            String directory = moduleDirectories.get(type);
+            if (directory == null || !Files.isDirectory(Path.of(directory))) {
+                throw new IOException("the data node lacks the optional module [diagon.path.modules." + type + "]");
+            }
+            module = OptionalModule.load(BlobStore.Factory.class, Path.of(directory));
+            modules.put(type, module);
+        }
+        return module;
     }
 
     /**

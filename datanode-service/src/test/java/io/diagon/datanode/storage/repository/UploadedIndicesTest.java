@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,7 +55,7 @@ class UploadedIndicesTest {
                 .build();
 
         try (Repositories repositories = new Repositories(
-                new DataNodeSettings.SnapshotStorage(List.of(bucket), List.of(), 0, false), () -> state)) {
+                new DataNodeSettings.SnapshotStorage(List.of(bucket), List.of(), Map.of(), 0, false), () -> state)) {
             assertThat(UploadedIndices.scan(repositories.get(definition), state, scan))
                     .isEmpty();
         }
@@ -77,7 +78,8 @@ class UploadedIndicesTest {
                 .build());
 
         try (Repositories repositories = new Repositories(
-                new DataNodeSettings.SnapshotStorage(List.of(mountPoint), List.of(), 0, false), () -> state)) {
+                new DataNodeSettings.SnapshotStorage(List.of(mountPoint), List.of(), Map.of(), 0, false),
+                () -> state)) {
             BlobRepository bucket = repositories.get(definition);
             assertThatThrownBy(bucket.ownership()::require).hasMessageContaining("is missing");
             assertThatThrownBy(() -> UploadedIndices.scan(bucket, state, RepositoryScan.getDefaultInstance()))

@@ -127,7 +127,8 @@ final class SimulatedBucket {
         List<ViewFile> files = new ArrayList<>(List.of(Manifest.file(manifest)));
         isInspected = true;
         try (Repositories repositories = new Repositories(
-                new DataNodeSettings.SnapshotStorage(List.of(), List.of(), 0, false), () -> ClusterState.UNKNOWN)) {
+                new DataNodeSettings.SnapshotStorage(List.of(), List.of(), Map.of(), 0, false),
+                () -> ClusterState.UNKNOWN)) {
             files.addAll(ViewFiles.all(
                     repositories.get(REPOSITORY).files().manifest(manifest).view()));
         } catch (SearchException e) {

@@ -58,7 +58,8 @@ final class SimulatedNode {
                             List.of(cluster.masters.address()),
                             Duration.ofSeconds(1),
                             Duration.ofSeconds(3),
-                            new DataNodeSettings.SnapshotStorage(List.of(), List.of(), 64 << 20, isSearchOnly),
+                            new DataNodeSettings.SnapshotStorage(
+                                    List.of(), List.of(), Map.of(), 64 << 20, isSearchOnly),
                             LIMITS),
                     new NativeEngines(),
                     (_, address) -> network.channel(address),

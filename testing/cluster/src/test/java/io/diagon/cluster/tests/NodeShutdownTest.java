@@ -130,7 +130,7 @@ class NodeShutdownTest {
                 List.of("127.0.0.1:" + cluster.grpcPort("master-0")),
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(3),
-                new DataNodeSettings.SnapshotStorage(List.of(), List.of(), 0, false),
+                new DataNodeSettings.SnapshotStorage(List.of(), List.of(), Map.of(), 0, false),
                 DataNodeSettings.Limits.byMachine());
         return new DataNode(
                 settings,
