@@ -206,7 +206,6 @@ class CoordinatorApplicationTest {
                 "GET|/books/_explain/1||400|query is missing",
                 "GET|/_cat/nodes?format=csv||400|csv",
                 "POST|/_bulk|{\"index\":{}}|400|illegal_argument_exception",
-                "GET|/_nodes/_local/usage||400|[usage] is not supported",
                 "GET|/_plugins/_sql/stats||400|[_plugins/_sql] is not supported",
                 "POST|/_nodes/reload_secure_settings||400|[reload_secure_settings] is not supported",
                 "POST|/_nodes/_local/reload_secure_settings||400|[reload_secure_settings] is not supported",

@@ -32,7 +32,8 @@ import org.slf4j.MDC;
 
 /**
  * Processes every request of the REST API: finds its route, authorizes it, calls the handler, writes the response or
- * the error, and records metrics. This is one file, because all these steps share the state of a request.
+ * the error, and records metrics. The file has over 400 lines, because all these steps share the state of a
+ * request.
  */
 final class RestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RestDispatcher.class);
@@ -142,6 +143,7 @@ final class RestDispatcher {
                     Cors.rejectOtherSites(request);
                 }
                 Access access = login.authorize(route.action(), parameters.getOrDefault("index", ""));
+                route.requests().increment();
                 trace = tracing.begin(() -> method + " " + route.path(), request.headers()::get);
                 parameters.computeIfPresent("index", (_, indices) -> access.inTenant(indices));
                 BodyDecoder decoder = BodyDecoder.of(request, body.size(), route.otherContentType());

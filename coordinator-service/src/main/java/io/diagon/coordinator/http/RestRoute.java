@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param isNonBlocking whether the handler never blocks, so that it can run on an event loop
  * @param api the group that metrics count the route in
  * @param variables the names of the path variables, in the order of the path
+ * @param requests counts the authorized requests
  */
 record RestRoute(
         RestMethod method,
@@ -28,7 +30,8 @@ record RestRoute(
         @Nullable String otherContentType,
         boolean isNonBlocking,
         RestApi api,
-        List<String> variables) {
+        List<String> variables,
+        LongAdder requests) {
     private static final Set<String> GLOBAL =
             GlobalParameters.ALL.parameters().stream().map(Parameter::name).collect(Collectors.toUnmodifiableSet());
 

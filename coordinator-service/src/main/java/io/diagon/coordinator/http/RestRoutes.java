@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -114,6 +115,14 @@ public final class RestRoutes {
         return actions;
     }
 
+    /** The number of requests since the start, for each action that had any. */
+    public Map<Action, Long> usage() {
+        return all().stream()
+                .filter(route -> route.requests().sum() > 0)
+                .collect(Collectors.toMap(
+                        RestRoute::action, route -> route.requests().sum(), Long::sum, TreeMap::new));
+    }
+
     /** The names of the URL parameters of a route of {@link #actions}. */
     public Set<String> parameters(String route) {
         return Objects.requireNonNull(byName.get(route)).parameters().keySet();
@@ -141,7 +150,16 @@ public final class RestRoutes {
         }
         RestApi api = action == Action.UNSUPPORTED ? RestApi.OTHER : RestApi.of(method, path);
         RestRoute route = new RestRoute(
-                method, path, action, handler, parameters, otherContentType, isNonBlocking, api, variables);
+                method,
+                path,
+                action,
+                handler,
+                parameters,
+                otherContentType,
+                isNonBlocking,
+                api,
+                variables,
+                new LongAdder());
         byName.put(method + " " + path, route);
         if (node.routes.put(method, route) != null) {
             throw new IllegalStateException("two handlers for " + method + " " + path);

@@ -97,7 +97,8 @@ public final class NodeApi {
                 leases,
                 readers);
         ShardStatistics statistics = new ShardStatistics(cache);
-        NodeStatistics nodeStatistics = new NodeStatistics(sources, metrics.sampler());
+        Scripts scripts = new Scripts(state::awaitVersion);
+        NodeStatistics nodeStatistics = new NodeStatistics(sources, metrics.sampler(), scripts);
         this.sample = () -> nodeStatistics.sample(() ->
                 RepositoryMetrics.sample(storage.repositories().counters(), storage.fileCache(), lifecycle.remote()));
         this.openSearchMetrics = new OpenSearchMetrics(settings.name(), nodeId, sources, statistics);
@@ -111,7 +112,7 @@ public final class NodeApi {
                 lifecycle.scrubber());
 
         ShortTasks shortTasks = new ShortTasks();
-        Scripts scripts = new Scripts(state::awaitVersion);
+
         ScriptPool searchScripts = new ScriptPool(pools.searchScript(), scripts);
         this.queryPhase = new QueryPhase(
                 shards,

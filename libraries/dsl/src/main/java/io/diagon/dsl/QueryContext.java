@@ -7,6 +7,8 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
 import io.diagon.settings.Setting;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -22,6 +24,7 @@ public final class QueryContext {
     private final boolean lenientQueryStrings;
     private final IndexedDocuments documents;
     private final InnerHitsDefinitions innerHits = new InnerHitsDefinitions();
+    private final List<String> aggregationTypes = new ArrayList<>();
     private final ClusterState state;
     private final VectorContext vectors;
     private final MemoryAccount memory;
@@ -70,6 +73,11 @@ public final class QueryContext {
         this.nowMillis = nowMillis;
         this.lenientQueryStrings = lenientQueryStrings;
         this.documents = documents;
+    }
+
+    /** The type of each aggregation of the request. Their parser adds to this list. */
+    public List<String> aggregationTypes() {
+        return aggregationTypes;
     }
 
     /** Pays for the JSON that a query expands to, or reads from documents. */

@@ -13,6 +13,7 @@ import io.diagon.ingest.processors.ProcessorFiles;
 import io.diagon.ingest.processors.Processors;
 import io.diagon.ingest.processors.TextEmbedder;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.ThreadPoolStats;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.script.ScriptThreads;
 import io.diagon.script.Scripts;
@@ -54,6 +55,11 @@ public final class IngestPipelines implements AutoCloseable {
     /** Runs a task with pipelines on the threads for them, and waits for it. */
     public <T> T call(Supplier<T> task) {
         return threads.call(_ -> task.get());
+    }
+
+    /** The statistics of the threads that run pipelines. */
+    public ThreadPoolStats threadStats() {
+        return threads.stats();
     }
 
     /** The statistics of all pipelines together. */

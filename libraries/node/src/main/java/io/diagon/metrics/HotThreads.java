@@ -16,23 +16,27 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongUnaryOperator;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Finds the threads of this process that use the most CPU time. A virtual thread counts for the platform thread that
- * carries it.
+ * Finds the threads of this process that compute, wait or are blocked for the longest time. A virtual thread counts for
+ * the platform thread that carries it.
  */
 public final class HotThreads {
 
     private static final int MAX_FRAMES = 64;
     private static final Duration BETWEEN_SNAPSHOTS = Duration.ofMillis(10);
 
+    private static int contentionRequests;
+
     private HotThreads() {}
 
     /** Returns the text of OpenSearch's hot threads API. Blocks for the interval and the snapshots. */
     public static String describe(HotThreadsRequest request) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        Map<Long, Long> nanos = cpuNanos(threads, request.getIntervalMillis());
+        Map<Long, Long> nanos = measure(threads, request);
         long[] busiest = nanos.entrySet().stream()
                 .filter(thread -> thread.getValue() > 0 || !request.getIgnoreIdleThreads())
                 .sorted(Map.Entry.<Long, Long>comparingByValue().reversed())
@@ -58,30 +62,57 @@ public final class HotThreads {
                     .filter(snapshot -> snapshot.getThreadId() == id)
                     .toList();
             if (!own.isEmpty()) {
-                describe(own, nanos.getOrDefault(id, 0L) / 1e6, request.getIntervalMillis(), text);
+                describe(own, nanos.getOrDefault(id, 0L) / 1e6, request, text);
             }
         }
         return text.toString();
     }
 
-    /** By the id of the thread. */
-    private static Map<Long, Long> cpuNanos(ThreadMXBean threads, int intervalMillis) {
+    /** Nanoseconds by the id of the thread. */
+    private static Map<Long, Long> measure(ThreadMXBean threads, HotThreadsRequest request) {
+        if (request.getType() == HotThreadsRequest.Type.CPU) {
+            return growth(threads, request, threads::getThreadCpuTime);
+        }
+        ToLongFunction<ThreadInfo> millis = request.getType() == HotThreadsRequest.Type.WAIT
+                ? ThreadInfo::getWaitedTime
+                : ThreadInfo::getBlockedTime;
+        countContentionRequests(threads, 1);
+        try {
+            return growth(threads, request, id -> {
+                ThreadInfo thread = threads.getThreadInfo(id);
+                return thread == null ? 0 : TimeUnit.MILLISECONDS.toNanos(millis.applyAsLong(thread));
+            });
+        } finally {
+            countContentionRequests(threads, -1);
+        }
+    }
+
+    /** The JVM times the waits of all threads only while a request needs that. */
+    private static synchronized void countContentionRequests(ThreadMXBean threads, int change) {
+        contentionRequests += change;
+        threads.setThreadContentionMonitoringEnabled(contentionRequests > 0);
+    }
+
+    private static Map<Long, Long> growth(ThreadMXBean threads, HotThreadsRequest request, LongUnaryOperator clock) {
         Map<Long, Long> nanos = new HashMap<>();
         for (long id : threads.getAllThreadIds()) {
-            nanos.put(id, threads.getThreadCpuTime(id));
+            nanos.put(id, clock.applyAsLong(id));
         }
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(intervalMillis));
-        nanos.replaceAll((id, before) -> Math.max(0, threads.getThreadCpuTime(id) - before));
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(request.getIntervalMillis()));
+        nanos.replaceAll((id, before) -> Math.max(0, clock.applyAsLong(id) - before));
         return nanos;
     }
 
-    private static void describe(List<ThreadInfo> snapshots, double millis, int intervalMillis, StringBuilder text) {
+    private static void describe(
+            List<ThreadInfo> snapshots, double millis, HotThreadsRequest request, StringBuilder text) {
+        int intervalMillis = request.getIntervalMillis();
         text.append(String.format(
                 Locale.ROOT,
-                "%n   %4.1f%% (%.1fms out of %dms) cpu usage by thread '%s'%n",
+                "%n   %4.1f%% (%.1fms out of %dms) %s usage by thread '%s'%n",
                 100 * millis / intervalMillis,
                 millis,
                 intervalMillis,
+                request.getType().name().toLowerCase(Locale.ROOT),
                 snapshots.getFirst().getThreadName()));
         snapshots.stream()
                 .collect(Collectors.groupingBy(

@@ -13,6 +13,8 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import jdk.management.VirtualThreadSchedulerMXBean;
+import org.springframework.boot.logging.LoggingSystemProperty;
 
 /** Reads statistics of the JVM and the host for the nodes stats API. */
 public final class ProcessCounters {
@@ -50,13 +52,27 @@ public final class ProcessCounters {
                 .setOsName(System.getProperty("os.name"))
                 .setOsVersion(System.getProperty("os.version"))
                 .setOsArch(System.getProperty("os.arch"))
+                .setHomePath(System.getProperty("user.dir"))
+                .setLogPath(logPath())
                 .setPid(ProcessHandle.current().pid())
                 .setProcessors(Runtime.getRuntime().availableProcessors())
                 .setResidentBytes(MemoryProbe.residentBytes().orElse(0));
+        var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+        host.getCarriersBuilder()
+                .setThreads(scheduler.getPoolSize())
+                .setActive(scheduler.getMountedVirtualThreadCount())
+                .setQueue(scheduler.getQueuedVirtualThreadCount());
         addMemory(host);
         addHost(host);
         addDisk(host);
         return host;
+    }
+
+    private static String logPath() {
+        String file = System.getProperty(LoggingSystemProperty.LOG_FILE.getEnvironmentVariableName());
+        return file == null
+                ? "/dev/stdout"
+                : String.valueOf(Path.of(file).toAbsolutePath().getParent());
     }
 
     private static void addMemory(JvmAndHost.Builder host) {

@@ -13,6 +13,9 @@ public final class ShardCopies {
     /** The reason of an unassigned copy whose node has left the cluster. It may come back with its files. */
     public static final String NODE_LEFT = "NODE_LEFT";
 
+    /** The node of the copy has started again before the master missed it. */
+    public static final String NODE_RESTARTED = "NODE_RESTARTED";
+
     /** The reason of a new primary for which an operator has given up all earlier copies. */
     public static final String FORCED_EMPTY_PRIMARY = "FORCED_EMPTY_PRIMARY";
 

@@ -3,12 +3,14 @@ package io.diagon.script;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.FairExecutor;
+import io.diagon.memory.ThreadPoolStats;
 import io.diagon.script.sandbox.Sandbox;
 import io.diagon.script.sandbox.SandboxThread;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -19,13 +21,16 @@ import java.util.function.Function;
 public final class ScriptThreads implements AutoCloseable {
     private static final int MAX_WAITING = 1000;
 
+    private final String name;
     private final FairExecutor threads;
 
     private final Scripts scripts;
     private final Duration maxTime;
+    private final LongAdder rejected = new LongAdder();
 
     /** @param maxTime for the scripts of a task, with the time that it waits */
     public ScriptThreads(String name, int count, Duration maxTime, Scripts scripts) {
+        this.name = name;
         this.scripts = scripts;
         this.maxTime = maxTime;
         threads = new FairExecutor(count, MAX_WAITING, SandboxThread.factory(name + "-"));
@@ -51,6 +56,7 @@ public final class ScriptThreads implements AutoCloseable {
                 return task.apply(scripts);
             }));
         } catch (RejectedExecutionException full) {
+            rejected.increment();
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION,
                     "too many requests wait for their scripts or pipelines, limit [" + MAX_WAITING + "]");
@@ -69,6 +75,17 @@ public final class ScriptThreads implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while waiting for scripts", interrupted);
         }
+    }
+
+    /** Takes a new sample at each call. */
+    public ThreadPoolStats stats() {
+        return new ThreadPoolStats(
+                name,
+                threads.getPoolSize(),
+                threads.getQueue().size(),
+                threads.getActiveCount(),
+                rejected.sum(),
+                threads.getCompletedTaskCount());
     }
 
     @Override

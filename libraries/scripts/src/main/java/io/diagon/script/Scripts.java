@@ -9,6 +9,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.script.Script;
+import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.script.painless.PainlessCompiler;
 import io.diagon.script.runtime.CompiledScript;
 import io.diagon.script.runtime.JsonMaps;
@@ -41,6 +42,7 @@ public final class Scripts {
             .<Source, CompiledScript>weigher(
                     (source, script) -> MIN_WEIGHT + source.text.length() * WEIGHT_PER_CHARACTER)
             .executor(Runnable::run)
+            .recordStats()
             .build();
     private final Cache<StoredCode, WasmFunction> functions = Caffeine.newBuilder()
             .maximumWeight(2 * CACHE_BYTES)
@@ -101,6 +103,12 @@ public final class Scripts {
         }
         Script inline = script.hasId() ? inlined(state.apply(script.getStateVersion()), script) : script;
         return scripts.get(new Source(inline.getContext(), inline.getLang(), inline.getSource()), Scripts::compile);
+    }
+
+    /** Adds how many scripts the cache has compiled and evicted since the start. */
+    public JvmAndHost.Builder addStats(JvmAndHost.Builder host) {
+        return host.setScriptCompilations(scripts.stats().loadSuccessCount())
+                .setScriptEvictions(scripts.stats().evictionCount());
     }
 
     /** Compiles an inline script without the cache. Fails with SCRIPT or ILLEGAL_ARGUMENT. */

@@ -41,9 +41,13 @@ final class AllocationExplanation {
                 .min(Comparator.comparing(ShardRouting::getState))
                 .orElseThrow(() -> SearchException.invalid("no such copy of the shard"));
         AllocationExplanation explanation = new AllocationExplanation(round, index, copy);
-        List<NodeDecision> nodes = explanation.nodeDecisions();
-        ExplainAllocationResponse.Builder answer =
-                ExplainAllocationResponse.newBuilder().setCopy(copy);
+        List<Node> ranked = round.nodes().stream()
+                .sorted(ShardBalancer.byWeight(round, index, 1))
+                .toList();
+        List<NodeDecision> nodes = explanation.nodeDecisions(ranked);
+        ExplainAllocationResponse.Builder answer = ExplainAllocationResponse.newBuilder()
+                .setCopy(copy)
+                .setWeightRanking(ranked.stream().map(Node::getId).toList().indexOf(copy.getNodeId()) + 1);
         switch (copy.getState()) {
             case UNASSIGNED -> explanation.explainUnassigned(answer, nodes);
             case INITIALIZING ->
@@ -65,19 +69,19 @@ final class AllocationExplanation {
     }
 
     /** One decision for each node that does not hold the copy. The node with the lowest weight is first. */
-    private List<NodeDecision> nodeDecisions() {
-        List<Node> others = round.nodes().stream()
-                .filter(node -> !node.getId().equals(copy.getNodeId()))
-                .sorted(ShardBalancer.byWeight(round, index, 1))
-                .toList();
+    private List<NodeDecision> nodeDecisions(List<Node> ranked) {
         List<NodeDecision> decisions = new ArrayList<>();
-        for (Node node : others) {
+        for (int rank = 1; rank <= ranked.size(); rank++) {
+            Node node = ranked.get(rank - 1);
+            if (node.getId().equals(copy.getNodeId())) {
+                continue;
+            }
             List<AllocationDecision> deciders = AllocationDeciders.explainAllocate(round, index, copy, node);
             Optional<String> onDisk = round.reports().allocationId(index.uuid(), copy.getShard(), node.getId());
             decisions.add(NodeDecision.newBuilder()
                     .setNodeId(node.getId())
                     .setVerdict(AllocationDeciders.worst(deciders))
-                    .setWeightRanking(decisions.size() + 1)
+                    .setWeightRanking(rank)
                     .addAllDeciders(deciders)
                     .setAllocationId(onDisk.orElse(""))
                     .setInSync(onDisk.filter(index.inSync(copy.getShard())::contains)

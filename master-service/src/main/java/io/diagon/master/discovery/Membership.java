@@ -47,7 +47,7 @@ public final class Membership {
                 .filter(other -> replacesCoordinator(node, other))
                 .forEach(other -> records.add(removal(other)));
         if (known != null) {
-            records.addAll(unassign(state, node.getId(), "NODE_RESTARTED", false, nowMillis));
+            records.addAll(unassign(state, node.getId(), ShardCopies.NODE_RESTARTED, false, nowMillis));
         }
         records.add(Decision.put(node.toBuilder().setJoinedMillis(nowMillis).build()));
         return new Decision(records, true);

@@ -55,6 +55,7 @@ class IndexPermissionsTest extends SecureClusterTest {
                 "/_cluster/state",
                 "/_cluster/health?level=shards",
                 "/_nodes/stats?level=indices",
+                "/_nodes/stats?level=shards",
                 "/_validate/query?explain=true"
             })
     void patternsFindOnlyPermittedIndices(String path) {

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.opensearch.client.json.jackson.JacksonJsonpMapper;
 import org.opensearch.client.opensearch.OpenSearchClient;
 import org.opensearch.client.opensearch._types.FieldValue;
-import org.opensearch.client.opensearch._types.Level;
 import org.opensearch.client.opensearch._types.Refresh;
 import org.opensearch.client.opensearch._types.Result;
 import org.opensearch.client.opensearch._types.SortOrder;
@@ -41,7 +40,6 @@ import org.opensearch.client.opensearch.core.SearchResponse;
 import org.opensearch.client.opensearch.core.bulk.BulkOperation;
 import org.opensearch.client.opensearch.core.search.Hit;
 import org.opensearch.client.opensearch.core.search.Pit;
-import org.opensearch.client.opensearch.nodes.info.NodesInfoMetric;
 import org.opensearch.client.transport.httpclient5.ApacheHttpClient5TransportBuilder;
 import org.opensearch.client.transport.httpclient5.ResponseException;
 
@@ -78,29 +76,12 @@ class OfficialClientTest extends SecureClusterTest {
             new TypedSearches(client).run();
             page(client);
             documents(client);
-            statistics(client);
+            new TypedStatistics(client).run();
             assertThat(client.indices().delete(d -> d.index("java-films")).acknowledged())
                     .isTrue();
             assertThat(client.indices().exists(e -> e.index("java-films")).value())
                     .isFalse();
         }
-    }
-
-    /** The client throws if a response lacks a member that it requires. */
-    private static void statistics(OpenSearchClient client) throws IOException {
-        assertThat(client.indices().stats(s -> s.level(Level.Shards)).indices()).containsKey("java-films");
-        assertThat(client.indices().segments(s -> s.index("java-films")).indices())
-                .containsKey("java-films");
-        assertThat(client.nodes().stats().nodes().values())
-                .hasSize(3)
-                .allSatisfy(node -> assertThat(node.jvm().gc().collectors()).containsKeys("young", "old"));
-        assertThat(client.nodes()
-                        .info(i -> i.metric(NodesInfoMetric.Http, NodesInfoMetric.Jvm, NodesInfoMetric.Os))
-                        .nodes()
-                        .values())
-                .filteredOn(node -> node.http() != null)
-                .hasSize(1);
-        assertThat(client.cluster().stats().nodes().count().total()).isEqualTo(3);
     }
 
     private static void create(OpenSearchClient client) throws IOException {

@@ -7,8 +7,8 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.api.cat.CatTable.Cell;
 import io.diagon.coordinator.api.cat.CatTable.Column;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.CoordinatorHosts;
 import io.diagon.coordinator.core.admin.StatsCollector;
-import io.diagon.coordinator.core.admin.ThreadPoolStats;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.http.Parameter;
@@ -16,8 +16,8 @@ import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
-import io.diagon.dsl.json.Json;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.ThreadPoolStats;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.JvmAndHost;
@@ -28,9 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -137,33 +135,12 @@ final class CatNodesEndpoint implements RestEndpoint {
         ClusterState state = watcher.current();
         Map<Node, JvmAndHost> hosts = new HashMap<>();
         stats.ofNodes(state.nodes().values()).nodes().forEach((node, own) -> hosts.put(node, own.getHost()));
-        peers.stats(state.nodes().values(), stats.ownId(), Set.of("jvm", "os", "process"))
-                .forEach((node, answer) -> answer.ifPresent(own -> hosts.put(node, host(own))));
+        hosts.putAll(CoordinatorHosts.collect(peers, state.nodes().values(), stats.ownId()));
         CatTable table = new CatTable(NODES);
         for (Node node : state.nodes().values()) {
             table.add(node(state, node, hosts.get(node), request.get(FULL_ID, false)));
         }
         return CatResponse.of(request, table);
-    }
-
-    /** @param stats an entry of {@code _nodes/stats} */
-    private static JvmAndHost host(Json stats) {
-        ToDoubleFunction<String> number = path -> stats.valuesAt(path).stream()
-                .mapToDouble(Json::asDouble)
-                .findFirst()
-                .orElse(-1);
-        return JvmAndHost.newBuilder()
-                .setHeapUsedBytes((long) number.applyAsDouble("jvm.mem.heap_used_in_bytes"))
-                .setHeapMaxBytes((long) number.applyAsDouble("jvm.mem.heap_max_in_bytes"))
-                .setMemoryTotalBytes((long) number.applyAsDouble("os.mem.total_in_bytes"))
-                .setMemoryFreeBytes((long) number.applyAsDouble("os.mem.free_in_bytes"))
-                .setCpuPercent(number.applyAsDouble("process.cpu.percent"))
-                .setLoadAverage(number.applyAsDouble("os.cpu.load_average.1m"))
-                .setLoadAverage5M(number.applyAsDouble("os.cpu.load_average.5m"))
-                .setLoadAverage15M(number.applyAsDouble("os.cpu.load_average.15m"))
-                .setOpenFiles((long) number.applyAsDouble("process.open_file_descriptors"))
-                .setMaxFiles((long) number.applyAsDouble("process.max_file_descriptors"))
-                .build();
     }
 
     /** The memory of text fields that aggregations and sorts have read. */
@@ -198,7 +175,7 @@ final class CatNodesEndpoint implements RestEndpoint {
             if (!node.getRolesList().contains(NodeRole.DATA)) {
                 return;
             }
-            for (ThreadPoolStats pool : ThreadPoolStats.of(host)) {
+            for (ThreadPoolStats pool : ThreadPoolStats.of(host, true)) {
                 if (patterns.isEmpty() || Wildcards.matchesAny(patterns, pool.name())) {
                     table.add(List.of(
                             Cell.of(node.getName()),
@@ -208,7 +185,7 @@ final class CatNodesEndpoint implements RestEndpoint {
                             Cell.of(node.getHost()),
                             Cell.of(node.getGrpcPort()),
                             Cell.of(pool.name()),
-                            Cell.of("fixed"),
+                            Cell.of(pool.name().equals(ThreadPoolStats.GENERIC) ? "scaling" : "fixed"),
                             Cell.of(pool.active()),
                             Cell.of(pool.threads()),
                             Cell.of(pool.queue()),

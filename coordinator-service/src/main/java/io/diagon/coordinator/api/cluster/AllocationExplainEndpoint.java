@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.cluster;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
@@ -14,18 +15,23 @@ import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.ExplainAllocationRequest;
 import io.diagon.protocol.cluster.ExplainAllocationResponse;
 import io.diagon.protocol.cluster.ExplainAllocationResponse.NodeDecision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeStats;
+import io.diagon.protocol.shard.ShardStats;
 import io.diagon.settings.HumanReadable;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -63,22 +69,24 @@ final class AllocationExplainEndpoint implements RestEndpoint {
                 .build();
         ExplainAllocationResponse answer =
                 master.call(stub -> stub.explainAllocation(explainRequest), TimeoutParameters.master(request));
-        Map<Node, NodeStats> disks =
-                request.get(INCLUDE_DISK_INFO, false) ? stats.recent(state).nodes() : Map.of();
+        Map<Node, NodeStats> disks = request.get(INCLUDE_DISK_INFO, false)
+                ? stats.ofProcesses(state.nodesWith(NodeRole.DATA)).nodes()
+                : Map.of();
         return RestResponse.object(json -> {
             write(state, explainRequest, answer, json);
             if (request.get(INCLUDE_DISK_INFO, false)) {
-                writeDisks(disks, json);
+                writeDisks(state, disks, json);
             }
         });
     }
 
     /** Each data node has one path for its data, which is thus both the fullest and the emptiest. */
-    private static void writeDisks(Map<Node, NodeStats> nodes, JsonGenerator json) {
+    private static void writeDisks(ClusterState view, Map<Node, NodeStats> nodes, JsonGenerator json) {
         json.writeObjectPropertyStart("cluster_info");
         json.writeObjectPropertyStart("nodes");
         nodes.forEach((node, nodeStats) -> {
             JvmAndHost host = nodeStats.getHost();
+            long freePerMille = NodeWriter.percent(10 * host.getDiskFreeBytes(), host.getDiskTotalBytes());
             json.writeObjectPropertyStart(node.getId());
             json.writeStringProperty("node_name", node.getName());
             for (String path : List.of("least_available", "most_available")) {
@@ -87,19 +95,30 @@ final class AllocationExplainEndpoint implements RestEndpoint {
                 json.writeNumberProperty("total_bytes", host.getDiskTotalBytes());
                 json.writeNumberProperty("used_bytes", host.getDiskTotalBytes() - host.getDiskFreeBytes());
                 json.writeNumberProperty("free_bytes", host.getDiskFreeBytes());
+                json.writeNumberProperty("free_disk_percent", freePerMille / 10.0);
+                json.writeNumberProperty("used_disk_percent", (1000 - freePerMille) / 10.0);
                 json.writeEndObject();
             }
             json.writeEndObject();
         });
         json.writeEndObject();
-        json.writeObjectPropertyStart("shard_sizes");
-        nodes.values().stream()
-                .flatMap(node -> node.getShardsList().stream())
-                .forEach(shard -> json.writeNumberProperty(
-                        "[" + shard.getShard().getIndexName() + "]["
-                                + shard.getShard().getNumber() + "][" + (shard.getPrimary() ? "p" : "r") + "]_bytes",
-                        shard.getEngine().getStoreBytes()));
-        json.writeEndObject();
+        Map<String, Long> sizes = new TreeMap<>();
+        Map<String, String> paths = new TreeMap<>();
+        nodes.forEach((node, nodeStats) -> {
+            for (ShardStats copy : nodeStats.getShardsList()) {
+                if (view.indices().containsKey(copy.getShard().getIndexName())) {
+                    String shard = "[" + copy.getShard().getIndexName() + "]["
+                            + copy.getShard().getNumber() + "]";
+                    sizes.put(
+                            shard + (copy.getPrimary() ? "[p]" : "[r]") + "_bytes",
+                            copy.getEngine().getStoreBytes());
+                    paths.put(shard + ", node[" + node.getId() + "]", copy.getDataPath());
+                }
+            }
+        });
+        JsonMembers.writeObject(json, "shard_sizes", () -> sizes.forEach(json::writeNumberProperty));
+        JsonMembers.writeObject(json, "shard_paths", () -> paths.forEach(json::writeStringProperty));
+        json.writeArrayPropertyStart("reserved_sizes").writeEndArray(); // recoveries reserve no space
         json.writeEndObject();
     }
 
@@ -175,18 +194,25 @@ final class AllocationExplainEndpoint implements RestEndpoint {
             json.writeStringProperty("id", current.getId());
             json.writeStringProperty("name", current.getName());
             json.writeStringProperty("transport_address", NodeWriter.transportAddress(current));
+            NodeWriter.writeAttributes("attributes", current, json);
+            json.writeNumberProperty("weight_ranking", answer.getWeightRanking());
             json.writeEndObject();
         }
         writeDecision(answer, json);
         if (answer.getNodesCount() > 0) {
             JsonMembers.writeObjects(
-                    json, "node_allocation_decisions", answer.getNodesList(), decision -> node(state, decision, json));
+                    json,
+                    "node_allocation_decisions",
+                    answer.getNodesList(),
+                    decision -> node(state, copy, decision, json));
         }
     }
 
     private static void unassigned(ShardRouting copy, String next, JsonGenerator json) {
         json.writeObjectPropertyStart("unassigned_info");
-        json.writeStringProperty("reason", copy.getUnassignedReason());
+        // Clients reject a reason that OpenSearch does not have.
+        json.writeStringProperty(
+                "reason", copy.getUnassignedReason().replace(ShardCopies.NODE_RESTARTED, ShardCopies.NODE_LEFT));
         json.writeStringProperty("at", HumanReadable.time(copy.getUnassignedMillis()));
         if (copy.getFailedAllocations() > 0) {
             json.writeNumberProperty("failed_allocation_attempts", copy.getFailedAllocations());
@@ -221,18 +247,24 @@ final class AllocationExplainEndpoint implements RestEndpoint {
         }
     }
 
-    private static void node(ClusterState state, NodeDecision decision, JsonGenerator json) {
-        Node node = state.node(decision.getNodeId());
+    private static void node(ClusterState state, ShardRouting copy, NodeDecision decision, JsonGenerator json) {
+        Node node = Objects.requireNonNullElse(state.node(decision.getNodeId()), Node.getDefaultInstance());
         json.writeStringProperty("node_id", decision.getNodeId());
-        json.writeStringProperty("node_name", node == null ? "" : node.getName());
-        if (node != null) {
-            json.writeStringProperty("transport_address", NodeWriter.transportAddress(node));
-        }
-        json.writeStringProperty("node_decision", decision.getVerdict().name().toLowerCase(Locale.ROOT));
+        json.writeStringProperty("node_name", node.getName());
+        json.writeStringProperty("transport_address", NodeWriter.transportAddress(node));
+        NodeWriter.writeAttributes("node_attributes", node, json);
+        AllocationDecision.Verdict verdict = decision.getVerdict();
+        json.writeStringProperty(
+                "node_decision",
+                verdict == AllocationDecision.Verdict.THROTTLE
+                        ? "throttled"
+                        : verdict.name().toLowerCase(Locale.ROOT));
         if (decision.getWeightRanking() > 0) {
             json.writeNumberProperty("weight_ranking", decision.getWeightRanking());
         }
-        if (!decision.getAllocationId().isEmpty()) {
+        if (copy.getPrimary()
+                && isUnassigned(copy)
+                && !decision.getAllocationId().isEmpty()) {
             json.writeObjectPropertyStart("store");
             json.writeBooleanProperty("in_sync", decision.getInSync());
             json.writeStringProperty("allocation_id", decision.getAllocationId());

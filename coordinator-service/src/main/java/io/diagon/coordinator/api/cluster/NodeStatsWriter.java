@@ -3,8 +3,8 @@ package io.diagon.coordinator.api.cluster;
 import static io.diagon.coordinator.api.cluster.NodeWriter.percent;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.coordinator.core.admin.ThreadPoolStats;
 import io.diagon.dsl.json.JsonMembers;
+import io.diagon.memory.ThreadPoolStats;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.JvmAndHost.BufferPool;
@@ -38,10 +38,25 @@ final class NodeStatsWriter {
             "adaptive_selection",
             "script_cache",
             "indexing_pressure",
-            "search_backpressure");
+            "search_backpressure",
+            "caches",
+            "admission_control",
+            "cluster_manager_throttling",
+            "file_cache",
+            "repositories",
+            "resource_usage_stats",
+            "search_pipeline",
+            "segment_replication_backpressure",
+            "shard_indexing_pressure",
+            "task_cancellation",
+            "weighted_routing");
 
-    /** @param isWanted tests the name of a metric */
-    static void write(JvmAndHost host, boolean isData, Predicate<String> isWanted, JsonGenerator json) {
+    /**
+     * Monitoring programs expect the same sections of every node, so a section that a role lacks is empty.
+     *
+     * @param isWanted tests the name of a metric
+     */
+    static void write(JvmAndHost host, List<ThreadPoolStats> pools, Predicate<String> isWanted, JsonGenerator json) {
         if (isWanted.test("os")) {
             writeMachine(host, json);
         }
@@ -51,20 +66,26 @@ final class NodeStatsWriter {
         if (isWanted.test("jvm")) {
             writeJvm(host, json);
         }
-        if (isData && isWanted.test("thread_pool")) {
-            writeThreadPools(host, json);
+        if (isWanted.test("thread_pool")) {
+            writeThreadPools(pools, json);
         }
         if (isWanted.test("fs")) {
             writeDisk(host, json);
         }
-        if (host.hasRequestBreaker() && isWanted.test("breaker")) {
-            writeBreakers(host, json);
+        if (isWanted.test("breaker")) {
+            JsonMembers.writeObject(json, "breakers", () -> writeBreakers(host, json));
+        }
+        if (isWanted.test("script")) {
+            writeScripts("script", host, json);
+        }
+        if (isWanted.test("script_cache")) {
+            JsonMembers.writeObject(json, "script_cache", () -> writeScripts("sum", host, json));
         }
         if (host.getPublishedStates() > 0 && isWanted.test("discovery")) {
             writeDiscovery(host, json);
         }
-        if (isData && isWanted.test("indexing_pressure")) {
-            writeIndexingPressure(host, json);
+        if (isWanted.test("indexing_pressure")) {
+            JsonMembers.writeObject(json, "indexing_pressure", () -> writeIndexingPressure(host, json));
         }
     }
 
@@ -81,13 +102,17 @@ final class NodeStatsWriter {
             json.writeEndObject();
         }
         json.writeEndObject();
+        writeMemory(host.getMemoryTotalBytes(), host.getMemoryFreeBytes(), json);
+        JsonMembers.writeObject(json, "swap", () -> writeUse(host.getSwapTotalBytes(), host.getSwapFreeBytes(), json));
+        json.writeEndObject();
+    }
+
+    static void writeMemory(long totalBytes, long freeBytes, JsonGenerator json) {
         json.writeObjectPropertyStart("mem");
-        writeUse(host.getMemoryTotalBytes(), host.getMemoryFreeBytes(), json);
-        long freePercent = percent(host.getMemoryFreeBytes(), host.getMemoryTotalBytes());
+        writeUse(totalBytes, freeBytes, json);
+        long freePercent = percent(freeBytes, totalBytes);
         json.writeNumberProperty("free_percent", freePercent);
         json.writeNumberProperty("used_percent", 100 - freePercent);
-        json.writeEndObject();
-        JsonMembers.writeObject(json, "swap", () -> writeUse(host.getSwapTotalBytes(), host.getSwapFreeBytes(), json));
         json.writeEndObject();
     }
 
@@ -160,44 +185,58 @@ final class NodeStatsWriter {
     }
 
     private static void writeBreakers(JvmAndHost host, JsonGenerator json) {
+        if (!host.hasRequestBreaker()) {
+            return;
+        }
         JvmAndHost.Breaker breaker = host.getRequestBreaker();
-        json.writeObjectPropertyStart("breakers").writeObjectPropertyStart("request");
+        json.writeObjectPropertyStart("request");
         json.writeNumberProperty("limit_size_in_bytes", breaker.getLimitBytes());
         json.writeStringProperty("limit_size", HumanReadable.bytes(breaker.getLimitBytes()));
         json.writeNumberProperty("estimated_size_in_bytes", breaker.getUsedBytes());
         json.writeStringProperty("estimated_size", HumanReadable.bytes(breaker.getUsedBytes()));
         json.writeNumberProperty("overhead", 1.0);
         json.writeNumberProperty("tripped", breaker.getTripped());
-        json.writeEndObject().writeEndObject();
+        json.writeEndObject();
     }
 
-    private static void writeThreadPools(JvmAndHost host, JsonGenerator json) {
-        JsonMembers.writeByKey(json, "thread_pool", ThreadPoolStats.of(host), ThreadPoolStats::name, pool -> {
+    private static void writeScripts(String name, JvmAndHost host, JsonGenerator json) {
+        json.writeObjectPropertyStart(name);
+        json.writeNumberProperty("compilations", host.getScriptCompilations());
+        json.writeNumberProperty("cache_evictions", host.getScriptEvictions());
+        json.writeNumberProperty("compilation_limit_triggered", 0); // there is no such limit
+        json.writeEndObject();
+    }
+
+    private static void writeThreadPools(List<ThreadPoolStats> pools, JsonGenerator json) {
+        JsonMembers.writeByKey(json, "thread_pool", pools, ThreadPoolStats::name, pool -> {
             json.writeNumberProperty("threads", pool.threads());
             json.writeNumberProperty("queue", pool.queue());
             json.writeNumberProperty("active", pool.active());
             json.writeNumberProperty("rejected", pool.rejected());
-            json.writeNumberProperty("completed", pool.completed());
+            if (pool.completed() >= 0) {
+                json.writeNumberProperty("completed", pool.completed());
+            }
         });
     }
 
     private static void writeDisk(JvmAndHost host, JsonGenerator json) {
         json.writeObjectPropertyStart("fs");
-        JsonMembers.writeObject(json, "total", () -> writeSpace(host, json));
+        JsonMembers.writeObject(
+                json, "total", () -> writeSpace(host.getDiskTotalBytes(), host.getDiskFreeBytes(), json));
         json.writeArrayPropertyStart("data");
         json.writeStartObject();
         json.writeStringProperty("path", host.getDataPath());
         json.writeStringProperty("type", host.getDiskType());
-        writeSpace(host, json);
+        writeSpace(host.getDiskTotalBytes(), host.getDiskFreeBytes(), json);
         json.writeEndObject();
         json.writeEndArray();
         json.writeEndObject();
     }
 
-    private static void writeSpace(JvmAndHost host, JsonGenerator json) {
-        json.writeNumberProperty("total_in_bytes", host.getDiskTotalBytes());
-        json.writeNumberProperty("free_in_bytes", host.getDiskFreeBytes());
-        json.writeNumberProperty("available_in_bytes", host.getDiskFreeBytes());
+    static void writeSpace(long totalBytes, long freeBytes, JsonGenerator json) {
+        json.writeNumberProperty("total_in_bytes", totalBytes);
+        json.writeNumberProperty("free_in_bytes", freeBytes);
+        json.writeNumberProperty("available_in_bytes", freeBytes);
     }
 
     /** A node applies a state before it asks for the next, so none are waiting. */
@@ -218,7 +257,9 @@ final class NodeStatsWriter {
 
     /** Data nodes limit the write requests of their primaries. Replicas execute what a primary has accepted. */
     private static void writeIndexingPressure(JvmAndHost host, JsonGenerator json) {
-        json.writeObjectPropertyStart("indexing_pressure");
+        if (host.getWriteRequestLimitBytes() == 0) {
+            return;
+        }
         json.writeObjectPropertyStart("memory");
         JsonMembers.writeObject(json, "current", () -> writePressure(host.getWriteRequestBytes(), json));
         json.writeObjectPropertyStart("total");
@@ -228,7 +269,6 @@ final class NodeStatsWriter {
         json.writeNumberProperty("replica_rejections", 0);
         json.writeEndObject();
         json.writeNumberProperty("limit_in_bytes", host.getWriteRequestLimitBytes());
-        json.writeEndObject();
         json.writeEndObject();
     }
 

@@ -1,13 +1,19 @@
 package io.diagon.coordinator.api.cluster;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.NodeResolver;
+import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
+import io.diagon.dsl.json.RawJson;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.settings.ClusterSettings;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes the members that describe a node in the nodes API and the tasks API. */
@@ -32,8 +38,11 @@ public final class NodeWriter {
             }
         }
         json.writeEndArray();
-        JsonMembers.writeObject(
-                json, "attributes", () -> node.getAttributesMap().forEach(json::writeStringProperty));
+        writeAttributes("attributes", node, json);
+    }
+
+    static void writeAttributes(String name, Node node, JsonGenerator json) {
+        JsonMembers.writeObject(json, name, () -> node.getAttributesMap().forEach(json::writeStringProperty));
     }
 
     /** Writes the first members of a response for which nodes were asked. */
@@ -44,6 +53,33 @@ public final class NodeWriter {
         json.writeNumberProperty("failed", failed);
         json.writeEndObject();
         json.writeStringProperty("cluster_name", state.clusterName());
+    }
+
+    /**
+     * Writes the member {@code nodes}.
+     *
+     * @param ofPeers the entries that other coordinators have written
+     * @param members writes the entry of any other node
+     */
+    static void writeEntries(
+            List<Node> nodes, Map<Node, Optional<Json>> ofPeers, JsonGenerator json, Consumer<Node> members) {
+        json.writeObjectPropertyStart("nodes");
+        for (Node node : nodes) {
+            ofPeers.getOrDefault(node, Optional.empty())
+                    .ifPresentOrElse(
+                            own -> RawJson.write(json.writeName(node.getId()), own.toBytes()),
+                            () -> JsonMembers.writeObject(json, node.getId(), () -> members.accept(node)));
+        }
+        json.writeEndObject();
+    }
+
+    /** The nodes that have answered. As in OpenSearch, the others have no entry in statistics. */
+    static List<Node> answered(
+            List<Node> nodes, StatsCollector.Collected collected, Map<Node, Optional<Json>> ofPeers) {
+        return nodes.stream()
+                .filter(node -> collected.nodes().containsKey(node)
+                        || ofPeers.getOrDefault(node, Optional.empty()).isPresent())
+                .toList();
     }
 
     /** The host and the port for calls from other nodes. */

@@ -5,7 +5,9 @@ import io.diagon.coordinator.api.ingest.IngestStatsWriter;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.index.SettingsWriter;
+import io.diagon.coordinator.http.GlobalParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
@@ -13,7 +15,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.aggregation.AggregationParser;
-import io.diagon.dsl.json.JsonMembers;
+import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.protocol.cluster.Node;
@@ -26,6 +28,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -67,16 +70,19 @@ final class NodesInfoEndpoint implements RestEndpoint {
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
     private final IngestPipelines pipelines;
+    private final CoordinatorClient peers;
     private final long maxContentBytes;
 
     NodesInfoEndpoint(
             ClusterStateWatcher watcher,
             StatsCollector stats,
             IngestPipelines pipelines,
+            CoordinatorClient peers,
             @Value("${diagon.http.max-content-length:100MB}") DataSize maxContentLength) {
         this.watcher = watcher;
         this.stats = stats;
         this.pipelines = pipelines;
+        this.peers = peers;
         this.maxContentBytes = maxContentLength.toBytes();
     }
 
@@ -85,7 +91,11 @@ final class NodesInfoEndpoint implements RestEndpoint {
         for (String path : List.of("/_nodes", "/_nodes/{node}", "/_nodes/{node}/{metric}")) {
             routes.get(path, Action.NODES_INFO, this::nodes, FLAT_SETTINGS, TimeoutParameters.UNUSED_TIMEOUT);
         }
-        for (String path : List.of("/_nodes/hot_threads", "/_nodes/{node}/hot_threads")) {
+        for (String path : List.of(
+                "/_nodes/hot_threads",
+                "/_nodes/{node}/hot_threads",
+                "/_cluster/nodes/hot_threads",
+                "/_cluster/nodes/{node}/hot_threads")) {
             routes.get(
                     path,
                     Action.HOT_THREADS,
@@ -109,21 +119,28 @@ final class NodesInfoEndpoint implements RestEndpoint {
                 stats.ownId());
         Set<String> sections = infoMetrics(request);
         boolean flat = request.get(FLAT_SETTINGS, false);
-        Map<Node, NodeStats> processes = Collections.disjoint(sections, Set.of("os", "process", "jvm"))
-                ? Map.of()
-                : stats.ofProcesses(nodes).nodes();
+        List<Node> asked =
+                Collections.disjoint(sections, Set.of("settings", "os", "process", "jvm")) ? List.of() : nodes;
+        Map<Node, NodeStats> processes = stats.ofProcesses(asked).nodes();
+        Map<Node, Optional<Json>> ofPeers = peers.entries(
+                asked,
+                stats.ownId(),
+                String.join(",", sections) + "?flat_settings=" + flat + "&human="
+                        + request.get(GlobalParameters.HUMAN, false));
         return RestResponse.object(json -> {
             NodeWriter.writeHeader(state, nodes.size(), 0, json);
-            JsonMembers.writeByKey(json, "nodes", nodes, Node::getId, node -> {
+            NodeWriter.writeEntries(nodes, ofPeers, json, node -> {
                 NodeWriter.write(state, node, json);
                 if (node.getWriteBufferBytes() > 0 && sections.contains("indices")) {
                     json.writeNumberProperty("total_indexing_buffer_in_bytes", node.getWriteBufferBytes());
                 }
-                if (sections.contains("settings")) {
-                    json.writeName("settings");
-                    SettingsWriter.write(settings(state, node), flat, json);
-                }
                 NodeStats process = processes.get(node);
+                if (process != null && sections.contains("settings")) {
+                    SortedMap<String, List<String>> settings = settings(state, node);
+                    settings.put("path.home", List.of(process.getHost().getHomePath()));
+                    settings.put("path.logs", List.of(process.getHost().getLogPath()));
+                    SettingsWriter.write(settings, flat, json.writeName("settings"));
+                }
                 if (process != null) {
                     writeProcess(process.getHost(), sections, json);
                 }
@@ -231,10 +248,15 @@ final class NodesInfoEndpoint implements RestEndpoint {
     }
 
     private RestResponse hotThreads(RestRequest request) {
-        if (!request.get(TYPE, "cpu").equals("cpu")) {
-            throw SearchException.invalid("type not supported [" + request.get(TYPE, "") + "]");
-        }
+        HotThreadsRequest.Type type =
+                switch (request.get(TYPE, "cpu")) {
+                    case "cpu" -> HotThreadsRequest.Type.CPU;
+                    case "wait" -> HotThreadsRequest.Type.WAIT;
+                    case "block" -> HotThreadsRequest.Type.BLOCK;
+                    default -> throw SearchException.invalid("type not supported [" + request.get(TYPE, "") + "]");
+                };
         HotThreadsRequest asked = HotThreadsRequest.newBuilder()
+                .setType(type)
                 .setThreads(Math.max(0, request.get(THREADS, 3)))
                 .setIntervalMillis(
                         Math.clamp(request.get(INTERVAL, Duration.ofMillis(500)).toMillis(), 1, MAX_INTERVAL_MILLIS))

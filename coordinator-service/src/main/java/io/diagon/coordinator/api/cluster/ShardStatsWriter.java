@@ -1,7 +1,5 @@
 package io.diagon.coordinator.api.cluster;
 
-import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.ShardCopies;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.http.GlobalParameters;
 import io.diagon.coordinator.http.Parameter;
@@ -10,12 +8,12 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.UnrecognizedNames;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.index.Wildcards;
-import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.FieldBytes;
 import io.diagon.protocol.shard.SearchGroupStats;
 import io.diagon.protocol.shard.ShardStats;
 import io.diagon.settings.HumanReadable;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +29,7 @@ import tools.jackson.core.JsonGenerator;
 /**
  * Writes the sums of shard statistics, grouped into the metrics of OpenSearch such as {@code docs} and {@code store}.
  */
-public final class ShardStatsWriter {
+final class ShardStatsWriter {
     private static final Parameter<List<String>> GROUPS = Parameter.list("groups");
     private static final Parameter<List<String>> FIELDDATA_FIELDS = Parameter.list("fielddata_fields");
     private static final Parameter<List<String>> COMPLETION_FIELDS = Parameter.list("completion_fields");
@@ -102,8 +100,8 @@ public final class ShardStatsWriter {
             return metrics;
         }
 
-        static Selection of(String... metrics) {
-            return new Selection(Set.of(metrics), List.of(), List.of(), List.of(), false, false);
+        static Selection of(String metric) {
+            return new Selection(Set.of(metric), List.of(), List.of(), List.of(), false, false);
         }
     }
 
@@ -126,29 +124,6 @@ public final class ShardStatsWriter {
                 json.writeEndObject();
             }
         }
-    }
-
-    /** Writes {@code _shards}. A copy has failed if its node did not respond. */
-    public static void writeShardCounts(
-            ClusterState state, List<IndexMetadata> indices, StatsCollector.Collected collected, JsonGenerator json) {
-        json.writeObjectPropertyStart("_shards");
-        json.writeNumberProperty(
-                "total",
-                indices.stream()
-                        .mapToInt(index ->
-                                ShardCopies.expected(state, index.getUuid()).size())
-                        .sum());
-        json.writeNumberProperty(
-                "successful",
-                collected.byIndex().values().stream().mapToInt(List::size).sum());
-        json.writeNumberProperty(
-                "failed",
-                indices.stream()
-                        .flatMap(index -> state.shards(index.getUuid()).stream())
-                        .map(copy -> state.node(copy.getNodeId()))
-                        .filter(node -> node != null && collected.failures().containsKey(node.getName()))
-                        .count());
-        json.writeEndObject();
     }
 
     /** Writes the sums of the primaries, and those of all copies. */
@@ -246,12 +221,7 @@ public final class ShardStatsWriter {
                 sum("uncommitted_size_in_bytes", ShardStats::getTranslogUncommittedBytes);
                 json.writeNumberProperty("earliest_last_modified_age", oldestTranslogAge());
             }
-            case "request_cache" -> {
-                sum("memory_size_in_bytes", ShardStats::getRequestCacheBytes);
-                sum("evictions", ShardStats::getRequestCacheEvictions);
-                sum("hit_count", ShardStats::getRequestCacheHits);
-                sum("miss_count", ShardStats::getRequestCacheMisses);
-            }
+            case "request_cache" -> writeRequestCache("memory_size_in_bytes");
             case "recovery" -> {
                 sum("current_as_source", ShardStats::getRecoveriesAsSource);
                 sum("current_as_target", shard -> shard.getState().equals("RECOVERING") ? 1 : 0);
@@ -259,6 +229,20 @@ public final class ShardStatsWriter {
             }
             default -> throw new IllegalStateException("unknown metric " + metric);
         }
+    }
+
+    /** Writes the member {@code caches} of a node. */
+    static void writeCaches(List<ShardStats> shards, Selection selection, JsonGenerator json) {
+        json.writeObjectPropertyStart("caches").writeObjectPropertyStart("request_cache");
+        new ShardStatsWriter(shards, selection, json).writeRequestCache("size_in_bytes");
+        json.writeEndObject().writeEndObject();
+    }
+
+    private void writeRequestCache(String sizeName) {
+        sum(sizeName, ShardStats::getRequestCacheBytes);
+        sum("evictions", ShardStats::getRequestCacheEvictions);
+        sum("hit_count", ShardStats::getRequestCacheHits);
+        sum("miss_count", ShardStats::getRequestCacheMisses);
     }
 
     /** How many writes were answered with each class of HTTP status. */
@@ -281,12 +265,10 @@ public final class ShardStatsWriter {
                 .orElse(0);
     }
 
-    private void writeSearch() {
-        sum("open_contexts", shard -> shard.getScrollCurrent() + shard.getPointInTimeCurrent());
+    private void writeSearchPhases() {
         sum("query_total", ShardStats::getQueryTotal);
         millis("query_time_in_millis", ShardStats::getQueryNanos);
         sum("query_current", ShardStats::getQueryCurrent);
-        sum("query_failed", ShardStats::getQueryFailed);
         sum("fetch_total", ShardStats::getFetchTotal);
         millis("fetch_time_in_millis", ShardStats::getFetchNanos);
         sum("fetch_current", ShardStats::getFetchCurrent);
@@ -299,23 +281,40 @@ public final class ShardStatsWriter {
         sum("suggest_total", ShardStats::getSuggestTotal);
         millis("suggest_time_in_millis", ShardStats::getSuggestNanos);
         sum("suggest_current", ShardStats::getSuggestCurrent);
+    }
+
+    private void writeSearch() {
+        sum("open_contexts", shard -> shard.getScrollCurrent() + shard.getPointInTimeCurrent());
+        sum("query_failed", ShardStats::getQueryFailed);
+        writeSearchPhases();
         if (selection.groups().isEmpty()) {
             return;
         }
-        Map<String, SearchGroupStats.Builder> groups = new TreeMap<>();
+        Map<String, List<ShardStats>> groups = new TreeMap<>();
         for (ShardStats shard : shards) {
             shard.getSearchGroupsMap().forEach((name, group) -> {
                 if (Wildcards.matchesAny(selection.groups(), name)) {
-                    SearchGroupStats.Builder sum = groups.computeIfAbsent(name, key -> SearchGroupStats.newBuilder());
-                    sum.setQueryTotal(sum.getQueryTotal() + group.getQueryTotal())
-                            .setQueryNanos(sum.getQueryNanos() + group.getQueryNanos());
+                    groups.computeIfAbsent(name, _ -> new ArrayList<>()).add(asShard(group));
                 }
             });
         }
-        JsonMembers.writeByKey(json, "groups", groups, group -> {
-            json.writeNumberProperty("query_total", group.getQueryTotal());
-            json.writeNumberProperty("query_time_in_millis", TimeUnit.NANOSECONDS.toMillis(group.getQueryNanos()));
-        });
+        JsonMembers.writeByKey(
+                json, "groups", groups, own -> new ShardStatsWriter(own, selection, json).writeSearchPhases());
+    }
+
+    /** As in OpenSearch, scrolls and points in time belong to no group. */
+    private static ShardStats asShard(SearchGroupStats group) {
+        return ShardStats.newBuilder()
+                .setQueryTotal(group.getQueryTotal())
+                .setQueryNanos(group.getQueryNanos())
+                .setQueryCurrent(group.getQueryCurrent())
+                .setFetchTotal(group.getFetch().getTotal())
+                .setFetchNanos(group.getFetch().getNanos())
+                .setFetchCurrent(group.getFetch().getCurrent())
+                .setSuggestTotal(group.getSuggest().getTotal())
+                .setSuggestNanos(group.getSuggest().getNanos())
+                .setSuggestCurrent(group.getSuggest().getCurrent())
+                .build();
     }
 
     /** Writes the size of all fields, and that of each selected one. */

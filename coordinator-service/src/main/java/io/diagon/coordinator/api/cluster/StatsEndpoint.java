@@ -14,7 +14,6 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
-import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.shard.SegmentStats;
 import io.diagon.protocol.shard.ShardStats;
 import java.util.LinkedHashMap;
@@ -71,7 +70,7 @@ final class StatsEndpoint implements RestEndpoint {
         List<ShardStats> all = shards.values().stream().flatMap(List::stream).toList();
         String level = request.get(LEVEL, "indices");
         return RestResponse.object(json -> {
-            ShardStatsWriter.writeShardCounts(state, indices, collected, json);
+            CopyStatsWriter.writeShardCounts(state, indices, collected, json);
             JsonMembers.writeObject(json, "_all", () -> ShardStatsWriter.writePrimariesAndTotal(all, selection, json));
             if (level.equals("cluster")) {
                 return;
@@ -81,10 +80,7 @@ final class StatsEndpoint implements RestEndpoint {
                 ShardStatsWriter.writePrimariesAndTotal(
                         shards.getOrDefault(index.getUuid(), List.of()), selection, json);
                 if (level.equals("shards")) {
-                    writeCopies(state, index, collected, json, copy -> {
-                        ShardStatsWriter.write(List.of(copy), selection, json);
-                        writeCommit(copy, json);
-                    });
+                    writeCopies(state, index, collected, json, copy -> CopyStatsWriter.write(copy, selection, json));
                 }
             });
         });
@@ -112,42 +108,10 @@ final class StatsEndpoint implements RestEndpoint {
         json.writeObjectPropertyStart("shards");
         byShard.forEach((shard, copies) -> {
             JsonMembers.writeObjects(json, Integer.toString(shard), copies, (copy, node) -> {
-                json.writeObjectPropertyStart("routing");
-                json.writeStringProperty("state", copy.getState());
-                json.writeBooleanProperty("primary", copy.getPrimary());
-                json.writeStringProperty("node", node.getId());
-                String target = state.shards(index.getUuid()).stream()
-                        .filter(routing -> routing.getAllocationId().equals(copy.getAllocationId()))
-                        .map(ShardRouting::getRelocatingNodeId)
-                        .findFirst()
-                        .orElse("");
-                JsonMembers.writeIfAny(json, "relocating_node", target);
-                json.writeEndObject();
+                CopyStatsWriter.writeRouting(state, node, copy, json);
                 content.accept(copy);
             });
         });
-        json.writeEndObject();
-    }
-
-    private static void writeCommit(ShardStats copy, JsonGenerator json) {
-        long generation = copy.getEngine().getCommitGeneration();
-        json.writeObjectPropertyStart("commit");
-        json.writeStringProperty("id", copy.getAllocationId() + "/" + generation);
-        json.writeNumberProperty("generation", generation);
-        json.writeObjectPropertyStart("user_data");
-        json.writeStringProperty("max_seq_no", Long.toString(copy.getEngine().getCommittedSeqNo()));
-        json.writeEndObject();
-        json.writeNumberProperty(
-                "num_docs",
-                copy.getEngine().getSearchableSegmentsList().stream()
-                        .filter(SegmentStats::getCommitted)
-                        .mapToLong(SegmentStats::getDocs)
-                        .sum());
-        json.writeEndObject();
-        json.writeObjectPropertyStart("seq_no");
-        json.writeNumberProperty("max_seq_no", copy.getMaxSeqNo());
-        json.writeNumberProperty("local_checkpoint", copy.getLocalCheckpoint());
-        json.writeNumberProperty("global_checkpoint", copy.getGlobalCheckpoint());
         json.writeEndObject();
     }
 
@@ -156,7 +120,7 @@ final class StatsEndpoint implements RestEndpoint {
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN);
         StatsCollector.Collected collected = stats.ofIndices(state, indices);
         return RestResponse.object(json -> {
-            ShardStatsWriter.writeShardCounts(state, indices, collected, json);
+            CopyStatsWriter.writeShardCounts(state, indices, collected, json);
             JsonMembers.writeByKey(json, "indices", indices, IndexMetadata::getName, index -> {
                 writeCopies(state, index, collected, json, copy -> writeSegments(copy, json));
             });

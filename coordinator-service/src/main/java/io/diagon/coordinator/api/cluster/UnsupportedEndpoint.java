@@ -26,7 +26,7 @@ final class UnsupportedEndpoint implements RestEndpoint {
         for (String api : APIS) {
             refuse(routes, "/" + api, api);
         }
-        for (String name : List.of("reload_secure_settings", "usage")) {
+        for (String name : List.of("reload_secure_settings")) {
             refuse(routes, "/_nodes/" + name, name);
             refuse(routes, "/_nodes/{node}/" + name, name);
         }

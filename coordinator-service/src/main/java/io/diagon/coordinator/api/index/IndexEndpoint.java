@@ -232,7 +232,7 @@ final class IndexEndpoint implements RestEndpoint {
         SettingsWriter.write(settings, flat, json);
         if (request.get(INCLUDE_DEFAULTS, false)) {
             json.writeName("defaults");
-            SettingsWriter.write(SettingsEndpoint.defaults(settings), flat, json);
+            SettingsWriter.write(SettingsWriter.defaults(settings), flat, json);
         }
         if (index.hasBacking()) {
             json.writeStringProperty("data_stream", index.getBacking().getDataStream());

@@ -18,10 +18,8 @@ import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.settings.HumanReadable;
-import io.diagon.settings.IndexSettings;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.springframework.stereotype.Component;
 
 /** {@code _settings}. */
@@ -78,7 +76,7 @@ final class SettingsEndpoint implements RestEndpoint {
             SettingsWriter.write(SettingsWriter.select(settings, names), flat, json);
             if (defaults) {
                 json.writeName("defaults");
-                SettingsWriter.write(SettingsWriter.select(defaults(settings), names), flat, json);
+                SettingsWriter.write(SettingsWriter.select(SettingsWriter.defaults(settings), names), flat, json);
             }
             json.writeEndObject();
         }));
@@ -92,14 +90,6 @@ final class SettingsEndpoint implements RestEndpoint {
             settings.put("index.version.created_string", List.of(SettingsWriter.API_VERSION));
         }
         return settings;
-    }
-
-    /** The defaults of the settings that an index does not have. */
-    static SortedMap<String, List<String>> defaults(SortedMap<String, List<String>> settings) {
-        SortedMap<String, List<String>> others = new TreeMap<>();
-        IndexSettings.catalogue().defaults().forEach((name, value) -> others.put(name, List.of(value)));
-        others.keySet().removeAll(settings.keySet());
-        return others;
     }
 
     private RestResponse put(RestRequest request) {

@@ -2,7 +2,7 @@ package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
-import io.diagon.coordinator.api.cluster.ShardStatsWriter;
+import io.diagon.coordinator.api.cluster.CopyStatsWriter;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ClusterHealth;
 import io.diagon.coordinator.core.admin.StatsCollector;
@@ -156,7 +156,7 @@ final class DataStreamEndpoint implements RestEndpoint {
         streams.forEach((name, indices) -> latest.put(
                 name, timestamps.of(name, indices.getLast().getBacking().getTimestampField(), request)));
         return RestResponse.object(json -> {
-            ShardStatsWriter.writeShardCounts(state, all, collected, json);
+            CopyStatsWriter.writeShardCounts(state, all, collected, json);
             json.writeNumberProperty("data_stream_count", streams.size())
                     .writeNumberProperty("backing_indices", all.size())
                     .writeNumberProperty("total_store_size_bytes", bytes.applyAsLong(all));

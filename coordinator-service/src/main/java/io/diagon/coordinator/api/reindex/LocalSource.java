@@ -101,7 +101,7 @@ record LocalSource(
         return new Readers() {
             @Override
             public Pages scroll(SliceProgress slice, Duration pageKeepAlive, Task task, RequestMemory firstMemory) {
-                return new LocalPages(readers, slice, pageKeepAlive, firstMemory);
+                return new LocalPages(readers, slice, task, pageKeepAlive, firstMemory);
             }
 
             @Override
@@ -119,14 +119,16 @@ record LocalSource(
     private final class LocalPages implements Pages {
         private final SearchContext readers;
         private final SliceProgress slice;
+        private final Task task;
         private final SearchBody body;
         private final long total;
         private SortKey after = SortKey.getDefaultInstance();
         private @Nullable SearchHits first;
 
-        LocalPages(SearchContext readers, SliceProgress slice, Duration keepAlive, RequestMemory memory) {
+        LocalPages(SearchContext readers, SliceProgress slice, Task task, Duration keepAlive, RequestMemory memory) {
             this.readers = readers;
             this.slice = slice;
+            this.task = task;
             SearchBody.Builder part = search.body().toBuilder();
             if (slice.slices > 1) {
                 part.getShardBuilder()
@@ -140,7 +142,9 @@ record LocalSource(
 
         /** A page that has timed out ends the slice, because the next one would skip documents. */
         private SearchHits page(Duration keepAlive, RequestMemory memory) {
-            SearchResponse page = searches.pageAfter(request(body, memory), readers, keepAlive.toMillis(), after);
+            SearchRequest request = request(body, memory);
+            SearchResponse page = searches.pageAfter(request, readers, keepAlive.toMillis(), after);
+            task.addCost(request.cancellation().cost());
             slice.isTimedOut = page.timedOut();
             return page.timedOut() ? page.hits().with(List.of()) : page.hits();
         }

@@ -55,7 +55,9 @@ public final class Authenticator implements AutoCloseable {
                     Action.LIST_TASKS,
                     Action.CANCEL_TASKS,
                     Action.RETHROTTLE,
+                    Action.NODES_INFO,
                     Action.NODES_STATS,
+                    Action.NODES_USAGE,
                     Action.TOP_QUERIES)));
 
     /** The users of one version of the resources. */

@@ -99,6 +99,7 @@ public enum Action {
     CLUSTER_STATS(Scope.CLUSTER, "cluster:monitor/stats"),
     NODES_INFO(Scope.CLUSTER, "cluster:monitor/nodes/info"),
     NODES_STATS(Scope.CLUSTER, "cluster:monitor/nodes/stats"),
+    NODES_USAGE(Scope.CLUSTER, "cluster:monitor/nodes/usage"),
     HOT_THREADS(Scope.CLUSTER, "cluster:monitor/nodes/hot_threads"),
     KNN_STATS(Scope.CLUSTER, "cluster:admin/knn_stats_action"),
     EMBEDDING_STATS(Scope.CLUSTER, "cluster:admin/opensearch/ml/stats/nodes"),

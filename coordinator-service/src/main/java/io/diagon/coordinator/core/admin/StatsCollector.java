@@ -109,7 +109,7 @@ public final class StatsCollector {
     }
 
     /** The state of a user lacks the fields that are hidden from them. Statistics must not name these. */
-    private static NodeStats withMappedFields(NodeStats stats, ClusterState state) {
+    public static NodeStats withMappedFields(NodeStats stats, ClusterState state) {
         NodeStats.Builder visible = stats.toBuilder();
         for (ShardStats.Builder shard : visible.getShardsBuilderList()) {
             EngineStats engine = shard.getEngine();

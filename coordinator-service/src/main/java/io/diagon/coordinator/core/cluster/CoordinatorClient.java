@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -50,13 +49,13 @@ public final class CoordinatorClient {
     }
 
     /**
-     * Returns the entry of {@code _nodes/stats} of each other coordinator among the nodes; it is empty if that does not
-     * answer. Blocks.
+     * Returns the entry that each other coordinator among the nodes has in its own nodes API; it is empty if that does
+     * not answer. Blocks.
      *
-     * @param metrics empty: all
+     * @param api follows the node in the URI, such as {@code stats/jvm}
      */
-    public Map<Node, Optional<Json>> stats(Collection<Node> nodes, String ownId, Set<String> metrics) {
-        String path = "/_nodes/_local/stats/" + (metrics.isEmpty() ? "_all" : String.join(",", metrics));
+    public Map<Node, Optional<Json>> entries(Collection<Node> nodes, String ownId, String api) {
+        String path = "/_nodes/_local/" + api;
         return nodes.stream()
                 .filter(node -> node.getRolesList().contains(NodeRole.COORDINATOR)
                         && !node.getId().equals(ownId))

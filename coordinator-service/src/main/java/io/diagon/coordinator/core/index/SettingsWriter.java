@@ -40,13 +40,19 @@ public final class SettingsWriter {
     public static final String CREATED_VERSION = "137297827";
 
     /** Settings whose values are stored with commas between them. */
-    private static final Set<String> LISTS = Stream.of(
-                    IndexSettings.DEFAULT_FIELDS,
-                    IndexSettings.SORT_FIELD,
-                    IndexSettings.SORT_ORDER,
-                    IndexSettings.SORT_MISSING,
-                    IndexSettings.SORT_MODE)
-            .map(Setting::name)
+    private static final Set<String> LISTS = Stream.concat(
+                    Stream.of(
+                                    IndexSettings.DEFAULT_FIELDS,
+                                    IndexSettings.SORT_FIELD,
+                                    IndexSettings.SORT_ORDER,
+                                    IndexSettings.SORT_MISSING,
+                                    IndexSettings.SORT_MODE)
+                            .map(Setting::name),
+                    Stream.of(
+                            "index.store.preload",
+                            "index.store.hybrid.nio.extensions",
+                            "index.composite_index.star_tree.field.default.date_intervals",
+                            "index.composite_index.star_tree.field.default.metrics"))
             .collect(Collectors.toUnmodifiableSet());
 
     private SettingsWriter() {}
@@ -77,6 +83,16 @@ public final class SettingsWriter {
             settings.put("index.verified_before_close", List.of("true"));
         }
         return settings;
+    }
+
+    /** The defaults of the settings that an index does not have. */
+    public static SortedMap<String, List<String>> defaults(SortedMap<String, List<String>> settings) {
+        SortedMap<String, List<String>> others =
+                of(IndexSettings.catalogue().defaults(), AnalysisSettings.getDefaultInstance());
+        LISTS.forEach(name -> others.put(name, new ArrayValue(others.getOrDefault(name, List.of()))));
+        others.put("index.store.type", List.of("")); // clients require it beside the other settings of the store
+        others.keySet().removeAll(settings.keySet());
+        return others;
     }
 
     private static SortedMap<String, List<String>> of(Map<String, String> values, AnalysisSettings analysis) {

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.search;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
@@ -35,7 +36,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /** Checks and resolves the indices of a search, and lets its source and its pipeline write the body. */
@@ -45,6 +50,7 @@ final class SearchRequestBuilder {
     private final DocumentReader reader;
     private final PipelineRunner pipelines;
     private final Embeddings embeddings;
+    private final Map<String, LongAdder> aggregationUsage = new ConcurrentHashMap<>();
 
     /** @param reader reads the documents that queries name */
     SearchRequestBuilder(
@@ -108,6 +114,9 @@ final class SearchRequestBuilder {
             expensive.reject(search.build());
             targets.forEach(target -> target.filters().forEach(expensive::reject));
         }
+        for (String type : context.aggregationTypes()) {
+            aggregationUsage.computeIfAbsent(type, _ -> new LongAdder()).increment();
+        }
         return new SearchRequest(
                 caller, targets, search.build(), options.withDefaults(now.settings()), new Cancellation(), steps);
     }
@@ -121,6 +130,10 @@ final class SearchRequestBuilder {
         if (!context.setting(RequestSettings.ID_FIELDDATA)) {
             search.getShardBuilder().getRulesBuilder().setRefusesIdFielddata(true);
         }
+    }
+
+    Map<String, Long> aggregationUsage() {
+        return new TreeMap<>(Maps.transformValues(aggregationUsage, LongAdder::sum));
     }
 
     private VectorContext vectors(List<ResolvedIndex> indices) {

@@ -27,6 +27,7 @@ import io.diagon.protocol.search.SortKey;
 import io.diagon.protocol.search.TermStatistics;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -207,6 +208,11 @@ public final class Searches {
         body.getShardBuilder().setQuery(query);
         var target = new SearchRequest.Target(index, List.of(), routing.isEmpty() ? Set.of() : Set.of(routing));
         return phases.statistics(new SearchRequest(caller, List.of(target), body.build(), SearchOptions.DEFAULT));
+    }
+
+    /** How many aggregations of each type the valid searches since the start have had. */
+    public Map<String, Long> aggregationUsage() {
+        return requests.aggregationUsage();
     }
 
     /** For queries that are stored in documents. */

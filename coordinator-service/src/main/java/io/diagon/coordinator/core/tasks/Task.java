@@ -2,14 +2,18 @@ package io.diagon.coordinator.core.tasks;
 
 import io.diagon.backpressure.RunningSearch;
 import io.diagon.coordinator.core.cluster.Cancellation;
+import io.diagon.coordinator.core.cluster.RequestCost;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.memory.RequestMemory;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
@@ -132,6 +136,14 @@ public final class Task implements RunningSearch {
         return false;
     }
 
+    /** Counts the work of a search that has run for this operation, and for its parent. */
+    public void addCost(RequestCost search) {
+        cancellation.cost().addPart(search);
+        if (parent != null) {
+            parent.addCost(search);
+        }
+    }
+
     /** Tells how many threads work for the operation. */
     public void setThreads(int count) {
         threads = count;
@@ -154,6 +166,31 @@ public final class Task implements RunningSearch {
         return cancellation.isCancelled();
     }
 
+    /**
+     * Each query of a shard is one execution, and the work of this coordinator is another one. That has only memory,
+     * because Java does not measure the CPU time of virtual threads.
+     */
+    private void writeResources(JsonGenerator json) {
+        LongSummaryStatistics nanos = new LongSummaryStatistics();
+        LongSummaryStatistics bytes = new LongSummaryStatistics();
+        cancellation.cost().addShardsTo(nanos, bytes);
+        bytes.accept(heapBytes());
+        BiConsumer<String, ToLongFunction<LongSummaryStatistics>> write = (name, value) -> {
+            json.writeObjectPropertyStart(name);
+            json.writeNumberProperty("cpu_time_in_nanos", nanos.getCount() == 0 ? 0 : value.applyAsLong(nanos));
+            json.writeNumberProperty("memory_in_bytes", value.applyAsLong(bytes));
+            json.writeEndObject();
+        };
+        write.accept("average", values -> Math.round(values.getAverage()));
+        write.accept("total", LongSummaryStatistics::getSum);
+        write.accept("min", LongSummaryStatistics::getMin);
+        write.accept("max", LongSummaryStatistics::getMax);
+        json.writeObjectPropertyStart("thread_info");
+        json.writeNumberProperty("thread_executions", bytes.getCount());
+        json.writeNumberProperty("active_threads", threads);
+        json.writeEndObject();
+    }
+
     /** @param detailed whether to include the description */
     public void write(boolean detailed, JsonGenerator json) {
         json.writeStartObject();
@@ -164,11 +201,7 @@ public final class Task implements RunningSearch {
         JsonMembers.writeObject(json, "status", () -> status.write(json));
         if (detailed) {
             json.writeStringProperty("description", description.get());
-            // There is no CPU time, because Java does not measure that of virtual threads.
-            json.writeObjectPropertyStart("resource_stats");
-            JsonMembers.writeObject(json, "total", () -> json.writeNumberProperty("memory_in_bytes", heapBytes()));
-            JsonMembers.writeObject(json, "thread_info", () -> json.writeNumberProperty("active_threads", threads));
-            json.writeEndObject();
+            JsonMembers.writeObject(json, "resource_stats", () -> writeResources(json));
         }
         json.writeNumberProperty("start_time_in_millis", startMillis);
         json.writeNumberProperty("running_time_in_nanos", TimeUnit.MILLISECONDS.toNanos(elapsedMillis()));

@@ -8,6 +8,7 @@ import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeSample;
 import io.diagon.protocol.shard.UncleanShutdown;
+import io.diagon.script.Scripts;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -17,8 +18,10 @@ import java.util.function.Supplier;
 public final class NodeStatistics {
     private final MetricSources sources;
     private final NodeSampler sampler;
+    private final Scripts scripts;
 
-    public NodeStatistics(MetricSources sources, NodeSampler sampler) {
+    public NodeStatistics(MetricSources sources, NodeSampler sampler, Scripts scripts) {
+        this.scripts = scripts;
         this.sources = sources;
         this.sampler = sampler;
     }
@@ -64,7 +67,7 @@ public final class NodeStatistics {
         WorkerPool write = sources.pools().write();
         DiskSpace disk = sources.disk();
         IndexingPressure pressure = sources.pressure();
-        return ProcessCounters.read(sources.breaker())
+        return scripts.addStats(ProcessCounters.read(sources.breaker()))
                 .setNativeMemoryBytes(sources.engines().memoryBytes())
                 .setNativeMemoryLimitBytes(sources.limits().nativeMemoryBytes())
                 .setSearchQueue(search.queued())

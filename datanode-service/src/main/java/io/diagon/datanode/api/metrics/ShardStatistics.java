@@ -131,13 +131,23 @@ public final class ShardStatistics {
                 .setMergeNanos(counters.merge.nanos())
                 .setRequestCacheHits(counters.requestCacheHits.sum())
                 .setRequestCacheMisses(counters.requestCacheMisses.sum());
-        counters.queryByGroup()
+        counters.groups()
                 .forEach((group, searches) -> stats.putSearchGroups(
                         group,
                         SearchGroupStats.newBuilder()
-                                .setQueryTotal(searches.count())
-                                .setQueryNanos(searches.nanos())
+                                .setQueryTotal(searches.query().count())
+                                .setQueryNanos(searches.query().nanos())
+                                .setQueryCurrent(searches.query().current())
+                                .setFetch(phase(searches.fetch()))
+                                .setSuggest(phase(searches.suggest()))
                                 .build()));
+    }
+
+    private static SearchGroupStats.Phase.Builder phase(ShardCounters.Operation counter) {
+        return SearchGroupStats.Phase.newBuilder()
+                .setTotal(counter.count())
+                .setNanos(counter.nanos())
+                .setCurrent(counter.current());
     }
 
     /** The short form for heartbeats. It includes copies that are only on the disk. */

@@ -6,6 +6,7 @@ import io.diagon.datanode.base.admission.ScriptPool;
 import io.diagon.datanode.base.admission.ShortTasks;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.storage.shard.IndexShard;
+import io.diagon.datanode.storage.shard.ShardCounters;
 import io.diagon.datanode.storage.shard.ShardMaintenance;
 import io.diagon.datanode.storage.shard.ShardObserver;
 import io.diagon.datanode.storage.shard.ShardRegistry;
@@ -71,7 +72,7 @@ public final class FetchPhase {
                             return ByteString.EMPTY;
                         }
                         long start = System.nanoTime();
-                        ByteString documents = fetch(shard, fetch, request.getFetchSpec(), memory, trace);
+                        ByteString documents = fetch(shard, fetch, request, memory, trace);
                         shortTasks.record(kind, System.nanoTime() - start);
                         return documents;
                     };
@@ -125,20 +126,25 @@ public final class FetchPhase {
                 .toList();
     }
 
-    private ByteString fetch(IndexShard shard, ShardFetch fetch, ByteString spec, ResponseMemory memory, Trace trace) {
+    private ByteString fetch(
+            IndexShard shard, ShardFetch fetch, NodeFetchRequest request, ResponseMemory memory, Trace trace) {
         long start = System.nanoTime();
-        shard.counters().fetch.begin(1);
+        List<ShardCounters.Operation> counters =
+                shard.counters().ofSearch(request.getStatsGroupsList(), ShardCounters.Group::fetch);
+        counters.forEach(counter -> counter.begin(1));
         try (ReaderLeases.Lease lease =
                 readers.existing(shard, fetch.getTarget().getReaderId(), fetch.getReaderGeneration())) {
             int[] docs =
                     fetch.getDocsList().stream().mapToInt(Integer::intValue).toArray();
-            ByteString documents = lease.searcher().fetch(spec, docs);
+            ByteString documents = lease.searcher().fetch(request.getFetchSpec(), docs);
             memory.addDocuments(documents.size());
             return documents;
         } finally {
             long took = System.nanoTime() - start;
-            shard.counters().fetch.end(1);
-            shard.counters().fetch.record(took);
+            for (ShardCounters.Operation counter : counters) {
+                counter.end(1);
+                counter.record(took);
+            }
             trace.child("shard fetch", shard.id(), start)
                     .tag("diagon.documents", fetch.getDocsCount())
                     .end();

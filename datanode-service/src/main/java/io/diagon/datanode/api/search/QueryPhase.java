@@ -325,7 +325,13 @@ public final class QueryPhase {
                     && !shard.remote().mayMatch(shared.request.getShardSearchRequest())) {
                 return new Attempt.Done<>(result().setResponse(ByteString.EMPTY).build());
             }
-            counter(shard).begin(1);
+            List<ShardCounters.Operation> counters = shard.counters()
+                    .ofSearch(
+                            shared.request.getStatsGroupsList(),
+                            shared.request.getOnlySuggests()
+                                    ? ShardCounters.Group::suggest
+                                    : ShardCounters.Group::query);
+            counters.forEach(counter -> counter.begin(1));
             try (ReaderLeases.Lease lease =
                     readers.use(shard, target.getReaderId(), shared.request.getKeepAliveMillis())) {
                 // The first search on a reader prepares data for all others, so it may take longer.
@@ -337,7 +343,7 @@ public final class QueryPhase {
                 ByteString request = shared.request.getShardSearchRequest();
                 ByteString cached = cached(shard, lease);
                 if (cached != null) {
-                    count(shard, System.nanoTime() - started);
+                    count(shard, counters, System.nanoTime() - started);
                     trace.tag("diagon.request_cache", "hit");
                     return new Attempt.Done<>(answer.setResponse(cached).build());
                 }
@@ -363,7 +369,7 @@ public final class QueryPhase {
                 } else {
                     lease.keep();
                 }
-                count(shard, took);
+                count(shard, counters, took);
                 observer.queried(started - shared.arrivalNanos, took);
                 SearchUsage usage = lease.searcher().lastUsage();
                 QuerySpans.add(trace, shared.arrivalNanos, started, usage);
@@ -377,20 +383,13 @@ public final class QueryPhase {
                 ShardMaintenance.failIfFatal(shard, e);
                 throw e;
             } finally {
-                counter(shard).end(1);
+                counters.forEach(counter -> counter.end(1));
             }
         }
 
-        private ShardCounters.Operation counter(IndexShard shard) {
-            return shared.request.getOnlySuggests() ? shard.counters().suggest : shard.counters().query;
-        }
-
-        private void count(IndexShard shard, long nanos) {
-            counter(shard).record(nanos);
+        private void count(IndexShard shard, List<ShardCounters.Operation> counters, long nanos) {
+            counters.forEach(counter -> counter.record(nanos));
             SlowLog.onQuery(shard, trace, nanos, shared.request);
-            for (String group : shared.request.getStatsGroupsList()) {
-                shard.counters().queryOf(group).record(nanos);
-            }
         }
 
         private ByteString searchEngine(ReaderLeases.Lease lease, long limitMillis) {

@@ -97,6 +97,6 @@ public final class StartupReadiness {
                 && copy.getLastNodeId().equals(nodeId)
                 && copy.getFailedAllocations() == 0
                 && (copy.getUnassignedReason().equals(ShardCopies.NODE_LEFT)
-                        || copy.getUnassignedReason().equals("NODE_RESTARTED"));
+                        || copy.getUnassignedReason().equals(ShardCopies.NODE_RESTARTED));
     }
 }

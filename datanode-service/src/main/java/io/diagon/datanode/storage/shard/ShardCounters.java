@@ -1,11 +1,14 @@
 package io.diagon.datanode.storage.shard;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Counters of a shard since it was opened. */
 public final class ShardCounters {
@@ -52,6 +55,13 @@ public final class ShardCounters {
         }
     }
 
+    /** The searches that name the same group in {@code stats}. */
+    public record Group(Operation query, Operation suggest, Operation fetch) {
+        Group() {
+            this(new Operation(), new Operation(), new Operation());
+        }
+    }
+
     /** More groups are not counted, so that requests with ever new names do not fill the memory. */
     private static final int MAX_GROUPS = 1000;
 
@@ -83,21 +93,22 @@ public final class ShardCounters {
     public final LongAdder queryFailed = new LongAdder();
     public final LongAdder requestCacheHits = new LongAdder();
     public final LongAdder requestCacheMisses = new LongAdder();
-    private final Map<String, Operation> queryByGroup = new ConcurrentHashMap<>();
+    private final Map<String, Group> groups = new ConcurrentHashMap<>();
+    private final Group allSearches = new Group(query, suggest, fetch);
 
-    /** The searches of a group that users have named. */
-    public Operation queryOf(String group) {
-        Operation known = queryByGroup.get(group);
-        if (known != null) {
-            return known;
+    /** The counters of one phase of a search: that of the shard, and that of each named group. */
+    public List<Operation> ofSearch(List<String> names, Function<Group, Operation> phase) {
+        if (names.isEmpty()) {
+            return List.of(phase.apply(allSearches));
         }
-        return queryByGroup.size() < MAX_GROUPS
-                ? queryByGroup.computeIfAbsent(group, key -> new Operation())
-                : new Operation();
+        Stream<Group> named = names.stream()
+                .filter(name -> groups.size() < MAX_GROUPS || groups.containsKey(name))
+                .map(name -> groups.computeIfAbsent(name, _ -> new Group()));
+        return Stream.concat(Stream.of(allSearches), named).map(phase).toList();
     }
 
     /** A live, read-only view, by the {@code stats} groups of the searches. */
-    public Map<String, Operation> queryByGroup() {
-        return Collections.unmodifiableMap(queryByGroup);
+    public Map<String, Group> groups() {
+        return Collections.unmodifiableMap(groups);
     }
 }

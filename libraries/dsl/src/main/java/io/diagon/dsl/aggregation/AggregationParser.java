@@ -118,6 +118,7 @@ public final class AggregationParser {
                     }
                     type = member.getKey();
                     parseType(name, type, value, aggregation, context);
+                    context.aggregationTypes().add(type);
                 }
             }
         }

@@ -112,6 +112,13 @@ class MutualTlsTest {
         assertThat(stats.at("/_nodes/failed").asInt(-1)).isZero();
         assertThat(stats.get("nodes"))
                 .allMatch(node -> node.at("/jvm/mem/heap_used_in_bytes").asLong(0) > 0);
+        assertThat(rest.get("/_nodes/stats?level=shards").get("nodes"))
+                .allMatch(node -> node.at("/indices/shards").isObject());
+        assertThat(rest.get("/_nodes").get("nodes"))
+                .allMatch(node -> node.at("/settings/path").has("home"));
+        assertThat(rest.get("/_nodes/usage").get("nodes")).hasSameSizeAs(stats.get("nodes"));
+        assertThat(rest.get("/_cluster/stats").at("/nodes/jvm/versions/0/count").asInt())
+                .isEqualTo(stats.get("nodes").size());
         assertThat(rest.get("/_cat/nodes?format=json&bytes=b&h=heap.max"))
                 .allMatch(node -> node.path("heap.max").asString("").matches("[1-9]\\d+"));
     }

@@ -171,8 +171,10 @@ final class FetchPhase {
     }
 
     private NodeFetchRequest request(NodeGroup group, ByteString spec) {
-        NodeFetchRequest.Builder request =
-                NodeFetchRequest.newBuilder().setFetchSpec(spec).setUser(CurrentUser.name());
+        NodeFetchRequest.Builder request = NodeFetchRequest.newBuilder()
+                .setFetchSpec(spec)
+                .setUser(CurrentUser.name())
+                .addAllStatsGroups(plan.body().getStatsGroupsList());
         for (PlannedShard shard : group.shards()) {
             ShardFetch fetch = get(shard.ordinal());
             request.addShards(NodeFetchRequest.ShardFetch.newBuilder()

@@ -1,17 +1,32 @@
-package io.diagon.coordinator.core.admin;
+package io.diagon.memory;
 
 import io.diagon.protocol.shard.JvmAndHost;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A thread pool of a data node.
+ * A thread pool of a node.
  *
  * @param queue the number of waiting tasks
  * @param rejected the number of tasks that found the queue full since the start of the node
+ * @param completed -1: not counted
  */
 public record ThreadPoolStats(String name, long threads, long queue, long active, long rejected, long completed) {
-    /** Returns the search pool, then the write pool. */
-    public static List<ThreadPoolStats> of(JvmAndHost host) {
+    /** The pool of virtual threads, which run all work that has no pool of its own. */
+    public static final String GENERIC = "generic";
+
+    /** Returns a new list. Only data nodes have pools for searches and writes. */
+    public static List<ThreadPoolStats> of(JvmAndHost host, boolean isData) {
+        List<ThreadPoolStats> pools = new ArrayList<>(isData ? ofShards(host) : List.of());
+        if (host.hasCarriers()) {
+            JvmAndHost.Carriers carriers = host.getCarriers();
+            pools.addFirst(new ThreadPoolStats(
+                    GENERIC, carriers.getThreads(), carriers.getQueue(), carriers.getActive(), 0, -1));
+        }
+        return pools;
+    }
+
+    private static List<ThreadPoolStats> ofShards(JvmAndHost host) {
         return List.of(
                 new ThreadPoolStats(
                         "search",
