@@ -63,6 +63,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.SearchGroupStats.suggest", 1),
             Map.entry("diagon.v1.JvmAndHost.home_path", 1),
             Map.entry("diagon.v1.JvmAndHost.log_path", 1),
+            Map.entry("diagon.v1.ShardStats.metadata_bytes", 1),
             Map.entry("diagon.v1.JvmAndHost.carriers", 1),
             Map.entry("diagon.v1.JvmAndHost.script_compilations", 1),
             Map.entry("diagon.v1.JvmAndHost.script_evictions", 1),

@@ -61,6 +61,17 @@ class ClusterStatisticsTest extends SharedClusterTest {
     }
 
     @Test
+    void theTableOfNodesHasTheSumsOfTheirShards() {
+        rest.get("/counted/_search");
+        JsonNode queries = rest.get("/_stats").at("/_all/total/search/query_total");
+        JsonNode busiest =
+                rest.get("/_cat/nodes?format=json&h=pid,sqto&s=sqto:desc").get(0);
+        assertThat(busiest.get("sqto").asString()).isEqualTo(queries.toString());
+        assertThat(busiest.get("pid").asLong())
+                .isEqualTo(ProcessHandle.current().pid());
+    }
+
+    @Test
     void hotThreadsCanBeThoseThatWait() throws Exception {
         String path = "/_cluster/nodes/data:true/hot_threads?interval=1ms&snapshots=1&ignore_idle_threads=false&type=";
         assertThat(send("GET", path + "wait", "")).contains("wait usage by thread");

@@ -77,6 +77,10 @@ class OfficialClientTest extends SecureClusterTest {
             page(client);
             documents(client);
             new TypedStatistics(client).run();
+            ADMIN.send("PUT", "/_plugins/_ism/policies/java", """
+                    {"policy": {"default_state": "a", "states": [{"name": "a"}]}}""");
+            assertThat(client.ism().deletePolicy(d -> d.policyId("java")).result())
+                    .isEqualTo(Result.Deleted);
             assertThat(client.indices().delete(d -> d.index("java-films")).acknowledged())
                     .isTrue();
             assertThat(client.indices().exists(e -> e.index("java-films")).value())
@@ -94,6 +98,13 @@ class OfficialClientTest extends SecureClusterTest {
                                 .properties("rating", p -> p.double_(d -> d))));
         assertThat(created.acknowledged()).isTrue();
         assertThat(created.index()).isEqualTo("java-films");
+        assertThat(client.indices()
+                        .stats(s -> s.index("java-films"))
+                        .all()
+                        .total()
+                        .store()
+                        .sizeInBytes())
+                .isPositive();
         assertThat(client.indices().exists(e -> e.index("java-films")).value()).isTrue();
         assertThat(client.indices()
                         .getMapping(g -> g.index("java-films"))
@@ -174,6 +185,9 @@ class OfficialClientTest extends SecureClusterTest {
         String last = scroll;
         assertThat(client.clearScroll(c -> c.scrollId(last)).succeeded()).isTrue();
         assertThat(ids).hasSize(300);
+        String ofAnotherCluster = "A".repeat(64);
+        assertThat(client.clearScroll(c -> c.scrollId(ofAnotherCluster)).numFreed())
+                .isZero();
 
         String pit =
                 client.createPit(c -> c.index("java-films").keepAlive(minute)).pitId();

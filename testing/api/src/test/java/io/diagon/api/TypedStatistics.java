@@ -2,14 +2,14 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import org.opensearch.client.opensearch.OpenSearchClient;
+import org.opensearch.client.opensearch._types.Level;
 import org.opensearch.client.opensearch.cluster.stats.Metric;
 import org.opensearch.client.opensearch.nodes.stats.Stats;
-import java.io.IOException;
-import org.opensearch.client.opensearch._types.Level;
 
 /** Reads statistics and settings through the types of opensearch-java, which throw if a required member is missing. */
 record TypedStatistics(OpenSearchClient client) {
@@ -75,8 +75,7 @@ record TypedStatistics(OpenSearchClient client) {
         assertThat(all.count().total()).isEqualTo(3);
         assertThat(all.os().availableProcessors())
                 .isEqualTo(Runtime.getRuntime().availableProcessors());
-        var selected =
-                client.cluster().stats(s -> s.metric(Metric.Fs).nodeId("data:true"));
+        var selected = client.cluster().stats(s -> s.metric(Metric.Fs).nodeId("data:true"));
         assertThat(selected.nodes().count().total()).isEqualTo(1);
         assertThat(selected.nodes().fs().totalInBytes()).isPositive();
         assertThat(selected.indices()).isNull();

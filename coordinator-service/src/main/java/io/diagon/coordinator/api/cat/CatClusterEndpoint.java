@@ -214,7 +214,7 @@ final class CatClusterEndpoint implements RestEndpoint {
                         Cell.of(template.getPriority()),
                         template.hasVersion() ? Cell.of(template.getVersion()) : Cell.EMPTY,
                         template.getKind() == IndexTemplate.Kind.LEGACY
-                                ? Cell.of("")
+                                ? Cell.BLANK
                                 : Cell.of(template.getComposedOfList().toString()))));
         return CatResponse.of(request, table);
     }

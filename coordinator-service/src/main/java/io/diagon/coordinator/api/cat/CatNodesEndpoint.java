@@ -22,7 +22,9 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeStats;
+import io.diagon.protocol.shard.ShardStats;
 import io.diagon.settings.ClusterSettings;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +32,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -74,6 +77,11 @@ final class CatNodesEndpoint implements RestEndpoint {
                     .hidden(),
             Column.number("file_desc.max", "fdm,fileDescriptorMax", "max file descriptors")
                     .hidden(),
+            Column.number("pid", "p", "process id").hidden(),
+            Column.text("jdk", "j", "version of Java").hidden(),
+            Column.number("uptime", "u", "node uptime").hidden(),
+            Column.number("ram.current", "rc,ramCurrent", "used machine memory").hidden(),
+            Column.number("ram.max", "rm,ramMax", "total machine memory").hidden(),
             Column.text("http_address", "http", "bound http address").hidden());
     private static final List<Column> THREAD_POOLS = List.of(
             Column.text("node_name", "nn", "node name"),
@@ -134,11 +142,18 @@ final class CatNodesEndpoint implements RestEndpoint {
     private RestResponse nodes(RestRequest request) {
         ClusterState state = watcher.current();
         Map<Node, JvmAndHost> hosts = new HashMap<>();
-        stats.ofNodes(state.nodes().values()).nodes().forEach((node, own) -> hosts.put(node, own.getHost()));
+        Map<Node, NodeStats> answers = stats.ofNodes(state.nodes().values()).nodes();
+        answers.forEach((node, own) -> hosts.put(node, own.getHost()));
         hosts.putAll(CoordinatorHosts.collect(peers, state.nodes().values(), stats.ownId()));
-        CatTable table = new CatTable(NODES);
+        var sums = ShardColumns.sums();
+        CatTable table = new CatTable(
+                Stream.concat(NODES.stream(), sums.keySet().stream()).toList());
         for (Node node : state.nodes().values()) {
-            table.add(node(state, node, hosts.get(node), request.get(FULL_ID, false)));
+            List<Cell> row = new ArrayList<>(node(state, node, hosts.get(node), request.get(FULL_ID, false)));
+            List<ShardStats> copies =
+                    answers.getOrDefault(node, NodeStats.getDefaultInstance()).getShardsList();
+            sums.values().forEach(sum -> row.add(hosts.containsKey(node) ? sum.apply(copies) : Cell.EMPTY));
+            table.add(row);
         }
         return CatResponse.of(request, table);
     }
@@ -235,9 +250,14 @@ final class CatNodesEndpoint implements RestEndpoint {
                 hasStats ? Cell.of(host.getOpenFiles()) : Cell.EMPTY,
                 hasStats ? Cell.of(percent(host.getOpenFiles(), host.getMaxFiles())) : Cell.EMPTY,
                 hasStats ? Cell.of(host.getMaxFiles()) : Cell.EMPTY,
+                hasStats ? Cell.of(host.getPid()) : Cell.EMPTY,
+                Cell.of(host.getJvmVersion()),
+                hasStats ? Cell.duration(host.getUptimeMillis()) : Cell.EMPTY,
+                hasStats ? Cell.bytes(host.getMemoryTotalBytes() - host.getMemoryFreeBytes()) : Cell.EMPTY,
+                hasStats ? Cell.bytes(host.getMemoryTotalBytes()) : Cell.EMPTY,
                 node.getRolesList().contains(NodeRole.COORDINATOR)
                         ? Cell.of(node.getHost() + ":" + node.getHttpPort())
-                        : Cell.EMPTY);
+                        : Cell.of("-"));
     }
 
     private static Cell decimal(double value) {

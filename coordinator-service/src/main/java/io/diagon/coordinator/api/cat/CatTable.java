@@ -59,6 +59,9 @@ final class CatTable {
 
         static final Cell EMPTY = new Cell("", Double.NaN);
 
+        /** An empty text in JSON, where {@link #EMPTY} is null. */
+        static final Cell BLANK = new Cell("", 0);
+
         Cell(String text, double sortKey) {
             this(text, sortKey, Unit.NONE);
         }
@@ -77,6 +80,16 @@ final class CatTable {
 
         static Cell duration(long millis) {
             return new Cell(HumanReadable.duration(millis), millis, Unit.MILLIS);
+        }
+
+        /** The sum of two integers with the same unit. */
+        Cell plus(Cell other) {
+            long sum = (long) (sortKey + other.sortKey);
+            return switch (unit) {
+                case NONE -> of(sum);
+                case BYTES -> bytes(sum);
+                case MILLIS -> duration(sum);
+            };
         }
 
         private Cell inUnits(String bytes, String time) {

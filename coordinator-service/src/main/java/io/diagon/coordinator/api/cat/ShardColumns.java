@@ -4,13 +4,16 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.coordinator.api.cat.CatTable.Cell;
 import io.diagon.coordinator.api.cat.CatTable.Column;
+import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.shard.FieldBytes;
 import io.diagon.protocol.shard.ShardStats;
 import io.diagon.settings.HumanReadable;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -39,7 +42,15 @@ final class ShardColumns {
         }
     }
 
-    private record ShardColumn(Column column, Function<Copy, Cell> cell) {}
+    /** @param statistic null if the column shows none */
+    private record ShardColumn(
+            Column column,
+            Function<Copy, Cell> cell,
+            @Nullable Function<ShardStats, Cell> statistic) {
+        ShardColumn(Column column, Function<Copy, Cell> cell) {
+            this(column, cell, null);
+        }
+    }
 
     private static final List<ShardColumn> ALL = List.of(
             new ShardColumn(Column.text("index", "i,idx", "name of the index"), copy -> Cell.of(copy.index.getName())),
@@ -56,7 +67,7 @@ final class ShardColumns {
                     stats -> Cell.of(stats.getEngine().getDocs())),
             statistic(
                     Column.number("store", "sto", "size of its files"),
-                    stats -> Cell.bytes(stats.getEngine().getStoreBytes())),
+                    stats -> Cell.bytes(StatsCollector.storeBytes(List.of(stats)))),
             node(Column.text("ip", "", "address of its node"), Node::getHost),
             node(Column.text("id", "", "id of its node").hidden(), Node::getId),
             new ShardColumn(Column.text("node", "n", "name of its node"), ShardColumns::nodeName),
@@ -274,6 +285,22 @@ final class ShardColumns {
         return ALL.stream().map(column -> column.cell.apply(copy)).toList();
     }
 
+    /** The columns whose sums {@code _cat/nodes} has, with the cell for the copies of a node. */
+    static Map<Column, Function<List<ShardStats>, Cell>> sums() {
+        Map<Column, Function<List<ShardStats>, Cell>> sums = new LinkedHashMap<>();
+        for (ShardColumn column : ALL) {
+            Function<ShardStats, Cell> cell = column.statistic;
+            if (cell != null && !column.column.name().matches("(docs|store|seq_no|path|warmer).*")) {
+                sums.put(
+                        column.column,
+                        copies -> copies.stream()
+                                .map(cell)
+                                .reduce(cell.apply(ShardStats.getDefaultInstance()), Cell::plus));
+            }
+        }
+        return sums;
+    }
+
     private static ShardColumn node(Column column, Function<Node, String> text) {
         return new ShardColumn(column, copy -> {
             Node node = copy.node();
@@ -282,10 +309,13 @@ final class ShardColumns {
     }
 
     private static ShardColumn statistic(Column column, Function<ShardStats, Cell> cell) {
-        return new ShardColumn(column, copy -> {
-            ShardStats stats = copy.stats;
-            return stats == null ? Cell.EMPTY : cell.apply(stats);
-        });
+        return new ShardColumn(
+                column,
+                copy -> {
+                    ShardStats stats = copy.stats;
+                    return stats == null ? Cell.EMPTY : cell.apply(stats);
+                },
+                cell);
     }
 
     private static ShardColumn count(

@@ -139,7 +139,7 @@ final class ShardStatsWriter {
                 sum("deleted", shard -> shard.getEngine().getDeletedDocs());
             }
             case "store" -> {
-                sum("size_in_bytes", shard -> shard.getEngine().getStoreBytes());
+                json.writeNumberProperty("size_in_bytes", StatsCollector.storeBytes(shards));
                 json.writeNumberProperty("reserved_in_bytes", 0);
             }
             case "indexing" -> {

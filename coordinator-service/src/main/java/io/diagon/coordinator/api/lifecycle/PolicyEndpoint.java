@@ -74,7 +74,7 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
                 request -> {
                     Policy policy = policies.get(kind, request.variable("name"));
                     policies.delete(policy);
-                    return RestResponse.object(json -> writeId(policy, json).writeStringProperty("result", "deleted"));
+                    return RestResponse.object(json -> writeDeleted(policy, json));
                 },
                 REFRESH);
     }
@@ -124,6 +124,16 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
             JsonMembers.writeObjects(json, "policies", page, policy -> write(policy, false, json));
             json.writeNumberProperty("total_policies", all.size());
         });
+    }
+
+    /** Clients read this as the deletion of a document. Policies are in the cluster state, so no shard takes part. */
+    private static void writeDeleted(Policy policy, JsonGenerator json) {
+        writeId(policy, json)
+                .writeStringProperty("_index", ".opendistro-ism-config")
+                .writeStringProperty("result", "deleted");
+        json.writeObjectPropertyStart("_shards");
+        List.of("total", "successful", "failed").forEach(count -> json.writeNumberProperty(count, 0));
+        json.writeEndObject();
     }
 
     private static JsonGenerator writeId(Policy policy, JsonGenerator json) {

@@ -90,7 +90,9 @@ class ScrollEndpoint implements RestEndpoint {
         boolean closesAll = ids.equals(List.of("_all"));
         List<SearchContext> named = closesAll
                 ? List.of()
-                : ids.stream().map(id -> contexts.decode(id, Kind.SCROLL)).toList();
+                : ids.stream()
+                        .flatMap(id -> contexts.decodeIfOwn(id, Kind.SCROLL).stream())
+                        .toList();
         if (closesAll || !named.stream().allMatch(request.access()::mayManage)) {
             request.access().require(Action.MANAGE_SEARCH_CONTEXTS);
         }

@@ -245,15 +245,17 @@ public final class StatsCollector {
                 .sum();
     }
 
-    /** The size of the primaries. */
+    /** The size of the segments of the primaries; 0 for an empty index. */
     public static long bytes(List<ShardStats> shards) {
-        return storeBytes(primaries(shards));
+        return primaries(shards).stream()
+                .mapToLong(shard -> shard.getEngine().getStoreBytes())
+                .sum();
     }
 
-    /** The size of all these copies. */
+    /** The size of all these copies, without their translogs. */
     public static long storeBytes(List<ShardStats> shards) {
         return shards.stream()
-                .mapToLong(shard -> shard.getEngine().getStoreBytes())
+                .mapToLong(shard -> shard.getEngine().getStoreBytes() + shard.getMetadataBytes())
                 .sum();
     }
 

@@ -10,7 +10,9 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.function.Supplier;
+import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
@@ -97,6 +99,18 @@ public final class SearchContexts {
             return SearchContext.parseFrom(cipher.doFinal(bytes, SALT_BYTES, bytes.length - SALT_BYTES));
         } catch (InvalidProtocolBufferException | IllegalArgumentException | GeneralSecurityException foreign) {
             throw SearchException.invalid(kind.invalidIdMessage(id), foreign);
+        }
+    }
+
+    /** Like {@link #decode}, but empty for a well-formed id that another cluster may have created. */
+    public Optional<SearchContext> decodeIfOwn(String id, Kind kind) {
+        try {
+            return Optional.of(decode(id, kind));
+        } catch (SearchException invalid) {
+            if (invalid.getCause() instanceof AEADBadTagException) {
+                return Optional.empty();
+            }
+            throw invalid;
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /** Statistics of the shards on this node. */
 public final class ShardStatistics {
@@ -29,22 +30,28 @@ public final class ShardStatistics {
 
     /** Current statistics, from a call into each engine. */
     public List<ShardStats> now(Collection<IndexShard> shards) {
-        return of(shards, shard -> shard.engine().stats());
+        return of(
+                shards, shard -> shard.engine().stats(), shard -> shard.store().metadataBytes(shard.key()));
     }
 
     /** Statistics that are about a second old. Does not wait. */
     public List<ShardStats> recent(Collection<IndexShard> shards) {
-        return of(shards, IndexShard::recentStats);
+        return of(shards, IndexShard::recentStats, _ -> 0);
     }
 
-    private List<ShardStats> of(Collection<IndexShard> shards, Function<IndexShard, EngineStats> engine) {
+    private List<ShardStats> of(
+            Collection<IndexShard> shards,
+            Function<IndexShard, EngineStats> engine,
+            ToLongFunction<IndexShard> metadataBytes) {
         Map<IndexShard, Long> cached = cache.bytesByShard();
         return shards.stream()
-                .map(shard -> of(shard, engine, cached.getOrDefault(shard, 0L)))
+                .map(shard -> of(shard, engine, cached.getOrDefault(shard, 0L))
+                        .setMetadataBytes(metadataBytes.applyAsLong(shard))
+                        .build())
                 .toList();
     }
 
-    private ShardStats of(IndexShard shard, Function<IndexShard, EngineStats> stats, long cachedBytes) {
+    private ShardStats.Builder of(IndexShard shard, Function<IndexShard, EngineStats> stats, long cachedBytes) {
         ShardStats.Builder answer = ShardStats.newBuilder()
                 .setShard(shard.id())
                 .setPrimary(shard.assignment().primary())
@@ -70,7 +77,7 @@ public final class ShardStatistics {
         } catch (SearchException notOpen) {
             answer.setMaxSeqNo(-1).setLocalCheckpoint(-1).setGlobalCheckpoint(-1);
         }
-        return answer.build();
+        return answer;
     }
 
     /** The statistics of OpenSearch count each nested object as a document. */

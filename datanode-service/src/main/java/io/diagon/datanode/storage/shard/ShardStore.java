@@ -196,6 +196,12 @@ public final class ShardStore {
         return indices.resolve(key.indexUuid()).resolve(Integer.toString(key.number()));
     }
 
+    /** The size of the record of a copy and of its commit point. A new copy has no commit yet. */
+    public long metadataBytes(ShardKey key) {
+        return directory(key).resolve(RECORD).toFile().length()
+                + engine(key).resolve("commit").toFile().length();
+    }
+
     /**
      * Makes the names in the directories of the shard durable. That includes existing ones: the process that created
      * them may have been killed before it synced them.

@@ -220,6 +220,6 @@ final class HistogramAggregations {
     }
 
     private static long millis(Json value, ToLongFunction<String> dates) {
-        return value.kind() == Json.Kind.INTEGER ? value.asLong() : dates.applyAsLong(value.asText());
+        return value.isNumber() ? value.asLong() : dates.applyAsLong(value.asText());
     }
 }

@@ -20,6 +20,9 @@ import io.diagon.protocol.common.GeoDistance;
 import io.diagon.protocol.mapping.FieldType;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
+import java.util.function.Predicate;
 
 /** The aggregations with a bucket for each range of the request. */
 final class RangeAggregations {
@@ -84,16 +87,23 @@ final class RangeAggregations {
             given.allowOnly(place.key(), "key", "from", "to");
             RangeAggregation.Range.Builder range = ranges.addRangesBuilder();
             given.find("key").map(Json::asText).ifPresent(range::setKey);
-            if (ranges.getDate()) {
-                given.find("from").map(Json::asText).ifPresent(range::setFromDate);
-                given.find("to").map(Json::asText).ifPresent(range::setToDate);
-            } else {
-                given.find("from").map(Json::asDouble).ifPresent(range::setFrom);
-                given.find("to").map(Json::asDouble).ifPresent(range::setTo);
-            }
+            Predicate<Json> isDate = bound ->
+                    ranges.getDate() && (!bound.isNumber() || place.key().equals("date_range"));
+            given.find("from")
+                    .ifPresent(bound -> readBound(bound, isDate.test(bound), range::setFromDate, range::setFrom));
+            given.find("to").ifPresent(bound -> readBound(bound, isDate.test(bound), range::setToDate, range::setTo));
         }
         if (ranges.getDate()) {
             resolveDates(ranges, place.context());
+        }
+    }
+
+    /** {@code date_range} reads the integer part of a number by its format. For {@code range}, it is milliseconds. */
+    private static void readBound(Json bound, boolean isDate, Consumer<String> date, DoubleConsumer number) {
+        if (isDate) {
+            date.accept(bound.isNumber() ? Long.toString(bound.asLong()) : bound.asText());
+        } else {
+            number.accept(bound.asDouble());
         }
     }
 
