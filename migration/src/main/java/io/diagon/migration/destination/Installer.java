@@ -29,7 +29,11 @@ public record Installer(RemoteCluster diagon) {
         if (response.status() != 404 && response.status() != 400) {
             response.requireOk();
         }
-        return response.isOk();
+        // Every cluster begins with an empty mapping of this role. It must not keep the old administrators out.
+        boolean isInitial = kind == Kind.ROLE_MAPPING
+                && name.equals("all_access")
+                && response.json().path(name).valueStream().allMatch(JsonNode::isEmpty);
+        return response.isOk() && !isInitial;
     }
 
     /** Judges a definition whose name Diagon has. The indices keep their age, so another policy may delete them. */

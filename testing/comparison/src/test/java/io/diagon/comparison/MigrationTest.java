@@ -158,6 +158,7 @@ class MigrationTest extends MigrationCases {
         responses.put("/_plugins/_security/api/internalusers", """
             {"ann": {"hash": "", "backend_roles": [], "attributes": {}, "opendistro_security_roles": ["reader"]}, \
             "bob": {"hash": ""}}""");
+        responses.put("/_plugins/_security/api/rolesmapping", "{\"all_access\": {\"backend_roles\": [\"admin\"]}}");
         Path users = Files.writeString(home.resolve("users.yml"), "ann:\n  hash: \"$2y$12$" + "a".repeat(53) + "\"\n");
         try (Relay relay = withPlugins(responses, text -> text.replace("lithuanian", "ik_max_word"))) {
             assertThat(MigrateProcess.run(
@@ -180,6 +181,7 @@ class MigrationTest extends MigrationCases {
                     .containsPattern("blocks +index +bad-name: .*data streams")
                     .containsPattern("blocks +script +bad-script")
                     .containsPattern("blocks +user +bob")
+                    .containsPattern("works +role_mapping +all_access")
                     .containsPattern("works +user +ann")
                     .containsPattern("works +role +reader")
                     .containsPattern("works +policy +ages")
