@@ -8,7 +8,6 @@ import io.diagon.testing.Tools;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URL;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;

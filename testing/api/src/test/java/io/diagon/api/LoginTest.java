@@ -92,6 +92,21 @@ class LoginTest extends SecureClusterTest {
     }
 
     @Test
+    void aRequestForAnotherUserDoesNotRunAsItsSender() {
+        assertThat(ADMIN.with("opendistro_security_impersonate_as", "ann").status("GET", "/_search", ""))
+                .isEqualTo(403);
+    }
+
+    @Test
+    void theNamesAndGroupsOfOpenSearchWork() {
+        Client user = user("CN=a,O=b", "{}");
+        ADMIN.ok("PUT", API + "roles/team:a", """
+            {"index_permissions": [{"index_patterns": ["a*"], "allowed_actions": ["manage_data_streams"]}]}""");
+        ADMIN.ok("PUT", API + "rolesmapping/team:a", "{\"users\": [\"CN=a,O=b\"]}");
+        user.ok("GET", "/_data_stream/a*", "");
+    }
+
+    @Test
     void plainTextPortsHaveOnlyProbesAndMetrics() throws Exception {
         RestClient metrics =
                 new RestClient("http://127.0.0.1:" + addresses.ports().get(6));

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -170,6 +171,8 @@ class TenantsTest extends SecureClusterTest {
                         .path("has_api_access")
                         .asBoolean())
                 .isTrue();
+        assertThat(Stream.of("{\"default_tenant\":\"absent\"}", "{\"sign_in_options\":[\"SAML\"]}"))
+                .allMatch(change -> ADMIN.status("PUT", API + "tenancy/config", change) == 400);
         assertThat(ADMIN.ok("PUT", API + "tenancy/config", "{\"default_tenant\":\"lobby\"}")
                         .path("multitenancy_enabled")
                         .asBoolean())
@@ -178,5 +181,6 @@ class TenantsTest extends SecureClusterTest {
                         .path("default_tenant")
                         .asString())
                 .isEqualTo("lobby");
+        ADMIN.ok("PUT", API + "tenancy/config", "{\"default_tenant\":\"\"}");
     }
 }

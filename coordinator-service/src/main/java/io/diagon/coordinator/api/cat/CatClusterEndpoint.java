@@ -111,8 +111,8 @@ final class CatClusterEndpoint implements RestEndpoint {
                 CatResponse.TABLE,
                 TimeoutParameters.LOCAL,
                 TimeoutParameters.MASTER);
-        routes.get("/_cat/templates", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
-        routes.get("/_cat/templates/{name}", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
+        routes.get("/_cat/templates", Action.STATE, this::templates, CatResponse.PARAMETERS);
+        routes.get("/_cat/templates/{name}", Action.STATE, this::templates, CatResponse.PARAMETERS);
     }
 
     /** Lists the paths of the tables. As in OpenSearch, snapshots appear only with their repository. */

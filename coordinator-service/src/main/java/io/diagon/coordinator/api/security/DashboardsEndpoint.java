@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.security;
 
+import static io.diagon.error.SearchException.invalid;
+
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.diagon.coordinator.core.access.Action;
@@ -21,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.stereotype.Component;
@@ -72,7 +75,9 @@ final class DashboardsEndpoint implements RestEndpoint {
         String config = SecurityApi.PATH + "tenancy/config";
         SecurityApi.on(routes, RestMethod.GET, config, Action.MANAGE_TENANTS, _ -> SecurityApi.json(200, tenancy()));
         SecurityApi.on(routes, RestMethod.PUT, config, Action.MANAGE_TENANTS, this::changeTenancy);
-        SecurityApi.on(routes, RestMethod.DELETE, SecurityApi.PATH + "cache", Action.MANAGE_USERS, _ -> flushCaches());
+        for (String path : List.of("cache", "cache/user/{name}")) {
+            SecurityApi.on(routes, RestMethod.DELETE, SecurityApi.PATH + path, Action.MANAGE_USERS, _ -> flushCaches());
+        }
     }
 
     /** Each change empties the caches of logins on all coordinators, so this stores the same configuration again. */
@@ -146,11 +151,36 @@ final class DashboardsEndpoint implements RestEndpoint {
                         hasAccess ? disabled : Map.of()));
     }
 
+    /** Dashboards lets nobody in by a login that the cluster lacks, or into a tenant that it lacks. */
+    private static void checkTenancy(Json kibana, SecuritySnapshot known) {
+        Tenancy tenancy = Tenancy.of(kibana);
+        Stream<String> tenants = Stream.concat(
+                known.all(ResourceKind.TENANTS).keySet().stream(),
+                Stream.of("", "global", tenancy.hasPrivateTenants() ? "private" : ""));
+        if (tenants.noneMatch(tenancy.defaultTenant()::equalsIgnoreCase)) {
+            throw invalid("default_tenant is no available tenant [" + tenancy.defaultTenant() + "]");
+        }
+        AuthenticationConfig.Domains domains = known.config().domains();
+        Map<String, Boolean> available = Map.of(
+                "BASIC",
+                true,
+                "SAML",
+                domains.saml().isPresent(),
+                "OPENID",
+                !domains.issuers().isEmpty());
+        for (Json option : kibana.at("sign_in_options").elements()) {
+            if (!available.getOrDefault(option.text(), false)) {
+                throw invalid("sign_in_options has a login that securityconfig lacks [" + option.text() + "]");
+            }
+        }
+    }
+
     private RestResponse changeTenancy(RestRequest request) {
         Json change = ResourceKind.toJson(ResourceKind.read(SecurityApi.body(request), TenancyChange.class));
         store.change(known -> {
             Json before = known.config().dynamic();
             Json dynamic = before.with("kibana", before.at("kibana").withAll(change));
+            checkTenancy(dynamic.at("kibana"), known);
             return List.of(ResourceKind.CONFIG.change(SecuritySnapshot.CONFIG, new AuthenticationConfig(dynamic)));
         });
         return SecurityApi.json(200, tenancy());

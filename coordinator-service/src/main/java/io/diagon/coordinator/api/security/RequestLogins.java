@@ -12,6 +12,7 @@ import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.http.Peer;
 import io.diagon.coordinator.http.RestSecurity;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -88,6 +89,11 @@ public final class RequestLogins implements RestSecurity {
                 tls == null ? null : tls.engine().getSession());
         if (IS_FOR_GUESTS.test(request.uri())) {
             return CompletableFuture.completedFuture(new Guest(peer));
+        }
+        if (request.headers().contains("opendistro_security_impersonate_as")) {
+            // Otherwise the request would run with the permissions of its sender, who expects fewer.
+            return CompletableFuture.completedFuture(new Refused(
+                    new SearchException(ErrorCode.FORBIDDEN, "impersonation is not supported"), BASIC_CHALLENGE));
         }
         // The header comes first, because a proxy with a certificate passes on the credentials of its users.
         String header = request.headers().get(HttpHeaderNames.AUTHORIZATION);

@@ -48,6 +48,7 @@ final class ResourceEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         register(routes, ResourceKind.USERS, Action.MANAGE_USERS);
+        register(routes, "user", ResourceKind.USERS, Action.MANAGE_USERS); // its older name
         register(routes, ResourceKind.ROLES, Action.MANAGE_ROLES);
         register(routes, ResourceKind.MAPPINGS, Action.MANAGE_ROLE_MAPPINGS);
         register(routes, ResourceKind.ACTION_GROUPS, Action.MANAGE_ACTION_GROUPS);
@@ -56,7 +57,11 @@ final class ResourceEndpoint implements RestEndpoint {
     }
 
     private void register(RestRoutes routes, ResourceKind<?> kind, Action action) {
-        String all = SecurityApi.PATH + kind.path();
+        register(routes, kind.path(), kind, action);
+    }
+
+    private void register(RestRoutes routes, String path, ResourceKind<?> kind, Action action) {
+        String all = SecurityApi.PATH + path;
         String one = all + "/{name}";
         SecurityApi.on(routes, RestMethod.GET, all, action, _ -> SecurityApi.json(200, show(kind, store.current())));
         SecurityApi.on(routes, RestMethod.PATCH, all, action, request -> patchAll(kind, request));
@@ -135,7 +140,7 @@ final class ResourceEndpoint implements RestEndpoint {
     private static Json show(ResourceKind<?> kind, String name, SecuritySnapshot known) {
         Resource resource = known.require(kind, name);
         Json json = ResourceKind.toJson(resource instanceof Resource.User user ? user.withHash("") : resource);
-        Json isBuiltIn = ResourceKind.toJson(kind.builtIn().containsKey(name));
+        Json isBuiltIn = ResourceKind.toJson(known.isBuiltIn(kind, name));
         return resource instanceof AuthenticationConfig
                 ? json
                 : json.with("reserved", isBuiltIn)
@@ -146,7 +151,7 @@ final class ResourceEndpoint implements RestEndpoint {
     /** @param definition null: removes the resource */
     private <T extends Resource> SecurityResource change(
             ResourceKind<T> kind, String name, @Nullable Json definition, SecuritySnapshot known) {
-        if (kind.builtIn().containsKey(name) || (definition == null && kind.equals(ResourceKind.CONFIG))) {
+        if (known.isBuiltIn(kind, name) || (definition == null && kind.equals(ResourceKind.CONFIG))) {
             throw new SearchException(ErrorCode.FORBIDDEN, "Resource '" + name + "' is reserved.");
         }
         if (definition == null) {

@@ -6,12 +6,16 @@ import io.diagon.coordinator.core.access.resources.Resource.Role;
 import io.diagon.coordinator.core.access.resources.Resource.TenantPermission;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The roles and action groups that every cluster has. They have the names and the meaning that they have in OpenSearch.
  */
 final class BuiltInResources {
     static final String ALL_ACCESS = "all_access";
+
+    /** Version 1.0 let users define these, as {@code kind/name}. Such a definition stays in effect. */
+    static final Set<String> ADDED = Set.of("roles/manage_snapshots", "actiongroups/manage_data_streams");
 
     private static final List<String> ALL = List.of("*");
     private static final List<String> DASHBOARDS =
@@ -53,7 +57,12 @@ final class BuiltInResources {
                                 "indices:admin/template/put",
                                 "cluster:admin/ingest/pipeline/get",
                                 "cluster:admin/ingest/pipeline/put"),
-                        on(List.of("logstash-*", "*beat*"), "crud", "create_index")),
+                        on(List.of("logstash-*", "ecs-logstash-*", "*beat*"), "crud", "create_index")),
+                role(
+                        "manage_snapshots",
+                        "Manages repositories and snapshots",
+                        List.of("manage_snapshots"),
+                        on(ALL, "indices:admin/create", "indices:data/write/index")),
                 role("kibana_read_only", "Makes OpenSearch Dashboards hide its editors", List.of()),
                 writing(
                         Tenancy.GLOBAL,
@@ -103,6 +112,11 @@ final class BuiltInResources {
                 group("indices_monitor", "index", "indices:monitor/*"),
                 group("manage", "index", "indices:monitor/*", "indices:admin/*"),
                 group("manage_aliases", "index", "indices:admin/aliases*"),
+                group(
+                        "manage_data_streams",
+                        "index",
+                        "indices:admin/data_stream/*",
+                        "indices:monitor/data_stream/stats"),
                 group("manage_point_in_time", "index", "indices:data/read/point_in_time/*", "indices:data/read/search"),
                 group("create_index", "index", "indices:admin/create", "indices:admin/mapping/put"),
                 group("get", "index", "indices:data/read/get*"),

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Checks a resource before it is stored. A rule that would not be enforced is refused. */
 public final class ResourceRules {
-    private static final Pattern NAME = Pattern.compile("[^\\p{Cntrl}:*?,\"]{1,255}");
+    private static final Pattern NAME = Pattern.compile("[^\\p{Cntrl}*?\"]{1,255}");
 
     /** A higher cost than 14 would hold up all other logins for seconds. */
     private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./0-9A-Za-z]{53}");
@@ -32,10 +32,13 @@ public final class ResourceRules {
     /** Fails if the name or the definition is invalid, or refers to a role that {@code known} lacks. */
     public static void check(String name, Resource resource, SecuritySnapshot known) {
         if (!NAME.matcher(name).matches()) {
-            throw invalid("a name has 1 to 255 characters, and none of [:*?,\"]");
+            throw invalid("a name has 1 to 255 characters, and none of [*?\"]");
         }
         switch (resource) {
             case Resource.User user -> {
+                if (name.contains(":")) {
+                    throw invalid("the name of a user has no [:], which ends it in basic authentication");
+                }
                 if (!BCRYPT.matcher(user.hash()).matches()) {
                     throw invalid("a user needs a password, or a bcrypt hash with a cost of at most 14");
                 }

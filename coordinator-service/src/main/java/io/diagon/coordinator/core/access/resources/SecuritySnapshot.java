@@ -66,6 +66,12 @@ public final class SecuritySnapshot {
         return resource;
     }
 
+    /** Whether the resource is a built-in one. False if a user stored it before its name was reserved. */
+    public boolean isBuiltIn(ResourceKind<?> kind, String name) {
+        Resource builtIn = kind.builtIn().get(name);
+        return builtIn != null && builtIn.equals(all(kind).get(name));
+    }
+
     /** All resources but the built-in ones. */
     public List<SecurityResource> stored() {
         return stored;

@@ -145,7 +145,8 @@ public final class SecurityStore {
                 .filter(resource -> resource.getKind().equals(kind.path()))
                 .map(SecurityResource::getName)
                 .forEach(name -> {
-                    if (kind.builtIn().containsKey(name)) {
+                    if (kind.builtIn().containsKey(name)
+                            && !BuiltInResources.ADDED.contains(kind.path() + '/' + name)) {
                         throw invalid("Resource '" + name + "' is read-only.");
                     }
                     ResourceRules.check(name, after.require(kind, name), after);

@@ -25,7 +25,8 @@ public record Tenancy(
     private static final Pattern TENANT_SUFFIX = Pattern.compile("_-?\\d+_[a-z0-9]*(_\\d+)?");
     private static final Pattern VERSION_SUFFIX = Pattern.compile("(_\\d+)?");
 
-    static Tenancy of(Json kibana) {
+    /** Reads the section {@code kibana} of the configuration. */
+    public static Tenancy of(Json kibana) {
         return new Tenancy(
                 AuthenticationConfig.isTrue(kibana.at("multitenancy_enabled"), true),
                 AuthenticationConfig.isTrue(kibana.at("private_tenant_enabled"), true),

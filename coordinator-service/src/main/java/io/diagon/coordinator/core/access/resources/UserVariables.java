@@ -25,7 +25,7 @@ import tools.jackson.core.JacksonException;
  *     choose
  */
 public record UserVariables(Function<String, @Nullable String> values, Predicate<String> isList) {
-    private static final Set<String> ROLES = Set.of("user.roles", "user_roles", "user.securityRoles");
+    private static final Set<String> ROLES = Set.of("user.roles", "user.securityRoles");
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");
 
     /** A JSON string, or a variable outside of one. */
@@ -42,13 +42,18 @@ public record UserVariables(Function<String, @Nullable String> values, Predicate
             Map<String, String> attributes,
             Set<String> lists) {
         return new UserVariables(
-                variable -> switch (variable) {
-                    case "user.name", "user_name" -> name;
-                    case "user.roles", "user_roles" -> inner(backendRoles);
+                variable -> switch (dotted(variable)) {
+                    case "user.name" -> name;
+                    case "user.roles" -> inner(backendRoles);
                     case "user.securityRoles" -> inner(roles);
-                    default -> attributes.get(variable);
+                    case String attribute -> attributes.get(attribute);
                 },
-                variable -> ROLES.contains(variable) || lists.contains(variable));
+                variable -> ROLES.contains(dotted(variable)) || lists.contains(dotted(variable)));
+    }
+
+    /** OpenSearch also takes {@code user_name} and {@code attr_internal_team}. */
+    private static String dotted(String variable) {
+        return variable.replaceFirst("^user_", "user.").replaceFirst("^attr_([a-z]+)_", "attr.$1.");
     }
 
     /** Replaces the variables. Empty if a value is missing, is empty, or contains a wildcard or a slash. */

@@ -24,6 +24,7 @@ class UserVariablesTest {
     @Test
     void rolesAndArraysAreSeveralValues() {
         assertThat(user.inQuery("[${user.roles}]")).hasValue("[\"a\",\"b\"]");
+        assertThat(user.inQuery("[${user_roles},${attr_jwt_array}]")).hasValue("[\"a\",\"b\",1,2]");
         assertThat(user.inQuery("[${attr.jwt.array}]")).hasValue("[1,2]");
     }
 }
