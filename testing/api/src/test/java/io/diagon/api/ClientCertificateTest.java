@@ -70,6 +70,7 @@ class ClientCertificateTest extends SecureClusterTest {
 
         putAuthenticator("clientcert", Map.of("username_attribute", "cn", "roles_attribute", "ou"));
         assertThat(get(ANN, "authinfo")).contains("name=ann, backend_roles=[a,OU=b, sales]", "[\"readall\"]");
+        assertThat(get(ANN, "sslinfo?show_dn")).contains("TLSv1.3", "[\"CN=ann,", "ssl_provider_http");
         assertThat(get(ANN, "api/roles")).contains("no permissions");
         assertThat(get(ANN, "authinfo", LOGIN.header())).contains("name=admin");
 

@@ -103,5 +103,6 @@ class ComplianceLogTest extends SecureClusterTest {
         assertThat(eventsOf(ADMIN, "PUT", API + "roles/watched", "{}")).containsExactly("INTERNAL_CONFIG_WRITE roles");
         assertThat(eventsOf(ADMIN, "GET", API + "rolesmapping", ""))
                 .containsExactly("INTERNAL_CONFIG_READ rolesmapping");
+        assertThat(eventsOf(ADMIN, "GET", API + "user", "")).containsExactly("INTERNAL_CONFIG_READ internalusers");
     }
 }

@@ -9,6 +9,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.tls.NetworkSettings;
+import io.netty.handler.ssl.SslContext;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import javax.net.ssl.SSLSession;
@@ -62,6 +63,9 @@ final class ConnectionEndpoint implements RestEndpoint {
         Map<String, @Nullable Object> body = describe(client);
         body.put("ssl_protocol", tls == null ? null : tls.getProtocol());
         body.put("ssl_cipher", tls == null ? null : tls.getCipherSuite());
+        body.put("ssl_provider_http", tls == null ? null : SslContext.defaultServerProvider());
+        body.put("ssl_provider_transport_server", SslContext.defaultServerProvider());
+        body.put("ssl_provider_transport_client", SslContext.defaultClientProvider());
         if (request.get(SHOW_DN, false)) {
             body.put(
                     "peer_certificates_list",

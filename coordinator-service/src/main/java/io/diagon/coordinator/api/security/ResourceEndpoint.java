@@ -48,7 +48,7 @@ final class ResourceEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         register(routes, ResourceKind.USERS, Action.MANAGE_USERS);
-        register(routes, "user", ResourceKind.USERS, Action.MANAGE_USERS); // its older name
+        register(routes, SecurityApi.OLD_USERS, ResourceKind.USERS, Action.MANAGE_USERS);
         register(routes, ResourceKind.ROLES, Action.MANAGE_ROLES);
         register(routes, ResourceKind.MAPPINGS, Action.MANAGE_ROLE_MAPPINGS);
         register(routes, ResourceKind.ACTION_GROUPS, Action.MANAGE_ACTION_GROUPS);

@@ -21,6 +21,9 @@ final class SecurityApi {
     static final String ROOT = "/_plugins/_security";
     static final String PATH = ROOT + "/api/";
 
+    /** The older name of {@code internalusers}. */
+    static final String OLD_USERS = "user";
+
     static final Parameter<Void> AUTH_TYPE =
             Parameter.withoutEffect("auth_type", "There are no anonymous logins to tell from the others.");
 
@@ -58,7 +61,7 @@ final class SecurityApi {
 
     /** The kind of resources that a route reads or changes. */
     private static Optional<String> kindOf(RestMethod method, String path) {
-        return method == RestMethod.PUT && path.equals(PATH + "account")
+        return (method == RestMethod.PUT && path.equals(PATH + "account")) || path.startsWith(PATH + OLD_USERS)
                 ? Optional.of(ResourceKind.USERS.path())
                 : ResourceKind.ALL.stream()
                         .map(ResourceKind::path)
