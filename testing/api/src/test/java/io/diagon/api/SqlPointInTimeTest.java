@@ -2,10 +2,12 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Poll;
 import io.diagon.testing.Suite;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -15,6 +17,32 @@ class SqlPointInTimeTest extends SharedClusterTest {
                         "POST", "/_plugins/_" + language, SqlTest.body(query).toString())
                 .json();
         return (response.has("datarows") ? response.get("datarows") : response).toString();
+    }
+
+    private static int statistic(String index, String name) {
+        return rest.send("GET", "/" + index + "/_stats", "")
+                .json()
+                .at("/_all/total/search/" + name)
+                .asInt();
+    }
+
+    @Test
+    void scalarColumnsNeedOneSearchAndNoReader() throws Exception {
+        index("plain", List.of("{\"a.b\": 1, \"c\": 1.50, \"tags\": [1, 2]}", "{\"a\": {\"b\": null}}"));
+        assertThat(rows("sql", "SELECT a.b, c FROM plain")).isEqualTo("[[1,1.5],[null,null]]");
+        assertThat(statistic("plain", "scroll_total")).isZero();
+        assertThat(statistic("plain", "fetch_total")).isZero();
+    }
+
+    @Test
+    @Tag("full")
+    void aQueryStartsAgainWhenItLosesItsReaders() throws Exception {
+        fill("slow", 0, 2000);
+        CompletableFuture<String> answer = CompletableFuture.supplyAsync(() ->
+                rows("sql", "SELECT count(*) FROM slow a, slow b WHERE a.n < b.n UNION ALL SELECT count(*) FROM slow"));
+        Poll.until("the query has a reader", () -> answer.isDone() || statistic("slow", "scroll_current") > 0);
+        rest.send("DELETE", "/_search/scroll/_all", "");
+        assertThat(answer.join()).isEqualTo("[[1999000],[2000]]");
     }
 
     @Test
@@ -39,10 +67,7 @@ class SqlPointInTimeTest extends SharedClusterTest {
             isDone.set(true);
             writer.join();
         }
-        assertThat(json("GET", "/live/_stats", "")
-                        .at("/_all/total/search/scroll_current")
-                        .asInt())
-                .isZero();
+        assertThat(statistic("live", "scroll_current")).isZero();
     }
 
     @Test

@@ -52,7 +52,7 @@ class SqlPushdownTest extends SharedClusterTest {
 
     /**
      * A small limit of memory makes partitions and pages of these rows. The frequent values of {@code routed} are each
-     * in one shard.
+     * in one shard. An array in a late page makes the rest come as hits.
      */
     @ParameterizedTest
     @MethodSource("numbersOfShards")
@@ -67,9 +67,13 @@ class SqlPushdownTest extends SharedClusterTest {
                 IntStream.range(0, size)
                         .mapToObj(n -> """
             {"index": {"routing": "%d"}}
-            {"n": %d, "wide": "%s", "skewed": %d, "routed": %d}
+            {"n": %s, "wide": "%s", "skewed": %d, "routed": %d}
             """.formatted(
-                                n % 11, n, n + "x".repeat(200), n % 4 == 0 ? n % 7 : n, n % 4 == 0 ? n % 11 : n))
+                                        n % 11,
+                                        n == size - 99 ? List.of(n) : n,
+                                        n + "x".repeat(200),
+                                        n % 4 == 0 ? n % 7 : n,
+                                        n % 4 == 0 ? n % 11 : n))
                         .collect(Collectors.joining()));
         send("PUT", "/_cluster/settings", "{\"transient\": {\"indices.breaker.request.limit\": \"4mb\"}}");
         assertSameRows(Stream.of(

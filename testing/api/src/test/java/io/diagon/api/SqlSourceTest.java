@@ -95,6 +95,8 @@ class SqlSourceTest extends SharedClusterTest {
                         pick(
                                         "SELECT count(*), sum(#.tiny), $ FROM odd GROUP BY $",
                                         stats("count(), sum(#.tiny) by $"),
+                                        "source=odd | expand items | stats count(), sum(#.tiny) by $",
+                                        "SELECT count(*), sum(#.tiny), $ FROM odd, odd.items GROUP BY $",
                                         "source=odd | eval a = $, c = #.tiny | fields a, c | head 99"
                                                 + " | stats count(), sum(c) by a")
                                 .replace("#", path),

@@ -152,6 +152,9 @@ class SqlTest extends SharedClusterTest {
         => [["1.1","[1.1]",[1.1]]]
         SELECT state FROM odd WHERE state = 'none' => [[null]]
         SELECT * FROM bare => []
+        SELECT count(*) FROM (SELECT DISTINCT * FROM bare UNION SELECT * FROM bare) t, teams WHERE floor = 0 => [[0]]
+        SELECT * FROM bare a, bare b => []
+        SELECT truncate(CAST(4.99 AS float), 2) => [[4.99]]
         SELECT rank() OVER (ORDER BY team), sum(age) OVER (ORDER BY team) FROM staff => [[1,25],[2,95],[2,95],[4,95]]
         SELECT lag(age) OVER (ORDER BY age), max(age) OVER (ORDER BY age ROWS BETWEEN 1 PRECEDING AND 1 FOLLOWING) \
         FROM staff => [[null,25],[null,30],[25,40],[30,40]]

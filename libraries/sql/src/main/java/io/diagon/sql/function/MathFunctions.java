@@ -1,6 +1,7 @@
 package io.diagon.sql.function;
 
 import io.diagon.sql.value.Type;
+import io.diagon.sql.value.Values;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
@@ -151,7 +152,7 @@ final class MathFunctions {
     private static Scalar.Body rounding(RoundingMode mode) {
         return byType(
                 call -> rounded(BigDecimal.valueOf(call.whole(0)), call, mode).longValueExact(),
-                call -> rounded(BigDecimal.valueOf(call.real(0)), call, mode).doubleValue());
+                call -> rounded(Values.toDecimal(call.get(0)), call, mode).doubleValue());
     }
 
     private static BigDecimal rounded(BigDecimal number, Arguments call, RoundingMode mode) {

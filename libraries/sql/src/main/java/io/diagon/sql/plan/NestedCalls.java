@@ -92,6 +92,7 @@ record NestedCalls(ExpressionPlanner planner) {
     Map<Integer, RexNode> members(int path, RexNode object) {
         Map<Integer, RexNode> members = new TreeMap<>();
         Map<String, RexNode> leaves = new HashMap<>();
+        Set<String> nested = NestedOrigins.paths(columns());
         IntStream.range(0, columns().size())
                 .filter(i -> i != path && contains(path, i))
                 .forEach(i -> {
@@ -100,9 +101,7 @@ record NestedCalls(ExpressionPlanner planner) {
                     Type type = RelTypes.typeOf(planner.scope().reference(i));
                     RexNode value = leaves.getOrDefault(
                             name.substring(0, name.lastIndexOf('.')),
-                            Expressions.member(
-                                    object,
-                                    name.substring(columns().get(path).name().length() + 1)));
+                            NestedOrigins.member(object, columns().get(path).name() + ".", name, nested));
                     if (type != Type.STRUCT) {
                         leaves.put(name, value);
                     }

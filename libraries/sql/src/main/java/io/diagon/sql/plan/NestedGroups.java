@@ -168,7 +168,9 @@ final class NestedGroups {
         return expression.accept(new RexShuttle() {
             @Override
             public RexNode visitCall(RexCall call) {
-                return call.equals(marker) ? object : super.visitCall(call);
+                return call.equals(marker)
+                        ? object
+                        : NestedOrigins.readsAllObjects(call) ? call : super.visitCall(call);
             }
         });
     }

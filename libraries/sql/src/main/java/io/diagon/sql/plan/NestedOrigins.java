@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
@@ -35,8 +36,8 @@ import org.apache.calcite.sql.SqlKind;
  * @param columns an expression over these rows for each column of the plan. One from a nested field has a call of
  *     {@link #OBJECT} for each level
  */
-record NestedOrigins(RelNode rows, List<RexNode> columns) {
-    /** Stands for each object of its argument. {@link NestedGroups} replaces it. */
+public record NestedOrigins(RelNode rows, List<RexNode> columns) {
+    /** Stands for each object of its argument. Unless {@link NestedGroups} replaces it, it returns all of them. */
     static final Scalar OBJECT = marker("each object of");
 
     /** Marks a value that a filter requires not to be null. */
@@ -49,9 +50,40 @@ record NestedOrigins(RelNode rows, List<RexNode> columns) {
         return new Scalar(name, 1, 1, List::getFirst, false, true, call -> call.get(0));
     }
 
+    /**
+     * Reads a field from one object, and marks the nested fields between them.
+     *
+     * @param prefix the path of the object, with a dot at its end
+     * @param nested the paths of all nested fields
+     */
+    public static RexNode member(RexNode object, String prefix, String path, Set<String> nested) {
+        for (int dot = path.indexOf('.', prefix.length()); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+            if (nested.contains(path.substring(0, dot))) {
+                RexNode objects = Expressions.member(object, path.substring(prefix.length(), dot));
+                return member(OBJECT.of(List.of(objects)), path.substring(0, dot + 1), path, nested);
+            }
+        }
+        return Expressions.member(object, path.substring(Math.min(path.length(), prefix.length())));
+    }
+
+    /** The names of the nested fields among these columns. */
+    public static Set<String> paths(List<Relation.Column> columns) {
+        return columns.stream()
+                .filter(column -> column.label().equals("nested"))
+                .map(Relation.Column::name)
+                .collect(Collectors.toSet());
+    }
+
+    /** A function of arrays reads the values of all objects, so the markers in it do not count. */
+    static boolean readsAllObjects(RexCall call) {
+        return !OBJECT.equals(Scalar.of(call))
+                && !REQUIRED.equals(Scalar.of(call))
+                && ArrayFunctions.readsElements(call);
+    }
+
     /** Returns the calls of a marker, the inner ones first. */
     static List<RexCall> find(Scalar marker, RexNode expression) {
-        if (!(expression instanceof RexCall call)) {
+        if (!(expression instanceof RexCall call) || readsAllObjects(call)) {
             return List.of();
         }
         List<RexCall> found = new ArrayList<>();
@@ -71,7 +103,11 @@ record NestedOrigins(RelNode rows, List<RexNode> columns) {
         return switch (node) {
             case LogicalTableScan scan -> ofScan(scan);
             case LogicalProject project ->
-                of(project.getInput()).flatMap(input -> input.project(project.getProjects()));
+                of(project.getInput())
+                        .or(() -> Optional.of(project.getInput())
+                                .filter(_ -> project.getProjects().stream().anyMatch(NestedOrigins::isNested))
+                                .map(NestedOrigins::plain))
+                        .flatMap(input -> input.project(project.getProjects()));
             case LogicalFilter _, LogicalSort _, Expansion _ ->
                 of(node.getInput(0)).map(input -> input.through(node));
             case LogicalJoin join -> ofJoin(join);
@@ -133,8 +169,7 @@ record NestedOrigins(RelNode rows, List<RexNode> columns) {
 
             @Override
             public RexNode visitCall(RexCall call) {
-                // A function of arrays reads the values of all objects.
-                return ArrayFunctions.readsElements(call) ? call : super.visitCall(call);
+                return readsAllObjects(call) ? call : super.visitCall(call);
             }
         };
         List<RexNode> values = new ArrayList<>(expressions);

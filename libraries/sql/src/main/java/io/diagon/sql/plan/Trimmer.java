@@ -5,6 +5,8 @@ import java.util.Set;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Filter;
 import org.apache.calcite.rel.core.RelFactories;
+import org.apache.calcite.rel.core.SetOp;
+import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.rex.RexInputRef;
@@ -29,6 +31,18 @@ public final class Trimmer extends RelFieldTrimmer {
                         .create(plan.getCluster(), null)
                         .transform(config -> config.withSimplify(false).withAggregateUnique(true)))
                 .trim(plan);
+    }
+
+    /** Calcite would add a column to the rows of an index without fields. */
+    @Override
+    public RelNode trim(RelNode plan) {
+        return plan.getRowType().getFieldCount() == 0 || comparesEmptyRows(plan) ? plan : super.trim(plan);
+    }
+
+    private static boolean comparesEmptyRows(RelNode node) {
+        return ((node instanceof SetOp || node instanceof LogicalAggregate)
+                        && node.getRowType().getFieldCount() == 0)
+                || node.getInputs().stream().anyMatch(Trimmer::comparesEmptyRows);
     }
 
     /** Calcite would pass on the columns that only the condition reads, and a search with a limit would fetch them. */

@@ -3,6 +3,7 @@ package io.diagon.sql.ppl;
 import com.google.common.collect.Lists;
 import io.diagon.sql.plan.ExpressionPlanner;
 import io.diagon.sql.plan.Expressions;
+import io.diagon.sql.plan.NestedOrigins;
 import io.diagon.sql.plan.Relation;
 import io.diagon.sql.plan.Relation.Column;
 import io.diagon.sql.syntax.Expr;
@@ -11,6 +12,7 @@ import io.diagon.sql.value.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexUtil;
@@ -59,6 +61,7 @@ final class Projection {
         Column old = columns.get(position);
         columns.set(position, new Column(old.table(), name, old.title(), label, true));
         values.set(position, value);
+        Set<String> nested = NestedOrigins.paths(input.columns());
         input.positions(column -> isMember(column, name)).forEach(i -> {
             Column member = input.columns().get(i);
             if (RelTypes.typeOf(value) != Type.STRUCT || RelTypes.typeOf(input.reference(position)) != Type.STRUCT) {
@@ -70,8 +73,7 @@ final class Projection {
             values.set(
                     i,
                     Expressions.convert(
-                            Expressions.member(value, path.substring(Math.min(path.length(), name.length() + 1))),
-                            RelTypes.typeOf(values.get(i))));
+                            NestedOrigins.member(value, name + ".", path, nested), RelTypes.typeOf(values.get(i))));
         });
         return this;
     }

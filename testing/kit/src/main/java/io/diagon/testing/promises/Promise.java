@@ -99,6 +99,9 @@ public enum Promise {
                 tenant"}""".formatted(index.name));
             assertThat(response.path("datarows"))
                     .hasToString("[[\"north\",%d],[\"south\",%d]]", north, index.model.size() - north);
+            JsonNode twoSearches = index.send("POST", "/_plugins/_sql", """
+                {"query": "SELECT COUNT(*) FROM `%1$s` a JOIN `%1$s` b ON a.n = b.n"}""".formatted(index.name));
+            assertThat(twoSearches.path("datarows")).hasToString("[[%d]]", index.model.size());
         }
     },
     ALIAS_FILTERS {
