@@ -46,6 +46,11 @@ final class DateRounding {
                 + histogram.getOffsetMillis();
     }
 
+    /** Returns the key for one of the {@code extended_bounds}. The offset moves them like the intervals. */
+    long bound(long millis) {
+        return floor(millis + histogram.getOffsetMillis());
+    }
+
     /** Returns the start of the interval after the one that starts at {@code key}. */
     long next(long key) {
         long shifted = key - histogram.getOffsetMillis();

@@ -38,8 +38,8 @@ final class HistogramMerger {
             DateRounding rounding = new DateRounding(request);
             minDocCount = request.getMinDocCount();
             orders = request.getOrderList();
-            min = request.hasExtendedMinMillis() ? rounding.floor(request.getExtendedMinMillis()) : Double.NaN;
-            max = request.hasExtendedMaxMillis() ? rounding.floor(request.getExtendedMaxMillis()) : Double.NaN;
+            min = request.hasExtendedMinMillis() ? rounding.bound(request.getExtendedMinMillis()) : Double.NaN;
+            max = request.hasExtendedMaxMillis() ? rounding.bound(request.getExtendedMaxMillis()) : Double.NaN;
         } else {
             HistogramAggregation request = aggregation.getHistogram();
             minDocCount = request.getMinDocCount();
