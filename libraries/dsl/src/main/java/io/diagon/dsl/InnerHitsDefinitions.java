@@ -71,6 +71,13 @@ public final class InnerHitsDefinitions {
         }
     }
 
+    /** Lets the inner hits of a parsed query follow a change of that query. */
+    public void replace(Query parsed, Query changed) {
+        defined.replaceAll(hits -> hits.getQuery().equals(parsed)
+                ? hits.toBuilder().setQuery(changed).build()
+                : hits);
+    }
+
     private static InnerHits define(
             InnerHits.Builder hits, List<InnerHits> inner, List<InnerHits> others, Json options) {
         if (hits.getName().isEmpty()) {

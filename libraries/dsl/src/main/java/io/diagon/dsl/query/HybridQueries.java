@@ -68,7 +68,7 @@ public final class HybridQueries {
         BoolQuery.Builder union = BoolQuery.newBuilder().setHybrid(true);
         for (Json json : queries) {
             Query query = QueryParser.parseNested(withDefaultK(json), context);
-            union.addShould(filter.map(each -> filtered(query, each)).orElse(query));
+            union.addShould(filter.map(each -> filtered(query, each, context)).orElse(query));
         }
         hybrid.setName(body.textOr("_name", "")).setBool(union);
     }
@@ -88,7 +88,7 @@ public final class HybridQueries {
     }
 
     /** A {@code knn} query applies the filter itself, so that it still finds {@code k} documents. */
-    private static Query filtered(Query query, Query filter) {
+    private static Query filtered(Query query, Query filter, QueryContext context) {
         Query.Builder changed = query.toBuilder();
         Query.Builder inner = query.getNested().getQuery().hasKnn()
                 ? changed.getNestedBuilder().getQueryBuilder()
@@ -100,6 +100,7 @@ public final class HybridQueries {
         }
         inner.getKnnBuilder()
                 .setFilter(Queries.filtered(inner.getKnn().hasFilter() ? own : Queries.matchAll(), filter));
+        context.innerHits().replace(query, changed.build());
         return changed.build();
     }
 
