@@ -16,6 +16,8 @@ std::optional<std::string> parse_ip(std::string_view text) {
     bytes[10] = bytes[11] = static_cast<char>(0xFF);
     return bytes;
   }
+  // A zone, as in fe80::1%eth0, names an interface of the sender and is no part of the address.
+  if (const size_t zone = copy.find('%'); zone != std::string::npos && zone + 1 < copy.size()) copy.resize(zone);
   if (inet_pton(AF_INET6, copy.c_str(), bytes.data()) == 1) return bytes;
   return std::nullopt;
 }

@@ -89,7 +89,8 @@ final class IpRangeAggregations {
 
     private static BigInteger address(String text, Json at) {
         try {
-            return new BigInteger(1, InetAddressPoint.encode(InetAddress.ofLiteral(text)));
+            String withoutZone = text.contains(":") ? text.replaceFirst("%.+", "") : text;
+            return new BigInteger(1, InetAddressPoint.encode(InetAddress.ofLiteral(withoutZone)));
         } catch (IllegalArgumentException invalid) {
             throw at.invalid("'" + text + "' is not an IP string literal.");
         }
