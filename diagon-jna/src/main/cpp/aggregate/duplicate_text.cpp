@@ -9,14 +9,14 @@
 namespace diagon {
 
 DuplicateTextFilter::DuplicateTextFilter(const FieldDef& field, const AggregationContext& context)
-    : field_(field), context_(context), path_(source_path(context.schema(), field)) {}
+    : field_(field), context_(context), path_(source_path(field)) {}
 
 const std::unordered_set<std::string>& DuplicateTextFilter::terms_of(size_t segment, uint32_t doc, uint32_t owner) {
   terms_.clear();
   std::string source = context_.snapshot.segment(segment).document(doc, true).source;
   if (source.empty()) return terms_;
   values_.parse(source);
-  for (const std::string& text : values_.at(path_)) add(text, owner);
+  for (const std::string& text : values_.at({&path_, 1})) add(text, owner);
   return terms_;
 }
 

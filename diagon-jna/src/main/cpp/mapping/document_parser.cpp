@@ -33,7 +33,7 @@ class DocumentWalker {
 
   // Called after the last value.
   void finish() {
-    for (const FieldDef* field : schema_.constants()) values_.add_null(*field);
+    add_constants(nullptr);
     const std::string& timestamp = schema_.mapping().timestamp_field();
     if (timestamp.empty() || timestamps_ == 1 || options_.acknowledged || options_.only_library_texts) return;
     throw failed_to_parse(ErrorCode::kIllegalArgument,
@@ -78,6 +78,12 @@ class DocumentWalker {
   }
 
  private:
+  void add_constants(const NestedDef* level) {
+    for (const FieldDef* field : schema_.constants()) {
+      if (field->nested == level) values_.add_null(*field);
+    }
+  }
+
   // A repeated name is an error, because it is not clear which value counts.
   void reject_duplicate_names(const simdjson::dom::object& value) {
     if (value.size() < 2) return;
@@ -207,6 +213,7 @@ class DocumentWalker {
       ~Scope() { sink.end_nested(); }
     } scope{sink_};
     sink_.begin_nested(*known.nested);
+    add_constants(known.nested);
     object(value.get_object().value_unsafe(), path, depth + 1, &known);
   }
 

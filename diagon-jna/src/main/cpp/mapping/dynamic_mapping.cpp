@@ -104,6 +104,14 @@ void substitute(std::string& text, const std::string& name, const std::string& t
   }
 }
 
+void substitute(v1::FieldMapping& field, const std::string& name, const std::string& type) {
+  for (std::string* text :
+       {field.mutable_name(), field.mutable_analyzer(), field.mutable_search_analyzer(), field.mutable_normalizer()})
+    substitute(*text, name, type);
+  for (std::string& target : *field.mutable_copy_to()) substitute(target, name, type);
+  for (v1::FieldMapping& sub : *field.mutable_fields()) substitute(sub, name, type);
+}
+
 // The master has the same limit for a whole mapping. Paths repeat the names of their objects, so a small document can
 // have gigabytes of them.
 constexpr size_t kMaxPathBytes = 2'000'000;
@@ -190,8 +198,8 @@ bool MissingFields::infer(const std::string& path, const element& value) {
   std::string name = field.name();
   if (const v1::DynamicTemplate* chosen = find_template(mapping, path, type)) {
     field = chosen->mapping();
+    substitute(field, name, type);
     field.set_name(name);
-    substitute(*field.mutable_analyzer(), name, type);
     if (chosen->type_from_value()) set_default_type(field, type, date_format);
   } else {
     set_default_type(field, type, date_format);

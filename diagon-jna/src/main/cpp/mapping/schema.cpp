@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <set>
 #include <utility>
 
 #include "base/depth_guard.h"
@@ -84,6 +85,7 @@ Schema::Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry>
   add_object(mapping_.properties(), "", root);
   for (const auto& [name, field] : fields_) {
     by_name_[name] = &field;
+    for (const FieldDef* sub : field.multi_fields) fields_.at(sub->name).parent = &field;
     field_count_ += field.is_hidden() ? 0 : 1;
     has_library_analyzers_ |= field.library_analyzer() != nullptr;
   }
@@ -111,14 +113,13 @@ void Schema::find_members() {
 void Schema::find_stored_paths() {
   bool is_complete = !mapping_.has_source_filter() && (!mapping_.has_source_enabled() || mapping_.source_enabled());
   if (is_complete) return;
+  std::set<std::string_view> stored;
   for (const auto& [path, field] : fields_) {
-    bool stored = field.stored;
-    for (const FieldDef* sub : field.multi_fields) stored |= sub->stored;
-    for (const std::string& target : field.copy_to) {
-      const FieldDef* copy = find(target);
-      stored |= copy != nullptr && copy->stored;
-    }
-    if (!stored) continue;
+    if (field.stored) stored.insert(field.outermost().name);
+  }
+  auto is_stored = [&](std::string_view path) { return stored.contains(path); };
+  for (const auto& [path, field] : fields_) {
+    if (!is_stored(path) && std::ranges::none_of(field.copy_to, is_stored)) continue;
     if (!stored_paths_) stored_paths_.emplace();
     stored_paths_->add_includes(path);
   }
@@ -229,6 +230,7 @@ FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& 
                                 (!mapping_.has_source_enabled() || mapping_.source_enabled());
     if (field.positions_in_source) field.freqs = field.positions = false;
     auto vectors = mapping.other_parameters().find("term_vector");  // JSON
+    field.keeps_terms = vectors != mapping.other_parameters().end() && vectors->second != "\"no\"";
     field.term_vectors =
         vectors != mapping.other_parameters().end() && vectors->second.starts_with("\"with_positions_offsets");
   } else if (field.is_keyword()) {
@@ -242,6 +244,7 @@ FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& 
     field.print_format = text_parameter(mapping, "print_format");
     if (!field.print_format.empty()) DateFormat{field.print_format};
   }
+  field.ignores_repeats = field.norms && (field.is_text() ? options == "docs" : options != "freqs");
   if (field.is_feature()) field.freqs = true;
   if (field.type == v1::KNN_VECTOR) {
     field.doc_values = false;
@@ -294,7 +297,7 @@ FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& 
   }
   if (mapping.type() == v1::CONSTANT_KEYWORD) {
     field.constant = true;
-    if (added && nested == nullptr) constants_.push_back(&field);
+    if (added) constants_.push_back(&field);
   }
   if (mapping.type() == v1::JOIN) add_join(mapping, field);
   for (const auto& sub : mapping.fields())

@@ -71,6 +71,8 @@ struct FieldDef {
   bool positions_in_source = false;  // match_only_text: phrases analyze the source again
   bool offsets = false;       // text: in the postings, according to the mapping. Highlighting then accepts long texts.
   bool term_vectors = false;  // text: with positions and offsets, according to the mapping
+  bool keeps_terms = false;   // text: has term vectors of any kind, according to the mapping
+  bool ignores_repeats = false;  // has norms, but a term counts once for each document
   bool ignore_malformed = false;
   bool ignore_z_value = true;                   // geo_point, geo_shape: points may have a height
   bool clockwise = false;                       // geo_shape: the direction of outer rings
@@ -102,6 +104,7 @@ struct FieldDef {
   std::shared_ptr<const DateFormat> format;   // date, date_nanos, date_range
   std::string print_format;                   // date, date_nanos; empty: the first of `format`
   std::vector<const FieldDef*> multi_fields;
+  const FieldDef* parent = nullptr;       // of a multi-field
   std::vector<const FieldDef*> shingles;  // text: the multi-fields that phrases use, with shingles of 2, 3, … tokens
   const FieldDef* prefixes = nullptr;     // text: the multi-field with the prefixes of its terms
   uint32_t min_prefix = 0;                // the lengths of these prefixes, in UTF-16 code units
@@ -119,6 +122,8 @@ struct FieldDef {
   uint32_t ef_search = 0;                 // knn_vector; 0: that of the index
   bool positive_product = false;          // knn_vector, see VectorMapping
 
+  // The field whose values a multi-field gets, at any depth. Otherwise the field itself.
+  const FieldDef& outermost() const noexcept { return parent == nullptr ? *this : parent->outermost(); }
   bool is_text() const noexcept { return type == v1::TEXT || type == v1::MATCH_ONLY_TEXT; }
   bool is_collated() const noexcept { return normalizer != nullptr && !normalizer->name().collation().empty(); }
   bool is_keyword() const noexcept { return type == v1::KEYWORD || type == v1::WILDCARD || type == v1::FLAT_OBJECT; }

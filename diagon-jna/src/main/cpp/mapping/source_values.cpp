@@ -4,41 +4,52 @@
 
 #include "base/depth_guard.h"
 #include "base/error.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {
 
-void collect(const SourceParser& source, simdjson::dom::element element, std::string_view path,
-             std::vector<std::string>& out) {
+// `paths` are relative to the element. The empty one selects the element itself.
+template <typename Found>
+void collect_at(simdjson::dom::element element, const std::vector<std::string_view>& paths, const Found& found) {
   const DepthGuard guard("the document");
-  switch (element.type()) {
-    case simdjson::dom::element_type::ARRAY:
-      for (simdjson::dom::element child : simdjson::dom::array(element)) collect(source, child, path, out);
-      return;
-    case simdjson::dom::element_type::OBJECT:
-      if (path.empty()) return;
-      for (simdjson::dom::key_value_pair member : simdjson::dom::object(element)) {
-        if (member.key == path)
-          collect(source, member.value, "", out);
-        else if (path.size() > member.key.size() && path.starts_with(member.key) && path[member.key.size()] == '.') {
-          collect(source, member.value, path.substr(member.key.size() + 1), out);
-        }
+  if (element.is_array()) {
+    for (simdjson::dom::element child : simdjson::dom::array(element)) collect_at(child, paths, found);
+  } else if (element.is_object()) {
+    for (auto [key, member] : simdjson::dom::object(element)) {
+      std::vector<std::string_view> below;
+      for (std::string_view path : paths) {
+        if (!path.empty() && path.starts_with(key) && (path.size() == key.size() || path[key.size()] == '.'))
+          below.push_back(path.substr(std::min(path.size(), key.size() + 1)));
       }
-      return;
-    case simdjson::dom::element_type::NULL_VALUE: return;
-    default:
-      if (path.empty()) out.push_back(source.text(element));
+      if (!below.empty()) collect_at(member, below, found);
+    }
+  } else if (std::ranges::count(paths, "") > 0) {
+    found(element);
   }
+}
+
+bool is_included(const NestedDef* nested, const NestedDef* level) {
+  for (; nested != nullptr && nested != level; nested = nested->outer) {
+    if (nested->include_in_root && level == nullptr) return true;
+    if (!nested->include_in_parent) break;
+  }
+  return nested == level;
 }
 
 }  // namespace
 
-std::string source_path(const Schema& schema, const FieldDef& field) {
-  for (const auto& [name, parent] : schema.fields()) {
-    if (std::find(parent.multi_fields.begin(), parent.multi_fields.end(), &field) != parent.multi_fields.end())
-      return name;
+std::string source_path(const FieldDef& field) { return field.parent == nullptr ? field.name : field.parent->name; }
+
+std::vector<std::string> stored_value_paths(const Schema& schema, const FieldDef& field, const NestedDef* level) {
+  std::vector<std::string> paths;
+  if (!is_included(field.nested, level)) return paths;
+  const FieldDef& target = field.outermost();
+  for (const auto& [path, other] : schema.fields()) {
+    const bool gives_values = &other == &target || std::ranges::count(other.copy_to, target.name) > 0;
+    if (gives_values && schema.object(schema.owner(path))->enabled) paths.push_back(path);
   }
-  return field.name;
+  return paths;
 }
 
 void SourceValues::parse(std::string_view source) {
@@ -47,9 +58,12 @@ void SourceValues::parse(std::string_view source) {
   }
 }
 
-std::vector<std::string> SourceValues::at(std::string_view path) const {
+std::vector<std::string> SourceValues::at(std::span<const std::string> paths,
+                                          const std::optional<v1::Value>& null_value) const {
   std::vector<std::string> out;
-  collect(parser_, root_, path, out);
+  collect_at(root_, {paths.begin(), paths.end()}, [&](simdjson::dom::element value) {
+    if (!value.is_null() || null_value) out.push_back(value.is_null() ? text_of(*null_value) : parser_.text(value));
+  });
   return out;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -19,6 +20,8 @@ std::unique_ptr<Weight> compile(const v1::Query& query, const QueryContext& cont
 
 class PositionsQuery;  // query/positions/query.h
 
+using TermFilter = std::function<bool(std::string_view term)>;
+
 // Is told the terms of a query while it is compiled. Used for term statistics and for highlighting.
 class QueryVisitor {
  public:
@@ -30,10 +33,15 @@ class QueryVisitor {
   virtual void visit_phrase(const FieldDef& field, const std::vector<std::vector<std::string>>& terms,
                             const std::vector<uint32_t>& positions, uint32_t slop) = 0;
   // A prefix, wildcard, fuzzy or regexp query, with the terms of this shard that it matches, or the first
-  // kMaxClauses + 1 of them.
+  // max_clauses() + 1 of them.
   virtual void visit_expansion(const FieldDef& field, const std::vector<std::string>& terms) = 0;
-  // The field whose terms a prefix, wildcard or regexp query on `field` is matched with.
-  virtual const FieldDef& expanded_field(const FieldDef& field) const { return field; }
+  // The same before it is expanded. `matches` also knows the terms beyond the limit. `expand` lists the terms.
+  virtual void visit_pattern(const FieldDef& field, const TermFilter& /*matches*/,
+                             const std::function<std::vector<std::string>()>& expand) {
+    visit_expansion(field, expand());
+  }
+  // A range of terms. Equal ranges have the same name.
+  virtual void visit_range(const FieldDef&, const TermFilter& /*matches*/, const std::string& /*name*/) {}
   // A span query, whose spans are those of the source `root`, with the terms that they can have in this field.
   virtual void visit_spans(const FieldDef& field, const std::vector<std::string>& terms,
                            const std::shared_ptr<const PositionsQuery>& query, uint32_t root) = 0;

@@ -48,30 +48,17 @@ class FieldValueFetcher {
   bool seq_no_ = false;  // docvalue_fields has _seq_no, which has no column
 };
 
-std::vector<const FieldDef*> stored_fields_of(const Schema& schema, const v1::FetchSpec& spec) {
-  std::vector<const FieldDef*> stored;
+FieldValueFetcher::FieldValueFetcher(const QueryContext& context, const v1::FetchSpec& spec) {
+  for (const auto& field : spec.docvalue_fields()) add_field(context, field.field(), field.format());
+}
+
+// The stored fields are read from documents, so this makes a request for `fields` of them.
+v1::FetchSpec stored_in_documents(const Schema& schema, const v1::FetchSpec& spec) {
+  v1::FetchSpec stored;
   for (const auto& pattern : spec.stored_fields()) {
     if (schema.object(pattern) != nullptr)
       throw Error(ErrorCode::kIllegalArgument, "field [" + pattern + "] isn't a leaf field");
-    for (const FieldDef* field : schema.expand(pattern)) {
-      if (field->stored) stored.push_back(field);
-    }
-  }
-  return stored;
-}
-
-FieldValueFetcher::FieldValueFetcher(const QueryContext& context, const v1::FetchSpec& spec) {
-  for (const auto& field : spec.docvalue_fields()) add_field(context, field.field(), field.format());
-  for (const FieldDef* field : stored_fields_of(context.schema(), spec)) {
-    if (field->type == v1::GEO_POINT && field->has_column()) add_field(context, field->name, "");
-  }
-}
-
-// The stored fields that are read from documents, as a request for `fields`. Points are read from their column.
-v1::FetchSpec stored_in_documents(const Schema& schema, const v1::FetchSpec& spec) {
-  v1::FetchSpec stored;
-  for (const FieldDef* field : stored_fields_of(schema, spec)) {
-    if (field->type != v1::GEO_POINT) stored.add_fields()->set_field(field->name);
+    stored.add_fields()->set_field(pattern);
   }
   return stored;
 }

@@ -44,7 +44,7 @@ void PercolatedHits::highlight(const Percolation& percolation, const v1::Query& 
   StoredDocument document;
   document.source = percolation.query->documents(static_cast<int>(slot));
   v1::FetchedDocument highlighted;
-  FieldHighlighter(percolation.documents->context(), spec).add(document, highlighted);
+  FieldHighlighter(percolation.documents->context(), spec, false).add(document, highlighted);
   std::string prefix = percolations_.size() > 1 ? percolation.name() + "_" : "";
   if (percolation.query->documents_size() > 1) prefix += std::to_string(slot) + "_";
   for (auto& field : *highlighted.mutable_highlights()) {

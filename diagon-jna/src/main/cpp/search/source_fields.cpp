@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <charconv>
-#include <unordered_map>
 
 #include "base/depth_guard.h"
 #include "base/error.h"
 #include "mapping/shape_parser.h"
+#include "mapping/source_values.h"
 #include "mapping/value_parser.h"
 #include "search/field_comparator.h"
 #include "search/shape_text.h"
@@ -64,17 +64,18 @@ SourceFieldFetcher::SourceFieldFetcher(const QueryContext& context, const v1::Fe
     : reads_stored_(reads_stored) {
   if (spec.fields().empty()) return;
   const Schema& schema = context.schema();
-  std::unordered_map<const FieldDef*, std::vector<size_t>> requested;
   for (const auto& each : spec.fields()) {
     auto add = [&](const std::string& name) {
       const FieldDef* def = schema.find(name);
-      if (def == nullptr) return;
-      requested[def].push_back(fields_.size());
+      if (def == nullptr || (reads_stored && !def->stored)) return;
+      for (std::string& path :
+           reads_stored ? stored_value_paths(schema, *def, context.nested) : std::vector{source_path(*def)})
+        places_.emplace(std::move(path), fields_.size());
       add_field(*def, name, each.format());
     };
     if (each.field().find('*') == std::string::npos) {
       add(each.field());
-      if (auto path = schema.find_in_flat_object(each.field())) {
+      if (auto path = schema.find_in_flat_object(each.field()); path && !reads_stored) {
         places_.emplace(each.field(), fields_.size());
         add_field(*path, each.field(), each.format());
       }
@@ -86,16 +87,6 @@ SourceFieldFetcher::SourceFieldFetcher(const QueryContext& context, const v1::Fe
     for (const auto& [alias, path] : schema.aliases()) {
       if (matches_wildcard(each.field(), alias)) add(alias);
     }
-  }
-  // A field has the values at its own path. Multi-fields have those of their parents.
-  for (const auto& [path, def] : schema.fields()) {
-    auto read_here = [&](const FieldDef* field) {
-      auto found = requested.find(field);
-      if (found == requested.end()) return;
-      for (size_t number : found->second) places_.emplace(path, number);
-    };
-    read_here(&def);
-    for (const FieldDef* sub : def.multi_fields) read_here(sub);
   }
 }
 
@@ -135,7 +126,7 @@ void SourceFieldFetcher::add(std::string_view source, v1::FetchedDocument& out) 
   const auto& ignored = out.ignored_fields();
   int doc_values = out.fields_size();
   for (size_t i = 0; i < fields_.size(); ++i) {
-    std::ranges::stable_sort(found[i], {}, &Found::depth);
+    if (!reads_stored_) std::ranges::stable_sort(found[i], {}, &Found::depth);
     v1::FieldValues values;
     for (const Found& each : found[i]) add_value(fields_[i], each.value, values);
     if (values.values().empty() && values.objects().empty() && values.ranges().empty()) continue;
@@ -203,7 +194,11 @@ void SourceFieldFetcher::add_value(const Field& field, const Json& value, v1::Fi
   const bool is_point = def.type == v1::GEO_POINT, as_wkt = field.format.pattern() == "wkt";
   if (value.is_null() && !def.null_value) return;
   try {
-    if (is_point && !value.is_null()) {
+    if (is_point && reads_stored_) {
+      const GeoPoint point =
+          value.is_null() ? parse_point(text_of(*def.null_value), true) : ValueParser::point(value, true);
+      out.add_objects('"' + double_text(point.latitude) + ", " + double_text(point.longitude) + '"');
+    } else if (is_point && !value.is_null()) {
       add_point(ValueParser::point(value, true), as_wkt, out);
     } else if (def.type == v1::GEO_SHAPE && value.is_string() != as_wkt) {
       const v1::Geometry shape = ShapeParser(def.coerce, true).parse(value);

@@ -18,7 +18,8 @@ namespace diagon {
 class SourceFieldFetcher {
  public:
   // Fails with kIllegalArgument if a field has no such format.
-  // The stored value of a murmur3 field is its hash.
+  // reads_stored: returns only the fields with `store`, as they were indexed: with the values of copy_to, in the order
+  // of the document, and a murmur3 field as its hash.
   SourceFieldFetcher(const QueryContext& context, const v1::FetchSpec& spec, bool reads_stored = false);
 
   bool needs_source() const noexcept { return !fields_.empty(); }

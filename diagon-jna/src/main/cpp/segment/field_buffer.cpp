@@ -28,6 +28,7 @@ FieldBuffer::FieldBuffer(const FieldDef& field)
       has_terms_(field.has_terms()),
       has_column_(field.has_column()),
       has_norms_(field.norms),
+      ignores_repeats_(field.ignores_repeats),
       kind_(field.column_kind()),
       vector_type_(field.vector) {}
 
@@ -37,6 +38,12 @@ void FieldBuffer::add(uint32_t doc, const ParsedDocuments::Value& value, const P
     case Kind::kTerm: return add_term(doc, {documents.bytes(value.range), static_cast<uint32_t>(value.number)});
     case Kind::kNumber: return values_.push_back({doc, value.number});
     case Kind::kText:
+      if (ignores_repeats_) {
+        begin_postings(doc);
+        for (const auto& token : documents.tokens(value.range))
+          log_term(doc, terms_.intern(documents.bytes(token.bytes)));
+        return set_length(length_);
+      }
       begin_postings(doc);
       add_tokens(documents.tokens(value.range), documents);
       return set_length(static_cast<uint32_t>(value.number));
@@ -73,14 +80,18 @@ void FieldBuffer::add_tokens(std::span<const ParsedDocuments::Token> tokens, con
   }
 }
 
+void FieldBuffer::log_term(uint32_t doc, uint32_t number) {
+  const uint32_t position = begin_postings(doc);
+  if (position == 0) terms_of_doc_.clear();
+  if (ignores_repeats_ && !terms_of_doc_.insert(number).second) return;
+  log_.add(number, position);
+  set_length(position + 1);
+}
+
 void FieldBuffer::add_term(uint32_t doc, const TermTable::Probe& term) {
   const uint32_t number = terms_.intern(term);
   const bool is_logged = has_terms_ && (options_.freqs || has_norms_);
-  if (is_logged) {
-    const uint32_t position = begin_postings(doc);
-    log_.add(number, position);
-    set_length(position + 1);
-  }
+  if (is_logged) log_term(doc, number);
   if (has_column_ || !is_logged) values_.push_back({doc, number});
 }
 

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +39,7 @@ class FieldBuffer {
 
  private:
   void add_term(uint32_t doc, const TermTable::Probe& term);
+  void log_term(uint32_t doc, uint32_t number);
   void add_tokens(std::span<const ParsedDocuments::Token> tokens, const ParsedDocuments& documents);
   // Returns the length of the field in the document so far.
   uint32_t begin_postings(uint32_t doc);
@@ -50,13 +52,14 @@ class FieldBuffer {
                    const std::vector<DocValue>& values, SectionWriter& out) const;
 
   const PostingsOptions options_;
-  const bool has_terms_, has_column_, has_norms_;
+  const bool has_terms_, has_column_, has_norms_, ignores_repeats_;
   const Column::Kind kind_;
   TermTable terms_;
   // The postings of texts, features, and terms with frequencies. Those of other terms come from `values_`.
   OccurrenceLog log_;
-  std::vector<uint8_t> lengths_;  // encoded field lengths by document
-  std::vector<DocValue> values_;  // kOrdinal: the values are term numbers
+  std::set<uint32_t> terms_of_doc_;  // only with ignores_repeats_
+  std::vector<uint8_t> lengths_;     // encoded field lengths by document
+  std::vector<DocValue> values_;     // kOrdinal: the values are term numbers
   const std::optional<VectorType> vector_type_;
   std::string vectors_;
   std::vector<uint32_t> vector_docs_;

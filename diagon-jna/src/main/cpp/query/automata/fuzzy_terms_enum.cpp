@@ -43,6 +43,12 @@ void FuzzyTermsEnum::for_each_match(TermCursor& terms, std::string_view prefix, 
   }
 }
 
+bool FuzzyTermsEnum::matches(std::string_view term) {
+  path_.resize(1);
+  char32_t c = 0;
+  return read(term, c) && edits() <= limit_;
+}
+
 bool FuzzyTermsEnum::read(std::string_view term, char32_t& c) {
   for (size_t at = path_.back().end; at < term.size();) {
     c = static_cast<uint8_t>(term[at]);

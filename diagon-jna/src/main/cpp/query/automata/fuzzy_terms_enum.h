@@ -26,6 +26,8 @@ class FuzzyTermsEnum {
   using Found = std::function<void(std::string_view term, size_t length, uint32_t edits)>;
   // Calls found for each match that starts with the prefix, in ascending order.
   void for_each_match(TermCursor& terms, std::string_view prefix, const Found& found);
+  // Tests one term.
+  bool matches(std::string_view term);
 
  private:
   static constexpr size_t kMaxEdits = 2;

@@ -66,8 +66,10 @@ WeightPtr term_range_weight(Compiler& compiler, const FieldDef& field, const Ter
     return !range.high || term < *range.high || (range.include_high && term == *range.high);
   };
   auto in_range = [range, below_high](std::string_view term) {
-    return below_high(term) && (!range.low || range.include_low || term != *range.low);
+    return below_high(term) && (!range.low || term > *range.low || (range.include_low && term == *range.low));
   };
+  if (compiler.visitor() != nullptr && field.type != v1::IP && !field.is_version && (range.low || range.high))
+    compiler.visitor()->visit_range(field, in_range, range.low.value_or("") + " TO " + range.high.value_or(""));
   if (!field.has_column()) {
     if (!field.has_terms()) fail_not_indexed(field);
     return term_scan_weight(compiler, field, range.low.value_or(""), below_high, in_range, boost);

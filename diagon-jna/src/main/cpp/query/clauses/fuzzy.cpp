@@ -18,6 +18,12 @@ uint32_t edits_of(const v1::Fuzziness& fuzziness, const std::string& term) {
 
 WeightPtr fuzzy_weight(Compiler& compiler, const FieldDef& field, const std::string& term, const FuzzyOptions& options,
                        float boost) {
+  if (!field.has_terms()) {
+    auto matches = [near = FuzzyTermsEnum(term, options.edits, options.transpositions)](
+                       std::string_view other) mutable { return near.matches(other); };
+    return multi_term_weight(compiler, field, std::string(first_code_points(term, options.prefix_length)), matches,
+                             boost);
+  }
   if (options.edits == 0) {
     return options.rewrite == nullptr ? term_weight(compiler, field, term, boost)
                                       : rewritten_weight(compiler, field, {{term, 1.0f}}, *options.rewrite, boost);
@@ -58,7 +64,7 @@ WeightPtr compile_fuzzy(Compiler& compiler, const v1::FuzzyQuery& query, float b
     throw Error(ErrorCode::kIllegalArgument, "Can only use fuzzy queries on keyword and text fields - not on [" +
                                                  field->name + "] which is of type [" + field->type_name() + "]");
   }
-  if (!field->has_terms()) fail_not_indexed(*field);
+  if (!field->has_terms() && !field->has_column()) fail_not_indexed(*field);
   std::string term = term_of(*field, query.value());
   FuzzyOptions options;
   // A term of a flat_object begins with its path. The path must match exactly and does not count for AUTO.

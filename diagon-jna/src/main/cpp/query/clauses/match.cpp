@@ -74,6 +74,11 @@ static WeightPtr position_weight(Compiler& compiler, const FieldDef& field, cons
     if (alternatives.size() == 1) return std::move(alternatives[0]);
     return disjunction_weight(compiler, std::move(alternatives));
   }
+  if (!field.has_terms()) {
+    for (const std::string& term : terms)
+      alternatives.push_back(term_range_weight(compiler, field, {term, term, true, true}, boost * field.boost));
+    return disjunction_weight(compiler, std::move(alternatives));
+  }
   if (terms.size() > 1) return synonym_weight(compiler, field, terms, boost);
   return query.has_wildcard_rewrite() ? term_weight(compiler, field, terms[0], boost)
                                       : field_term_weight(compiler, field, terms[0], boost);
@@ -103,7 +108,7 @@ TextClauses match_clauses(Compiler& compiler, const FieldDef& field, const v1::M
   const bool is_analyzed = query.has_fuzziness() || has_prefix || !query.analyzer().empty() || field.splits_queries;
   if (!field.is_text() && !(field.is_keyword() && is_analyzed))
     return exact_value_weight(compiler, field, query.query(), boost);
-  if (!field.has_terms()) fail_not_indexed(field);
+  if (!field.has_terms() && !field.has_column()) fail_not_indexed(field);
   AnalyzedText text = analyze_query(compiler, field, query.analyzer(), text_of(query.query()));
   if (text.terms.empty())
     return query.zero_terms_all() ? match_all_weight(compiler.snapshot(), boost) : no_tokens_weight();

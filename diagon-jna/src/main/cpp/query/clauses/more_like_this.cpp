@@ -49,11 +49,13 @@ class DocumentTerms final : public FieldSink {
                     : document.is_indexed() && !query.fields().empty() ? like_fields(schema, query.fields())
                                                                        : like_fields(schema, kAll);
     wanted_.insert(fields.begin(), fields.end());
-    for (const auto& [name, field] : schema.fields()) {
-      for (const std::string& target : field.copy_to) {
-        if (document.is_indexed()) wanted_.erase(schema.find(target));
-      }
-    }
+    std::set<std::string_view> targets;
+    for (const auto& [name, field] : schema.fields()) targets.insert(field.copy_to.begin(), field.copy_to.end());
+    // OpenSearch has the copied values of an indexed document only as stored values or term vectors.
+    std::erase_if(wanted_, [&](const FieldDef* field) {
+      return document.is_indexed() && !field->stored && !field->keeps_terms &&
+             targets.contains(field->outermost().name);
+    });
     constexpr size_t kMaxDepth = 50;
     ParseOptions options{{SIZE_MAX, kMaxDepth}};
     options.acknowledged = options.leave_unmapped = true;
@@ -70,12 +72,12 @@ class DocumentTerms final : public FieldSink {
   void doc_count(int64_t) override {}
   void completion(const FieldDef&, const std::vector<std::string>&, std::string_view) override {}
   void ignored(const FieldDef&) override {}
-  void begin_nested(const NestedDef&) override { ++nested_; }
-  void end_nested() override { --nested_; }
+  void begin_nested(const NestedDef&) override {}
+  void end_nested() override {}
 
  private:
   void add(const FieldDef& field, std::string_view value, const Analyzer* analyzer) {
-    if (nested_ > 0 || !wanted_.contains(&field)) return;
+    if (field.nested != nullptr || !wanted_.contains(&field)) return;
     auto chosen = document_.analyzers().find(field.name);
     if (chosen != document_.analyzers().end()) analyzer = schema_.analyzers().analyzer(chosen->second);
     if (analyzer == nullptr)
@@ -88,7 +90,6 @@ class DocumentTerms final : public FieldSink {
   const LikeQuery::Document& document_;
   std::set<const FieldDef*> wanted_;
   FieldFrequencies found_;
-  uint32_t nested_ = 0;
 };
 
 // Selects the terms with the highest tf-idf and searches for them. The rules are those of Lucene's MoreLikeThis.

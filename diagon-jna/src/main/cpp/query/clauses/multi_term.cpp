@@ -283,23 +283,25 @@ WeightPtr rewritten_weight(Compiler& compiler, const FieldDef& field, std::vecto
 
 WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, std::string prefix,
                             std::function<bool(std::string_view)> accept, float boost, const v1::Rewrite& rewrite) {
-  if (!field.has_terms()) return column_terms_weight(compiler, field, prefix, accept, boost);
   if (!field.path.empty()) {  // the pattern is for the values, and terms begin with the path
     prefix = field.path + prefix;
     accept = [skipped = field.path.size(), accept = std::move(accept)](std::string_view term) {
       return accept(term.substr(skipped));
     };
   }
-  if (rewrite.method() != v1::Rewrite::CONSTANT_SCORE) {
+  if (field.has_terms() && rewrite.method() != v1::Rewrite::CONSTANT_SCORE) {
     std::vector<std::pair<std::string, float>> terms;
     // One term beyond the limit lets rewritten_weight detect that there are too many.
     for (std::string& term : expand_terms(compiler, field, prefix, accept, compiler.max_clauses() + 1))
       terms.emplace_back(std::move(term), 1.0f);
     return rewritten_weight(compiler, field, std::move(terms), rewrite, boost);
   }
-  if (QueryVisitor* visitor = compiler.visitor())
-    visitor->visit_expansion(field,
-                             expand_terms(compiler, visitor->expanded_field(field), prefix, accept, kMaxClauses + 1));
+  if (QueryVisitor* visitor = compiler.visitor()) {
+    auto matches = [prefix, accept](std::string_view term) { return term.starts_with(prefix) && accept(term); };
+    visitor->visit_pattern(field, matches,
+                           [&] { return expand_terms(compiler, field, prefix, accept, compiler.max_clauses() + 1); });
+  }
+  if (!field.has_terms()) return column_terms_weight(compiler, field, prefix, accept, boost);
   auto more = [prefix](std::string_view term) { return term.starts_with(prefix); };
   return term_scan_weight(compiler, field, std::move(prefix), more, std::move(accept), boost);
 }

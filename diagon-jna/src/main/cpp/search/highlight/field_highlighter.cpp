@@ -29,9 +29,9 @@ void drop_must_not(v1::Query& query) {
 // Collects the terms and phrases that a query searches for in some fields, or in all fields.
 class HighlightTermCollector final : public QueryVisitor {
  public:
-  // only: empty for all fields. expanded: has the terms for prefixes and patterns; null: the field of their query has.
-  HighlightTermCollector(std::vector<const FieldDef*> only, const FieldDef* expanded, HighlightTerms& out)
-      : only_(std::move(only)), expanded_(expanded), out_(out) {}
+  // only: empty for all fields.
+  HighlightTermCollector(std::vector<const FieldDef*> only, bool numbers_terms, HighlightTerms& out)
+      : only_(std::move(only)), numbers_terms_(numbers_terms), out_(out) {}
 
   void visit_term(const FieldDef& field, const std::string& term) override {
     add_number(field, term);
@@ -53,8 +53,13 @@ class HighlightTermCollector final : public QueryVisitor {
     for (const std::string& term : terms) add_number(field, term);
     if (accepts(field)) out_.expansions.push_back({field.name, terms});
   }
-  const FieldDef& expanded_field(const FieldDef& field) const override {
-    return expanded_ == nullptr ? field : *expanded_;
+  void visit_pattern(const FieldDef& field, const TermFilter& matches,
+                     const std::function<std::vector<std::string>()>& expand) override {
+    if (accepts(field) || numbers_terms_) visit_expansion(field, expand());
+    if (accepts(field)) out_.expansions.back().matches = matches;
+  }
+  void visit_range(const FieldDef& field, const TermFilter& matches, const std::string& name) override {
+    if (accepts(field)) out_.expansions.push_back({field.name, {name}, matches});
   }
   void visit_spans(const FieldDef& field, const std::vector<std::string>& terms,
                    const std::shared_ptr<const PositionsQuery>& query, uint32_t root) override {
@@ -108,7 +113,7 @@ class HighlightTermCollector final : public QueryVisitor {
   }
 
   std::vector<const FieldDef*> only_;
-  const FieldDef* expanded_;
+  bool numbers_terms_;  // for the tags of fvh, which count the terms of all fields
   HighlightTerms& out_;
   std::map<Key, uint32_t> numbers_;
   std::map<uint32_t, uint32_t> slops_;  // of the phrases, by number
@@ -116,6 +121,14 @@ class HighlightTermCollector final : public QueryVisitor {
 
 decltype(&highlight_unified) highlighter(const std::string& type) {
   return type == "plain" ? highlight_plain : type == "fvh" ? highlight_fvh : highlight_unified;
+}
+
+// As in OpenSearch, a request must name the fields of other types.
+bool is_highlighted_by_patterns(const FieldDef& field) {
+  if (field.is_hidden() || field.join != nullptr) return false;
+  const bool is_generated = field.parent != nullptr && (field.parent->prefixes == &field ||
+                                                        std::ranges::count(field.parent->shingles, &field) > 0);
+  return field.mapped_type == v1::KEYWORD || (field.is_text() && !field.is_search_as_you_type && !is_generated);
 }
 
 BoundaryScanner boundary_scanner(const v1::Highlight::Field& field, bool tokenized) {
@@ -157,8 +170,9 @@ HighlightOptions options_of(const v1::Highlight::Field& field, bool html_encoder
 
 }  // namespace
 
-FieldHighlighter::FieldHighlighter(const QueryContext& context, const v1::FetchSpec& spec)
-    : max_analyzed_(spec.highlight().max_analyzed_offset() == 0 ? kMaxAnalyzed
+FieldHighlighter::FieldHighlighter(const QueryContext& context, const v1::FetchSpec& spec, bool reads_stored)
+    : reads_stored_(reads_stored),
+      max_analyzed_(spec.highlight().max_analyzed_offset() == 0 ? kMaxAnalyzed
                                                                 : spec.highlight().max_analyzed_offset()) {
   for (const auto& field : spec.highlight().fields()) {
     const v1::Query* query = field.has_highlight_query() ? &field.highlight_query()
@@ -173,9 +187,12 @@ void FieldHighlighter::add_field(const QueryContext& context, const v1::Highligh
   const Schema& schema = context.schema();
   std::vector<std::pair<std::string, const FieldDef*>> fields;
   if (asked.field().find('*') != std::string::npos) {
-    for (const FieldDef* field : schema.expand(asked.field())) {
-      if (field->join == nullptr) fields.emplace_back(field->name, field);
-    }
+    auto add = [&](const std::string& name) {
+      const FieldDef* field = matches_wildcard(asked.field(), name) ? schema.find(name) : nullptr;
+      if (field != nullptr && is_highlighted_by_patterns(*field)) fields.emplace_back(name, field);
+    };
+    for (const auto& [name, field] : schema.fields()) add(name);
+    for (const auto& [name, target] : schema.aliases()) add(name);
   } else if (const FieldDef* field = schema.find(asked.field())) {
     fields.emplace_back(asked.field(), field);
   }
@@ -188,16 +205,11 @@ void FieldHighlighter::add_field(const QueryContext& context, const v1::Highligh
   }
   for (const auto& [name, field] : fields) {
     if (!field->is_text() && !field->is_keyword()) continue;
-    if (asked.type() == "fvh" && !field->term_vectors) {
-      if (asked.field() != name) continue;  // a pattern matches it
-      throw Error(
-          ErrorCode::kIllegalArgument,
-          "the field [" + name +
-              "] should be indexed with term vector with position offsets to be used with fast vector highlighter");
-    }
+    if (asked.type() == "fvh" && !field->term_vectors && asked.field() != name) continue;  // a pattern matches it
     HighlightField added{
         name,
-        source_path(schema, *field),
+        reads_stored_ && field->stored ? stored_value_paths(schema, *field, context.nested)
+                                       : std::vector{source_path(*field)},
         field,
         {},
         options_of(asked, html_encoder, field->is_text()),
@@ -220,8 +232,7 @@ void FieldHighlighter::add_field(const QueryContext& context, const v1::Highligh
       // unified looks for the terms of all these fields among the tokens of each of them.
       std::vector<const FieldDef*> searched;
       if (asked.require_field_match()) searched = added.highlight == highlight_unified ? matched : std::vector{source};
-      const bool expands = added.highlight != highlight_fvh && source->has_terms();
-      HighlightTermCollector collector(std::move(searched), expands ? source : nullptr, terms.terms);
+      HighlightTermCollector collector(std::move(searched), added.highlight == highlight_fvh, terms.terms);
       if (query != nullptr) Compiler(context, false, &collector).compile(positive_query, 1);
       if (added.highlight == highlight_fvh) collector.join_overlapping_phrases();
     }
@@ -246,12 +257,17 @@ void FieldHighlighter::add(const StoredDocument& document, v1::FetchedDocument& 
     source_values_.parse(json);
     for (size_t i = 0; i < fields_.size(); ++i) {
       bool is_outside = fields_[i].field->stored && !document.stored_fields.empty();
-      if (is_outside == outside) all_values[i] = source_values_.at(fields_[i].path);
+      if (is_outside == outside) all_values[i] = source_values_.at(fields_[i].paths, fields_[i].field->null_value);
     }
   }
   for (size_t i = 0; i < fields_.size(); ++i) {
     const HighlightField& highlight_field = fields_[i];
     std::vector<std::string>& values = all_values[i];
+    if (highlight_field.highlight == highlight_fvh && !highlight_field.field->term_vectors) {
+      reject_argument(
+          "the field [" + highlight_field.name +
+          "] should be indexed with term vector with position offsets to be used with fast vector highlighter");
+    }
     if (highlight_field.is_limited) require_short(values, highlight_field.name, out.id());
     if (highlight_field.field->ignore_above > 0) {
       std::erase_if(values, [&](const std::string& value) {

@@ -14,7 +14,8 @@ namespace diagon {
 // Highlights the hits of one fetch request. Queries are compiled once for all documents. Not thread-safe.
 class FieldHighlighter {
  public:
-  FieldHighlighter(const QueryContext& context, const v1::FetchSpec& spec);
+  // reads_stored: fields with `store` have their stored values. Percolated documents have only a source.
+  FieldHighlighter(const QueryContext& context, const v1::FetchSpec& spec, bool reads_stored = true);
 
   bool needs_source() const noexcept { return !fields_.empty(); }
   // Fails with kIllegalArgument if a value is too long to be analyzed.
@@ -22,8 +23,8 @@ class FieldHighlighter {
 
  private:
   struct HighlightField {
-    std::string name;  // as requested; differs from field->name for an alias
-    std::string path;  // of the values in _source
+    std::string name;                // as requested; differs from field->name for an alias
+    std::vector<std::string> paths;  // of the values in _source
     const FieldDef* field;
     std::vector<HighlightSource> sources;
     HighlightOptions options;
@@ -37,6 +38,7 @@ class FieldHighlighter {
   void require_short(const std::vector<std::string>& values, const std::string& field, const std::string& id) const;
 
   std::vector<HighlightField> fields_;
+  bool reads_stored_;
   uint32_t max_analyzed_;  // in UTF-16 units
   SourceValues source_values_;
 };

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -29,11 +30,14 @@ struct HighlightSpans {
   uint32_t root;  // the source of the spans
 };
 
-// A prefix, wildcard or regular expression.
+// A prefix, wildcard, regular expression or range.
 struct HighlightExpansion {
   std::string field;  // that the query names
   std::vector<std::string> terms;
-  bool operator==(const HighlightExpansion&) const = default;
+  // If set, it decides which tokens match, because they may be too many to list. `terms` then only tell queries apart.
+  std::function<bool(std::string_view)> matches = {};
+
+  bool operator==(const HighlightExpansion& other) const { return field == other.field && terms == other.terms; }
 };
 
 // What a query searches for in one field.

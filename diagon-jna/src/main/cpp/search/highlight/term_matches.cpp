@@ -109,9 +109,16 @@ std::unordered_map<std::string, TermMatches> term_matches(const TokenStream& tok
                                                           SpanMatches in_spans) {
   std::unordered_map<std::string, TermMatches> places;
   for (const std::string& term : terms.terms) places[term].anywhere = true;
-  for (size_t i = 0; i < terms.expansions.size(); ++i) {
-    for (const std::string& term : terms.expansions[i].terms)
-      places[term].expansions.push_back(static_cast<uint32_t>(i));
+  for (uint32_t i = 0; i < terms.expansions.size(); ++i) {
+    const HighlightExpansion& expansion = terms.expansions[i];
+    auto add = [&](std::string_view term) {
+      std::vector<uint32_t>& own = places[std::string(term)].expansions;
+      if (own.empty() || own.back() != i) own.push_back(i);
+    };
+    if (!expansion.matches) std::ranges::for_each(expansion.terms, add);
+    for (size_t at = 0; expansion.matches && at < tokens.size(); ++at) {
+      if (expansion.matches(tokens[at].text)) add(tokens[at].text);
+    }
   }
   if (terms.phrases.empty() && terms.spans.empty()) return places;
   std::set<std::string, std::less<>> wanted;

@@ -199,10 +199,10 @@ TEST(FastVectorHighlighterTest, AWordThatTwoFieldsMatchScoresTwice) {
 TEST(SourceValuesTest, FollowsPathsThroughObjectsArraysAndDottedNames) {
   SourceValues texts;
   texts.parse(R"({"a":{"b":["x",1,[true,null]],"b.c":"y"},"a.b":{"c":"z"},"d":[{"e":"1"},{"e":"2"}]})");
-  EXPECT_EQ(texts.at("a.b"), (Texts{"x", "1", "true"}));
-  EXPECT_EQ(texts.at("a.b.c"), (Texts{"y", "z"}));
-  EXPECT_EQ(texts.at("d.e"), (Texts{"1", "2"}));
-  EXPECT_EQ(texts.at("d"), Texts{});
+  EXPECT_EQ(texts.at(Texts{"a.b"}), (Texts{"x", "1", "true"}));
+  EXPECT_EQ(texts.at(Texts{"a.b.c"}), (Texts{"y", "z"}));
+  EXPECT_EQ(texts.at(Texts{"d.e"}), (Texts{"1", "2"}));
+  EXPECT_EQ(texts.at(Texts{"d"}), Texts{});
 }
 
 }  // namespace

@@ -24,7 +24,8 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
              "properties": {"team": {"type": "keyword"}, "name": {"type": "text", "fielddata": true, "store": true},
               "salary": {"type": "keyword", "store": true, "copy_to": "all", "fields": {"text": {"type": "text"}}}, \
             "pay": {"type": "alias", "path": "salary"},
-              "all": {"type": "text"}, "mail": {"type": "keyword"}, "hint": {"type": "completion"}, \
+              "all": {"type": "text", "store": true}, "contact": {"type": "text", "store": true},
+              "mail": {"type": "keyword", "copy_to": "contact"}, "hint": {"type": "completion"}, \
             "tag": {"type": "keyword"}, "rank": {"type": "long"},
               "extra": {"type": "flat_object"}, "child": {"type": "nested", \
             "properties": {"name": {"type": "keyword"}, "note": {"type": "keyword"}}}}}}""");
@@ -83,6 +84,10 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
         /staff/_doc/1         |
         /staff/_doc/2         |
         /staff/_doc/1?stored_fields=salary |
+        /staff/_doc/1?stored_fields=all,contact |
+        /staff/_termvectors/1?fields=all,contact |
+        /staff/_search        | {"stored_fields": ["all", "contact"]}
+        /staff/_search        | {"highlight": {"no_match_size": 99, "fields": {"all": {}}}, "_source": false}
         /staff/_source/1      |
         /staff/_mget          | {"ids": ["1", "2"]}
         /staff/_termvectors/1?fields=* |

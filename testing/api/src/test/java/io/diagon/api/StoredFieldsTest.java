@@ -55,7 +55,7 @@ class StoredFieldsTest extends SharedClusterTest {
                 .contains("\"fields\":{\"text\":[\"b one\",\"a two\"],\"tags\":[\"z\",\"a\",\"z\"],\"number\":[5,3]}}]")
                 .doesNotContain("_source");
         assertThat(send("GET", "/" + index + "/_search", query + "\"stored_fields\": [\"bytes\", \"point\"]}"))
-                .contains("\"bytes\":[\"AQID\"]", "\"point\":[\"1.49");
+                .contains("\"bytes\":[\"AQID\"]", "\"point\":[\"1.5, 2.25");
         assertThat(send("GET", "/" + index + "/_doc/1?routing=r&stored_fields=tags", ""))
                 .contains("\"fields\":{\"tags\":[\"z\",\"a\",\"z\"]}");
         assertThat(send("GET", "/" + index + "/_search", """

@@ -5,7 +5,6 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.memory.MemoryAccount;
-import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.IndexMapping;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,8 +19,10 @@ final class StoredFields {
             List<String> names, IndexMapping mapping, ByteString source, MemoryAccount memory, JsonGenerator json) {
         Map<String, List<Json>> fields = new LinkedHashMap<>();
         Json document = Json.parse(source, memory);
+        Map<String, DocumentField> mapped = DocumentField.of(mapping);
         for (String name : names) {
-            List<Json> values = isStored(mapping.getPropertiesList(), name) ? document.valuesAt(name) : List.of();
+            DocumentField field = mapped.get(name);
+            List<Json> values = field != null && field.mapping().getStore() ? field.indexedValues(document) : List.of();
             if (!values.isEmpty()) {
                 fields.put(name, values);
             }
@@ -34,15 +35,5 @@ final class StoredFields {
             JsonMembers.writeArray(json, name, values, value -> RawJson.write(json, value.toBytes()));
         });
         json.writeEndObject();
-    }
-
-    private static boolean isStored(List<FieldMapping> fields, String path) {
-        return fields.stream()
-                .anyMatch(field -> field.getName().equals(path)
-                        ? field.getStore()
-                        : path.startsWith(field.getName() + ".")
-                                && isStored(
-                                        field.getPropertiesList(),
-                                        path.substring(field.getName().length() + 1)));
     }
 }

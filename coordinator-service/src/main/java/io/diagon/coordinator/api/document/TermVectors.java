@@ -7,9 +7,9 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestRequest;
-import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
+import io.diagon.index.FieldDeclarations;
 import io.diagon.index.Wildcards;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -59,7 +59,12 @@ final class TermVectors {
         private final Map<String, TermStatistics.Term> statistics = new HashMap<>();
         private TermStatistics.Field field = TermStatistics.Field.getDefaultInstance();
 
-        FieldTerms(SortedMap<String, List<AnalyzeResponse.Token>> terms) {
+        private final boolean hasPositions;
+        private final boolean hasOffsets;
+
+        FieldTerms(SortedMap<String, List<AnalyzeResponse.Token>> terms, boolean hasPositions, boolean hasOffsets) {
+            this.hasPositions = hasPositions;
+            this.hasOffsets = hasOffsets;
             this.terms = terms;
         }
 
@@ -116,12 +121,12 @@ final class TermVectors {
                 json.writeNumberProperty("ttf", statistics(term).getTotalTermFreq());
             }
             json.writeNumberProperty("term_freq", tokens.size());
-            if (options.positions() || options.offsets()) {
+            if (hasPositions || hasOffsets) {
                 JsonMembers.writeObjects(json, "tokens", tokens, token -> {
-                    if (options.positions()) {
+                    if (hasPositions) {
                         json.writeNumberProperty("position", token.getPosition());
                     }
-                    if (options.offsets()) {
+                    if (hasOffsets) {
                         json.writeNumberProperty("start_offset", token.getStartOffset());
                         json.writeNumberProperty("end_offset", token.getEndOffset());
                     }
@@ -137,6 +142,7 @@ final class TermVectors {
      * Returns the terms by field.
      *
      * @param routing of the document; empty: any shard
+     * @param stored has the values of the stored fields
      * @param isGiven whether the request contains the document. Then all its fields are read unless the request names
      *     some.
      */
@@ -144,28 +150,35 @@ final class TermVectors {
             String indexName,
             String routing,
             Json document,
+            Json stored,
             boolean isGiven,
             TermVectorOptions options,
             RestRequest rest) {
         rest.access().checkExpression(watcher.current(), indexName);
         ClusterState state = rest.view(watcher.current());
         IndexMetadata index = IndexParameters.first(state, indexName);
-        Map<String, String> paths = new TreeMap<>(); // of the values in the document, by field
-        FieldCatalog.forEachField(index.getMapping(), (name, field) -> {
-            field.getFieldsList().forEach(other -> {
-                if (isWanted(name + '.' + other.getName(), other, isGiven, options)) {
-                    paths.put(name + '.' + other.getName(), name);
-                }
-            });
-            if (isWanted(name, field, isGiven, options)) {
-                paths.putIfAbsent(name, name);
-            }
-        });
         Map<String, FieldTerms> terms = new TreeMap<>();
-        paths.forEach((field, path) -> {
-            List<Json> values = document.valuesAt(path);
-            if (!values.isEmpty()) {
-                terms.put(field, new FieldTerms(analyze(state, index, field, values, options, rest.memory())));
+        DocumentField.of(index.getMapping()).forEach((name, field) -> {
+            if (!isWanted(name, field.mapping(), isGiven, options)) {
+                return;
+            }
+            // A term vector of the mapping has only the parts that it names. All others are made for the request.
+            String vector = termVector(field.mapping());
+            boolean isMapped =
+                    !vector.equals("no") && !isGiven && !options.analyzers().containsKey(name);
+            boolean isStored = field.mapping().getStore() && !field.isNested();
+            List<Json> values = isMapped || isStored || isGiven
+                    ? field.indexedValues(isStored ? stored : document)
+                    : document.valuesAt(field.path());
+            SortedMap<String, List<AnalyzeResponse.Token>> tokens =
+                    values.isEmpty() ? new TreeMap<>() : analyze(state, index, name, values, options, rest.memory());
+            if (!tokens.isEmpty()) {
+                terms.put(
+                        name,
+                        new FieldTerms(
+                                tokens,
+                                options.positions() && (!isMapped || vector.contains("positions")),
+                                options.offsets() && (!isMapped || vector.contains("offsets"))));
             }
         });
         if (options.fieldStatistics() || options.termStatistics() || options.filter() != null) {
@@ -175,15 +188,22 @@ final class TermVectors {
     }
 
     private static boolean isWanted(String name, FieldMapping field, boolean isGiven, TermVectorOptions options) {
-        boolean hasTerms = field.getType() == FieldType.TEXT || field.getType() == FieldType.KEYWORD;
+        boolean hasTerms = FieldDeclarations.get(field.getType()).basicType() == FieldType.TEXT
+                || field.getType() == FieldType.KEYWORD
+                || field.getType() == FieldType.WILDCARD;
         if (!hasTerms || (field.hasIndex() && !field.getIndex())) {
             return false;
         }
         if (!options.fields().isEmpty()) {
             return Wildcards.matchesAny(options.fields(), name);
         }
-        ByteString stored = field.getOtherParametersOrDefault("term_vector", ByteString.copyFromUtf8("\"no\""));
-        return isGiven || !stored.toStringUtf8().equals("\"no\"");
+        return isGiven || !termVector(field).equals("no");
+    }
+
+    private static String termVector(FieldMapping field) {
+        return field.getOtherParametersOrDefault("term_vector", ByteString.copyFromUtf8("no"))
+                .toStringUtf8()
+                .replace("\"", "");
     }
 
     private SortedMap<String, List<AnalyzeResponse.Token>> analyze(

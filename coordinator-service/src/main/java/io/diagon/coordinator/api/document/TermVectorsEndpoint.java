@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.document;
 
+import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.search.fanout.DocumentReader;
 import io.diagon.coordinator.core.search.fanout.DocumentReader.GetItem;
@@ -133,7 +134,7 @@ final class TermVectorsEndpoint implements RestEndpoint {
 
     /** @param json null: the document does not exist */
     private record Source(
-            String index, long version, @Nullable Json json) {}
+            String index, long version, @Nullable Json json, Json stored) {}
 
     private Source get(Item item, RestRequest request) {
         GetRequest.Document.Builder wanted =
@@ -145,19 +146,28 @@ final class TermVectorsEndpoint implements RestEndpoint {
         GetResult result = reader.read(List.of(get), GetEndpoint.options(request), request.memory())
                 .getFirst();
         GetResponse.Document stored = result.orThrow();
-        Json parsed = stored.getFound() ? Json.parse(stored.getSource(), request.memory()) : null;
-        return new Source(result.index(), stored.getVersion(), parsed);
+        Json source = parse(stored.getSource(), Json.EMPTY_OBJECT, request);
+        return new Source(
+                result.index(),
+                stored.getVersion(),
+                stored.getFound() ? source : null,
+                parse(stored.getStoredFields(), source, request));
+    }
+
+    private static Json parse(ByteString json, Json ifEmpty, RestRequest request) {
+        return json.isEmpty() ? ifEmpty : Json.parse(json, request.memory());
     }
 
     /** The result writes the members of the item's response. */
     private RestResponse.Body read(Item item, RestRequest request) {
         long start = System.nanoTime();
         boolean isGiven = item.document != null;
-        Source document = isGiven ? new Source(item.index, 0, item.document) : get(item, request);
+        Source document =
+                item.document != null ? new Source(item.index, 0, item.document, item.document) : get(item, request);
         String routing = item.routing.isEmpty() ? item.id : item.routing;
         Map<String, TermVectors.FieldTerms> terms = document.json == null
                 ? Map.of()
-                : vectors.read(document.index, routing, document.json, isGiven, item.options, request);
+                : vectors.read(document.index, routing, document.json, document.stored, isGiven, item.options, request);
         long took = Duration.ofNanos(System.nanoTime() - start).toMillis();
         return json -> {
             writeName(document.index, item.id, json);

@@ -345,6 +345,16 @@ final class FieldParser {
         }
         boolean lacksPositions = Set.of("docs", "freqs").contains(field.getIndexOptions());
         boolean isIndexed = !field.hasIndex() || field.getIndex();
+        if (field.getType() == FieldType.TEXT && field.hasPositionIncrementGap() && (lacksPositions || !isIndexed)) {
+            throw failure(
+                    "Cannot set position_increment_gap on field [" + field.getName() + "] without positions enabled");
+        }
+        if (!isIndexed && FieldTypes.hasFielddata(field.build())) {
+            throw failure("Cannot enable fielddata on a [text] field that is not indexed: [" + field.getName() + "]");
+        }
+        if (field.getType() == FieldType.MATCH_ONLY_TEXT && field.getNorms()) {
+            throw failure("Norms cannot be enabled on for match_only_text field");
+        }
         if ((field.getIndexPhrases() && (lacksPositions || !isIndexed)) || (field.hasIndexPrefixes() && !isIndexed)) {
             throw failure("Cannot set index_phrases or index_prefixes on field [" + field.getName()
                     + "] without its positions or terms");

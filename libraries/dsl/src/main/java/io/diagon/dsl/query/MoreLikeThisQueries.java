@@ -193,7 +193,11 @@ final class MoreLikeThisQueries {
             for (String name : indices) {
                 ByteString source;
                 try {
-                    source = context.documents().read(new IndexedDocuments.Reference(name, id, routing, "", version));
+                    IndexedDocuments.Reference liked = new IndexedDocuments.Reference(name, id, routing, "", version);
+                    source = context.documents().read(liked);
+                    if (source != null && source.isEmpty()) { // the mapping disables it
+                        source = context.documents().readStored(liked);
+                    }
                 } catch (SearchException failure) {
                     if (failure.code().status() >= 429
                             || failure.code() == ErrorCode.ROUTING_MISSING
