@@ -78,15 +78,6 @@ differences:
         "type": "fvh", "matched_fields": ["title.vectors", "title.stems"], "pre_tags": ["<a>", "<b>"], "post_tags": ["</a>", "</b>"]}}}}
     shows: {at: /hits/hits/0/highlight/title.vectors/0, opensearch: "the <a>fox</a>", diagon: "the <b>fox</b>"}
 
-  word-at-max-analyzer-offset:
-    case: A word that `max_analyzer_offset` cuts, with the `plain` highlighter
-    opensearch: marks its first part if that matches
-    diagon: does not mark it
-    why: wrong
-    request: POST /small/_search
-    body: {"_source": false, "query": {"prefix": {"title": "qu"}}, "highlight": {"fields": {"title": {"type": "plain", "max_analyzer_offset": 3}}}}
-    shows: {at: /hits/hits/0/highlight, opensearch: {"title": ["<em>qui</em>"]}, diagon: null}
-
   fragments-of-plain-highlighter:
     case: Fragments of the `plain` highlighter for phrases
     opensearch: may be longer, which depends on the hits before
@@ -110,3 +101,27 @@ differences:
     request: POST /sentence-boundary-after-abbreviation/_search
     body: {"_source": false, "query": {"match": {"title": "fox"}}, "highlight": {"fields": {"title": {"fragment_size": 30}}}}
     shows: {at: /hits/hits/0/highlight/title/0, opensearch: ".; the <em>fox</em> is here. end", diagon: "a dog of the U.S.; the <em>fox</em> is here"}
+
+  highlights-of-indexed-prefixes:
+    case: Highlights of prefixes and phrases that `index_prefixes`, `index_phrases` or `search_as_you_type` find, of prefixes in `match_only_text`, and of terms in a `keyword` that is not indexed
+    opensearch: may be missing
+    diagon: present
+    why: wrong
+    index:
+      mapping: {"t": {"type": "text", "index_prefixes": {}}}
+      documents: [{"t": "fox"}]
+    request: POST /highlights-of-indexed-prefixes/_search
+    body: {"query": {"prefix": {"t": "fo"}}, "highlight": {"fields": {"t": {}}}}
+    shows: {at: /hits/hits/0/highlight/t/0, opensearch: null, diagon: "<em>fox</em>"}
+
+  highlights-by-offsets:
+    case: Highlights of a field with offsets, in percolated documents with nested objects or several values
+    opensearch: may use the offsets of another document or value, so marks are missing or misplaced
+    diagon: marks the words
+    why: wrong
+    index:
+      mapping: {"q": {"type": "percolator"}, "n": {"type": "nested"}, "t": {"type": "text", "term_vector": "with_positions_offsets"}}
+      documents: [{"q": {"term": {"t": "fox"}}}]
+    request: POST /highlights-by-offsets/_search
+    body: {"query": {"percolate": {"field": "q", "documents": [{"t": "red", "n": {}}, {"t": "fox"}]}}, "highlight": {"fields": {"t": {}}}}
+    shows: {at: /hits/hits/0/highlight/1_t/0, opensearch: null, diagon: "<em>fox</em>"}

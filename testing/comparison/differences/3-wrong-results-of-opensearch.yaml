@@ -253,8 +253,8 @@ differences:
     shows: {at: /aggregations/a/buckets/1/key, opensearch: "south", diagon: null}
 
   values-of-constant-keywords:
-    case: Sorts, aggregations and `fields` of a `constant_keyword`
-    opensearch: have the name of the index, or an array within an array
+    case: Sorts, aggregations and `fields` of a `constant_keyword`, and queries on one of a nested object without `nested`
+    opensearch: have the name of the index, or an array within an array; match all documents
     diagon: have the value
     why: wrong
     index: &rare-types
@@ -275,7 +275,7 @@ differences:
     shows: {at: /hits/hits/0/fields/f/0/a, opensearch: null, diagon: "fox"}
 
   sort-by-ranges:
-    case: Sorting by a range field
+    case: Sorting by a range field, and `docvalue_fields` with one
     opensearch: returns the bytes of its doc values
     diagon: rejected
     why: wrong
@@ -292,3 +292,159 @@ differences:
     index: *rare-types
     request: GET /points-without-an-index/_mapping
     shows: {at: /points-without-an-index/mappings/properties/p/index, opensearch: null, diagon: false}
+
+  own-values-of-copy-targets:
+    case: '`fields` of a target of `copy_to` that has values of its own, and its highlights and `more_like_this` without `store`'
+    opensearch: has no values if the document lacks one of the copied fields, and else those of all
+    diagon: has its own values; none in `more_like_this`
+    why: wrong
+    index:
+      mapping: {"a": {"type": "text", "copy_to": "all"}, "all": {"type": "text"}}
+      documents: [{"all": "x"}]
+    request: POST /own-values-of-copy-targets/_search
+    body: {"fields": ["all"]}
+    shows: {at: /hits/hits/0/fields/all/0, opensearch: null, diagon: "x"}
+
+  sort-of-match-all:
+    case: '`match_all` with a sort by one number or date, without `track_total_hits`'
+    opensearch: may lose the documents without a value
+    diagon: returns them last
+    why: wrong
+    index:
+      mapping: {"n": {"type": "long"}}
+      documents: [{"n": 1}, {}]
+    request: POST /sort-of-match-all/_search
+    body: {"query": {"match_all": {}}, "sort": "n"}
+    shows: {at: /hits/hits/1/_id, opensearch: null, diagon: "1"}
+
+  boosts-of-mappings:
+    case: '`boost` in the mapping of a `keyword` with `use_similarity`, or of a `match_only_text`'
+    opensearch: counts twice, or not at all
+    diagon: counts once
+    why: wrong
+    index:
+      mapping: {"t": {"type": "match_only_text", "boost": 2}}
+      documents: [{"t": "a"}]
+    request: POST /boosts-of-mappings/_search
+    body: {"query": {"match": {"t": "a"}}}
+    shows: {at: /hits/hits/0/_score, opensearch: 1.0, diagon: 2.0}
+
+  similarity-of-percolations:
+    case: Scores of `percolate` for a field with a `similarity`
+    opensearch: always BM25
+    diagon: by that similarity
+    why: wrong
+    index:
+      mapping: {"q": {"type": "percolator"}, "t": {"type": "text", "similarity": "boolean"}}
+      documents: [{"q": {"term": {"t": "a"}}}]
+    request: POST /similarity-of-percolations/_search
+    body: {"query": {"percolate": {"field": "q", "document": {"t": "a"}}}}
+    shows: {at: /hits/hits/0/_score, opensearch: 0.13076457, diagon: 1.0}
+
+  rank-feature-by-alias:
+    case: A `rank_feature` query on a field alias
+    opensearch: matches nothing
+    diagon: matches
+    why: wrong
+    index:
+      mapping: {"r": {"type": "rank_feature"}, "a": {"type": "alias", "path": "r"}}
+      documents: [{"r": 1}]
+    request: POST /rank-feature-by-alias/_search
+    body: {"query": {"rank_feature": {"field": "a"}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  stored-ranges:
+    case: '`stored_fields` with a range field or a `geo_shape`'
+    opensearch: returns the text of a Java object, or nothing
+    diagon: returns the value
+    why: wrong
+    index:
+      mapping: {"r": {"type": "long_range", "store": true}}
+      documents: [{"r": {"gte": 1, "lte": 2}}]
+    request: POST /stored-ranges/_search
+    body: {"stored_fields": ["r"]}
+    shows: {at: /hits/hits/0/fields/r/0, opensearch: "[1 : 2]", diagon: {"gte": 1, "lte": 2}}
+
+  values-of-wildcards:
+    case: '`cardinality`, `terms`, descending sorts, `fields` and highlights of a `wildcard` field'
+    opensearch: may miscount, sorts upwards, returns sorted doc values, and marks few matches
+    diagon: as for a `keyword`
+    why: wrong
+    index:
+      mapping: {"w": {"type": "wildcard"}}
+      documents: [{"w": "a"}, {"w": "b"}]
+    request: POST /values-of-wildcards/_search
+    body: {"sort": {"w": "desc"}}
+    shows: {at: /hits/hits/0/_id, opensearch: "0", diagon: "1"}
+
+  copies-of-binaries:
+    case: '`copy_to` and multi-fields of a `binary` field that is stored or has doc values'
+    opensearch: get the text of another field
+    diagon: get its text
+    why: wrong
+    index:
+      mapping: {"b": {"type": "binary", "store": true, "copy_to": "k"}, "k": {"type": "keyword"}}
+      documents: [{"x": "other", "b": "Zm94"}]
+    request: POST /copies-of-binaries/_search
+    body: {"query": {"term": {"k": "Zm94"}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  nested-without-objects:
+    case: A `nested` field with `disable_objects`
+    opensearch: indexes no nested documents
+    diagon: indexes them
+    why: wrong
+    index:
+      mapping: {"o": {"type": "nested", "disable_objects": true}}
+      documents: [{"o": {"a": 1}}]
+    request: POST /nested-without-objects/_search
+    body: {"query": {"nested": {"path": "o", "query": {"match_all": {}}}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  prefix-of-split-keywords:
+    case: '`match_bool_prefix` and query strings on a `keyword` with a normalizer and `split_queries_on_whitespace`'
+    opensearch: may not split the text
+    diagon: splits it
+    why: wrong
+    index:
+      mapping: {"k": {"type": "keyword", "normalizer": "lowercase", "split_queries_on_whitespace": true}}
+      documents: [{"k": "fox"}]
+    request: POST /prefix-of-split-keywords/_search
+    body: {"query": {"match_bool_prefix": {"k": "red fo"}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  fields-of-token-counts:
+    case: '`fields` with several values of a `token_count`, `scaled_float` or `completion`'
+    opensearch: sorts them, drops a `null_value`, or keeps arrays within the array
+    diagon: lists them like those of other fields
+    why: wrong
+    index:
+      mapping: {"n": {"type": "token_count", "analyzer": "standard"}}
+      documents: [{"n": ["a b", "a"]}]
+    request: POST /fields-of-token-counts/_search
+    body: {"fields": ["n"]}
+    shows: {at: /hits/hits/0/fields/n/0, opensearch: 1, diagon: 2}
+
+  ranges-of-booleans:
+    case: Scores of a range of a `boolean` without doc values
+    opensearch: those of a term
+    diagon: constant, as with doc values
+    why: wrong
+    index:
+      mapping: {"b": {"type": "boolean", "doc_values": false}}
+      documents: [{"b": true}]
+    request: POST /ranges-of-booleans/_search
+    body: {"query": {"range": {"b": {"lte": true}}}}
+    shows: {at: /hits/hits/0/_score, opensearch: 0.13076457, diagon: 1.0}
+
+  scores-of-included-objects:
+    case: Scores and `more_like_this` of a nested field with `include_in_parent` or `include_in_root`
+    opensearch: count each value twice
+    diagon: count it once; `more_like_this` takes no terms from it
+    why: wrong
+    index:
+      mapping: {"o": {"type": "nested", "include_in_parent": true}}
+      documents: [{"o": {"t": "a"}}]
+    request: POST /scores-of-included-objects/_search
+    body: {"query": {"match": {"o.t": "a"}}}
+    shows: {at: /hits/hits/0/_score, opensearch: 0.082873434, diagon: 0.13076457}

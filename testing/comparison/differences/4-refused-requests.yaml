@@ -153,3 +153,24 @@ differences:
     request: POST /terms-of-completions/_search
     body: {"query": {"term": {"c": "fox"}}}
     shows: {at: status, opensearch: 200, diagon: 400}
+
+  invalid-dynamic-templates:
+    case: A dynamic template whose parameters contradict each other
+    opensearch: accepted; rejects the documents that match it
+    diagon: rejected
+    why: fails
+    request: PUT /invalid-dynamic-templates
+    body: {"mappings": {"dynamic_templates": [{"t": {"match": "a", "mapping": {"type": "text", "index": false, "index_phrases": true}}}]}}
+    shows: {at: status, opensearch: 200, diagon: 400}
+
+  fvh-without-positions:
+    case: '`fvh` on a field whose term vectors have offsets but no positions, and phrases on a `text` with `index: false`'
+    opensearch: may find nothing, without an error
+    diagon: rejected
+    why: wrong
+    index:
+      mapping: {"t": {"type": "text", "term_vector": "with_offsets"}}
+      documents: [{"t": "a"}]
+    request: POST /fvh-without-positions/_search
+    body: {"query": {"term": {"t": "a"}}, "highlight": {"type": "fvh", "fields": {"t": {}}}}
+    shows: {at: status, opensearch: 200, diagon: 400}

@@ -194,3 +194,55 @@ differences:
     request: POST /ranges-of-wildcards/_search
     body: {"query": {"range": {"w": {"gte": "f"}}}}
     shows: {at: status, opensearch: 400, diagon: 200}
+
+  text-queries-on-keywords:
+    case: '`match_phrase_prefix` on a `keyword` or `wildcard` field, `fuzzy` on a `wildcard` field, and a phrase that can be answered without the positions that its field lacks'
+    opensearch: rejected
+    diagon: work
+    why: fails
+    request: POST /small/_search
+    body: {"query": {"match_phrase_prefix": {"tag": "re"}}}
+    shows: {at: status, opensearch: 400, diagon: 200}
+
+  missing-without-doc-values:
+    case: The aggregation `missing` on a field without doc values
+    opensearch: rejected
+    diagon: works
+    why: fails
+    request: POST /small/_search
+    body: {"aggs": {"a": {"missing": {"field": "title"}}}}
+    shows: {at: status, opensearch: 400, diagon: 200}
+
+  odd-values-in-documents:
+    case: 'A `null` for a new field by `copy_to` or under `strict_allow_templates`; several values of a range with `include_in_parent`, under `disable_objects`, or of a `completion` that other fields copy; base64 without padding; `index_prefixes` in an included nested object; `search_as_you_type` or `term_vector` with `index: false`; a bound in quotes for a range with `coerce: false`'
+    opensearch: rejects the document
+    diagon: indexes it
+    why: fails
+    index:
+      mapping: {"a": {"type": "text", "copy_to": "new"}}
+    request: POST /odd-values-in-documents/_doc
+    body: {"a": null}
+    shows: {at: status, opensearch: 400, diagon: 201}
+
+  percolated-highlights-without-source:
+    case: Highlights of `percolate`, and `fields` of inner hits, in an index without `_source`
+    opensearch: rejected
+    diagon: work
+    why: fails
+    before:
+      - {request: PUT /percolated-highlights-without-source, body: {"mappings": {"_source": {"enabled": false}, "properties": {"q": {"type": "percolator"}, "t": {"type": "text"}}}}}
+      - {request: "PUT /percolated-highlights-without-source/_doc/0?refresh", body: {"q": {"term": {"t": "a"}}}}
+    request: POST /percolated-highlights-without-source/_search
+    body: {"query": {"percolate": {"field": "q", "document": {"t": "a"}}}, "highlight": {"fields": {"t": {}}}}
+    shows: {at: status, opensearch: 400, diagon: 200}
+
+  sort-by-binary:
+    case: Sorting by a `binary` field with doc values
+    opensearch: rejected
+    diagon: works
+    why: fails
+    index:
+      mapping: {"b": {"type": "binary", "doc_values": true}}
+    request: POST /sort-by-binary/_search
+    body: {"sort": "b"}
+    shows: {at: status, opensearch: 400, diagon: 200}

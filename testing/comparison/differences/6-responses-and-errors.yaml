@@ -217,3 +217,46 @@ differences:
       - request: POST /status-of-a-refused-expression/_close
     request: GET /status-of-a-refused-expression,none*/_search?expand_wildcards=none
     shows: {at: status, opensearch: 400, diagon: 404}
+
+  defaults-in-mappings:
+    case: The parameters that a mapping returns
+    opensearch: 'adds or drops some that change nothing, such as `"analyzer": "default"` beside a `search_analyzer`'
+    diagon: mostly as they were sent
+    why: engine
+    index:
+      mapping: {"t": {"type": "text", "search_analyzer": "english"}}
+    request: GET /defaults-in-mappings/_mapping
+    shows: {at: /defaults-in-mappings/mappings/properties/t/analyzer, opensearch: "default", diagon: null}
+
+  hidden-multi-fields:
+    case: Patterns in `fields`, and term vectors, with `index_phrases`, `index_prefixes` or `search_as_you_type`
+    opensearch: also return fields such as `_index_phrase`
+    diagon: may leave them out
+    why: engine
+    index:
+      mapping: {"t": {"type": "text", "index_phrases": true}}
+      documents: [{"t": "a"}]
+    request: POST /hidden-multi-fields/_search
+    body: {"fields": ["t*"]}
+    shows: {at: /hits/hits/0/fields/t._index_phrase/0, opensearch: "a", diagon: null}
+
+  types-of-errors:
+    case: The `type` of the error for a malformed document in `percolate`, and for `fields` without `_source`
+    opensearch: '`mapper_parsing_exception`, and a failure of each shard'
+    diagon: '`query_shard_exception`, and a failure of the request'
+    why: engine
+    request: POST /stored/_search
+    body: {"query": {"percolate": {"field": "query", "document": {"tag": {}}}}}
+    shows: {at: /error/root_cause/0/type, opensearch: "mapper_parsing_exception", diagon: "query_shard_exception"}
+
+  metrics-of-unsigned-longs:
+    case: Metrics of an `unsigned_long` without a `format`
+    opensearch: repeat the value in `value_as_string`
+    diagon: have only `value`
+    why: engine
+    index:
+      mapping: {"n": {"type": "unsigned_long"}}
+      documents: [{"n": 1}]
+    request: POST /metrics-of-unsigned-longs/_search
+    body: {"aggs": {"a": {"max": {"field": "n"}}}}
+    shows: {at: /aggregations/a/value_as_string, opensearch: "1.0", diagon: null}

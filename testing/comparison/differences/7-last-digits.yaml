@@ -48,12 +48,3 @@ differences:
     request: POST /small/_search
     body: {"size": 0, "aggs": {"a": {"terms": {"field": "scaled"}}}}
     shows: {at: /aggregations/a/buckets/0/key, opensearch: 1.7000000000000002, diagon: 1.7}
-
-  stored-geo-point:
-    case: '`stored_fields` with a `geo_point`'
-    opensearch: the numbers of the document
-    diagon: the precision of doc values
-    why: digits
-    request: POST /small/_search
-    body: {"size": 1, "stored_fields": ["place"]}
-    shows: {at: /hits/hits/0/fields/place/0, opensearch: "20.7, 10.3", diagon: "20.69999999832362, 10.299999956041574"}

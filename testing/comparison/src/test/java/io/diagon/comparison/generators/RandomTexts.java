@@ -129,11 +129,7 @@ public final class RandomTexts extends RandomParts {
                 options.keySet().removeAll(List.of("pre_tags", "post_tags"));
             }
         }
-        if (type.equals("plain")
-                && List.of(query, options).toString().contains("prefix")
-                && random.avoids("word-at-max-analyzer-offset")) {
-            options.remove("max_analyzer_offset");
-        }
+
         if (type.equals("plain")
                 && List.of(query, options).toString().contains("match_phrase")
                 && random.avoids("fragments-of-plain-highlighter")) {
