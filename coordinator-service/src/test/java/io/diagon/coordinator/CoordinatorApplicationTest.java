@@ -207,11 +207,9 @@ class CoordinatorApplicationTest {
                 "GET|/_cat/nodes?format=csv||400|csv",
                 "POST|/_bulk|{\"index\":{}}|400|illegal_argument_exception",
                 "GET|/_plugins/_sql/stats||400|[_plugins/_sql] is not supported",
-                "POST|/_nodes/reload_secure_settings||400|[reload_secure_settings] is not supported",
-                "POST|/_nodes/_local/reload_secure_settings||400|[reload_secure_settings] is not supported",
                 "POST|/_cluster/voting_config_exclusions?node_names=a||400|voting_config_exclusions] is not supported",
                 "GET|/_wlm/stats||400|[_wlm] is not supported",
-                "GET|/_list/wlm_stats||400|[_list] is not supported",
+                "GET|/_list/wlm_stats||400|[_list/wlm_stats] is not supported",
             })
     void badRequestsAreAnsweredInTheShapeOfOpenSearch(
             String method, String target, String body, int status, String fragment) throws Exception {

@@ -130,15 +130,17 @@ final class RestDispatcher {
                 }
                 RestMethod method = RestMethod.of(request.method().name());
                 RestRoutes.Match match = routes.find(decodedElements(path));
-                RestRoute route = match == null ? null : selectRoute(match, method);
-                if (match == null || route == null) {
+                RestRoute ofPath = match == null ? null : selectRoute(match, method);
+                if (match == null || ofPath == null) {
                     respond(notFoundOrNotAllowed(match, method, uri, out));
                     return;
                 }
+                // As in OpenSearch, a URL parameter may name the indices in place of the path.
+                RestRoute route = query.containsKey("index") ? routes.withIndex(ofPath) : ofPath;
                 api = route.api();
                 route.checkParameters(path, query);
                 Map<String, String> parameters = new HashMap<>(query);
-                bind(route, match.variables(), parameters);
+                bind(ofPath, match.variables(), parameters);
                 if (!isAllowedOrigin) {
                     Cors.rejectOtherSites(request);
                 }
@@ -356,11 +358,9 @@ final class RestDispatcher {
 
     private static void bind(RestRoute route, List<String> values, Map<String, String> parameters) {
         for (int i = 0; i < values.size(); i++) {
-            String name = route.variables().get(i);
-            String value = values.get(i);
-            parameters.put(
-                    name, name.equals("index") ? DateMathNames.resolve(value, System.currentTimeMillis()) : value);
+            parameters.put(route.variables().get(i), values.get(i));
         }
+        parameters.computeIfPresent("index", (_, names) -> DateMathNames.resolve(names, System.currentTimeMillis()));
     }
 
     private static ByteString bodyOrSource(Map<String, String> parameters, RequestBodies.Body body) {

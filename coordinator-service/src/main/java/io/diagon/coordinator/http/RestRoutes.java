@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The routing table: a tree of path elements. Literal elements are tried before variables. */
@@ -102,6 +103,15 @@ public final class RestRoutes {
         return ParameterSet.of(parameters).parameters().stream()
                 .distinct()
                 .collect(Collectors.toUnmodifiableMap(Parameter::name, parameter -> parameter));
+    }
+
+    /** The same route with a variable for indices at either end of its path; itself if there is none. */
+    RestRoute withIndex(RestRoute route) {
+        return Stream.of("/{index}" + route.path(), route.path() + "/{index}")
+                .map(path -> byName.get(route.method() + " " + path))
+                .filter(other -> other != null && other.action() == route.action())
+                .findFirst()
+                .orElse(route);
     }
 
     Collection<RestRoute> all() {

@@ -49,6 +49,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.OperationResult.unknown_blobs", 2),
             Map.entry("diagon.v1.OperationResult.stored_tombstones", 2),
             Map.entry("diagon.v1.RepositoryService.GetOwner", 2),
+            Map.entry("diagon.v1.RepositoryService.ReloadCredentials", 2),
             Map.entry("diagon.v1.SalvageRecord.committed", 2),
             Map.entry("diagon.v1.SnapshotCreation.archive", 2),
 
@@ -77,6 +78,8 @@ public record FeatureGate(Map<String, Integer> levels) {
             // An older data node ignores them, and answers as it did before the upgrade.
             Map.entry("diagon.v1.ShardSearchRequest.alias_filter", 1),
             Map.entry("diagon.v1.GeoDistance.plane", 1),
+            Map.entry("diagon.v1.NodeStatsRequest.with_replicas", 1),
+            Map.entry("diagon.v1.NodeStats.replicas", 1),
             Map.entry("diagon.v1.NodeQueryRequest.source", 1),
             Map.entry("diagon.v1.NodeBulkRequest.write_timeout_millis", 1),
             Map.entry("diagon.v1.HotThreadsRequest.type", 1),

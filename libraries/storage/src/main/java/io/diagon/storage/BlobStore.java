@@ -81,6 +81,11 @@ public interface BlobStore extends AutoCloseable {
     /** Fails if a store that had blobs is away as a whole. Its blobs then look missing, but are not lost. */
     default void requireMounted() throws IOException {}
 
+    /** Reads the credentials again. After a failure, the earlier ones stay in use. */
+    default void reloadCredentials() throws IOException {
+        throw new IOException("this type of repository needs a restart to read new credentials");
+    }
+
     /** Missing blobs are ignored. */
     void delete(List<Blob> blobs) throws IOException;
 

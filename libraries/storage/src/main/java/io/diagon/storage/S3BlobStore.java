@@ -51,6 +51,7 @@ public final class S3BlobStore implements BlobStore {
     private static final int MAX_PARTS = 10_000;
     private static final long MAX_PART_BYTES = 5L << 30;
 
+    private final S3Credentials credentials = new S3Credentials();
     private final S3Client client;
     private final String bucket;
     private final String prefix;
@@ -84,8 +85,9 @@ public final class S3BlobStore implements BlobStore {
     }
 
     /** Other servers than Amazon's may not know checksums in trailers, so uploads have an MD5 instead. */
-    private static S3Client client(Map<String, String> settings, Consumer<Request> requests) {
+    private S3Client client(Map<String, String> settings, Consumer<Request> requests) {
         S3ClientBuilder builder = S3Client.builder()
+                .credentialsProvider(credentials)
                 .httpClientBuilder(
                         UrlConnectionHttpClient.builder().socketTimeout(RepositorySettings.READ_TIMEOUT.in(settings)))
                 .overrideConfiguration(client -> client.addExecutionInterceptor(new RequestCounter(requests))
@@ -292,6 +294,11 @@ public final class S3BlobStore implements BlobStore {
                 // An earlier attempt has deleted the blob.
             }
         }
+    }
+
+    @Override
+    public void reloadCredentials() throws IOException {
+        credentials.reload();
     }
 
     @Override

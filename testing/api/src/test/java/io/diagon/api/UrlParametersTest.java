@@ -222,4 +222,18 @@ class UrlParametersTest extends SharedClusterTest {
         assertBadRequest("GET", "/_cluster/health?wait_for_relocating_shards=0", "", "has been removed");
         assertBadRequest("GET", "/_mapping?write_index_only", "", "unrecognized parameter: [write_index_only]");
     }
+
+    @Test
+    void theUrlMayNameTheIndices() {
+        assertThat(rest.get("/_cat/indices?index=words&format=json").findValuesAsString("index"))
+                .containsExactly("words");
+        assertThat(rest.send("POST", "/_cache/clear?index=absent", "").status()).isEqualTo(404);
+        assertBadRequest("GET", "/_cat/nodes?index=words", "", "unrecognized parameter");
+    }
+
+    @Test
+    void theUrlHasDefaultsForALegacyTemplate() {
+        rest.put("/_template/by-url?index_patterns=a-*,b-*&order=1", "{\"order\": 2}");
+        assertThat(rest.get("/_template/by-url").toString()).contains("\"order\":2", "[\"a-*\",\"b-*\"]");
+    }
 }

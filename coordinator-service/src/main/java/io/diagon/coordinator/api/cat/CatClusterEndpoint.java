@@ -96,7 +96,8 @@ final class CatClusterEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.get("/_cat", Action.MAIN, request -> RestResponse.text(root(routes)));
+        routes.get("/_cat", Action.MAIN, request -> RestResponse.text("=^.^=\n" + paths(routes, "/_cat/")));
+        routes.get("/_list", Action.MAIN, request -> RestResponse.text(paths(routes, "/_list/")));
         routes.get("/_cat/health", Action.HEALTH, this::health, CatResponse.PARAMETERS, TIMESTAMP);
         routes.get("/_cat/master", Action.STATE, this::master, CatResponse.PARAMETERS);
         routes.get("/_cat/cluster_manager", Action.STATE, this::master, CatResponse.PARAMETERS);
@@ -116,10 +117,10 @@ final class CatClusterEndpoint implements RestEndpoint {
     }
 
     /** Lists the paths of the tables. As in OpenSearch, snapshots appear only with their repository. */
-    private static String root(RestRoutes routes) {
-        StringBuilder text = new StringBuilder("=^.^=\n");
+    private static String paths(RestRoutes routes, String prefix) {
+        StringBuilder text = new StringBuilder();
         routes.actions().forEach((route, action) -> {
-            if (route.startsWith("GET /_cat/")
+            if (route.startsWith("GET " + prefix)
                     && action != Action.UNSUPPORTED
                     && !route.equals("GET /_cat/snapshots")) {
                 text.append(route, "GET ".length(), route.length()).append('\n');

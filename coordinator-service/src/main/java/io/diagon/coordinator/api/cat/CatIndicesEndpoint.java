@@ -29,9 +29,10 @@ import java.util.Map;
 import java.util.Set;
 import org.springframework.stereotype.Component;
 
-/** {@code _cat/indices} and {@code _cat/count}. */
+/** {@code _cat/indices}, {@code _list/indices} and {@code _cat/count}. */
 @Component
 final class CatIndicesEndpoint implements RestEndpoint {
+    private static final int PAGE_SIZE = 500;
     private static final Parameter<String> HEALTH = Parameter.text("health");
     private static final Parameter<Boolean> PRIMARIES = Parameter.flag("pri");
 
@@ -69,24 +70,34 @@ final class CatIndicesEndpoint implements RestEndpoint {
     public void register(RestRoutes routes) {
         ParameterSet parameters = ParameterSet.of(CatResponse.PARAMETERS, IndexParameters.OPTIONS);
         ParameterSet indices = ParameterSet.of(
-                parameters,
-                HEALTH,
-                PRIMARIES,
-                Parameter.withoutEffect("include_unloaded_segments", "All segments are loaded."));
-        routes.get("/_cat/indices", Action.INDEX_STATS, this::indices, indices);
-        routes.get("/_cat/indices/{index}", Action.INDEX_STATS, this::indices, indices);
+                HEALTH, PRIMARIES, Parameter.withoutEffect("include_unloaded_segments", "All segments are loaded."));
+        for (String path : List.of("/indices", "/indices/{index}")) {
+            routes.get("/_cat" + path, Action.INDEX_STATS, this::indices, parameters, indices);
+            routes.get("/_list" + path, Action.INDEX_STATS, this::page, ListPage.PARAMETERS, indices);
+        }
         routes.get("/_cat/count", Action.SEARCH, this::count, parameters);
         routes.get("/_cat/count/{index}", Action.SEARCH, this::count, parameters);
     }
 
     private RestResponse indices(RestRequest request) {
         ClusterState state = request.view(watcher.current());
+        List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
+        CatLimits.check(state, RequestSettings.CAT_INDICES, indices.size());
+        return CatResponse.of(request, table(request, state, indices));
+    }
+
+    private RestResponse page(RestRequest request) {
+        ClusterState state = request.view(watcher.current());
+        List<IndexMetadata> all = IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
+        ListPage<IndexMetadata> page = ListPage.of(request, all, index -> ListPage.Position.of(index, 0), PAGE_SIZE);
+        return CatResponse.ofPage(request, table(request, state, page.items()), "indices", page);
+    }
+
+    private CatTable table(RestRequest request, ClusterState state, List<IndexMetadata> indices) {
         String wanted = request.get(HEALTH, "").toLowerCase(Locale.ROOT);
         if (!Set.of("", "green", "yellow", "red").contains(wanted)) {
             throw SearchException.invalid("unknown cluster health status [" + wanted + "]");
         }
-        List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
-        CatLimits.check(state, RequestSettings.CAT_INDICES, indices.size());
         Map<String, List<ShardStats>> shards = stats.ofIndices(state, indices).byIndex();
         CatTable table = new CatTable(INDICES, request.get(PRIMARIES, false));
         for (IndexMetadata index : indices) {
@@ -96,7 +107,7 @@ final class CatIndicesEndpoint implements RestEndpoint {
             }
             table.add(row(health, shards.getOrDefault(index.getUuid(), List.of())));
         }
-        return CatResponse.of(request, table);
+        return table;
     }
 
     private static List<Cell> row(ClusterHealth.IndexHealth health, List<ShardStats> shards) {

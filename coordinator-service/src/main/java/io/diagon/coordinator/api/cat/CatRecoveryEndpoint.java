@@ -17,7 +17,6 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.ShardRecovery;
-import io.diagon.settings.HumanReadable;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -93,9 +92,9 @@ final class CatRecoveryEndpoint implements RestEndpoint {
         return List.of(
                 Cell.of(recovery.index().getName()),
                 Cell.of(progress.getShard().getNumber()),
-                time(progress.getStartMillis()),
+                Cell.time(progress.getStartMillis()),
                 Cell.of(progress.getStartMillis()),
-                time(progress.getStopMillis()),
+                Cell.time(progress.getStopMillis()),
                 Cell.of(progress.getStopMillis()),
                 Cell.duration(recovery.millis()),
                 Cell.of(progress.getType().name().toLowerCase(Locale.ROOT)),
@@ -108,21 +107,17 @@ final class CatRecoveryEndpoint implements RestEndpoint {
                 Cell.of(progress.getRestoredFromOrDefault("snapshot", "n/a")),
                 Cell.of(files),
                 Cell.of(progress.getFilesRecovered()),
-                percent(progress.getFilesRecovered(), files),
+                Cell.percent(progress.getFilesRecovered(), files),
                 Cell.of(progress.getFilesTotal()),
                 Cell.bytes(bytes),
                 Cell.bytes(progress.getBytesRecovered()),
-                percent(progress.getBytesRecovered(), bytes),
+                Cell.percent(progress.getBytesRecovered(), bytes),
                 Cell.bytes(progress.getBytesTotal()),
                 Cell.of(progress.getOperationsTotal()),
                 Cell.of(progress.getOperationsRecovered()),
                 progress.getOperationsTotal() < 0
                         ? new Cell("-1.0%", -1)
-                        : percent(progress.getOperationsRecovered(), progress.getOperationsTotal()));
-    }
-
-    private static Cell time(long millis) {
-        return millis == 0 ? Cell.EMPTY : Cell.of(HumanReadable.time(millis));
+                        : Cell.percent(progress.getOperationsRecovered(), progress.getOperationsTotal()));
     }
 
     private static Cell host(@Nullable Node node) {
@@ -131,11 +126,5 @@ final class CatRecoveryEndpoint implements RestEndpoint {
 
     private static Cell name(@Nullable Node node) {
         return Cell.of(node == null ? "n/a" : node.getName());
-    }
-
-    /** Returns 100 % if there is nothing to recover. */
-    private static Cell percent(long part, long whole) {
-        double percent = whole <= 0 ? 100 : 100.0 * part / whole;
-        return new Cell(String.format(Locale.ROOT, "%.1f%%", percent), percent);
     }
 }

@@ -13,6 +13,7 @@ import io.diagon.error.SearchException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -26,15 +27,11 @@ final class CatResponse {
     private static final Parameter<String> BYTES = Parameter.text("bytes");
     private static final Parameter<String> TIME = Parameter.text("time");
 
+    static final ParameterSet LAYOUT = ParameterSet.of(COLUMNS, HELP, HEADERS, SORT, BYTES, TIME);
+
     /** The parameters of the table itself. */
-    static final ParameterSet TABLE = ParameterSet.of(
-            COLUMNS,
-            HELP,
-            HEADERS,
-            SORT,
-            BYTES,
-            TIME,
-            Parameter.withoutEffect("size", "No column has a count with a unit."));
+    static final ParameterSet TABLE =
+            ParameterSet.of(LAYOUT, Parameter.withoutEffect("size", "No column has a count with a unit."));
 
     /** For a table that does not need the master. */
     static final ParameterSet PARAMETERS = ParameterSet.of(TABLE, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
@@ -42,6 +39,23 @@ final class CatResponse {
     private CatResponse() {}
 
     static RestResponse of(RestRequest request, CatTable table) {
+        return render(request, table, "", RestResponse::json);
+    }
+
+    /** @param name of the rows in JSON */
+    static RestResponse ofPage(RestRequest request, CatTable table, String name, ListPage<?> page) {
+        return render(
+                request,
+                table,
+                "next_token " + page.nextToken() + "\n",
+                rows -> RestResponse.object(json -> {
+                    json.writeStringProperty("next_token", page.nextToken());
+                    rows.write(json.writeName(name));
+                }));
+    }
+
+    private static RestResponse render(
+            RestRequest request, CatTable table, String footer, Function<RestResponse.Body, RestResponse> asJson) {
         if (request.get(HELP, false)) {
             return RestResponse.text(help(table));
         }
@@ -50,8 +64,8 @@ final class CatResponse {
         List<SelectedColumn> selected = table.select(request.list(COLUMNS));
         String format = request.get(GlobalParameters.FORMAT, "text").toLowerCase(Locale.ROOT);
         return switch (format) {
-            case "text", "txt" -> RestResponse.text(text(table, selected, request.get(HEADERS, false)));
-            case "json", "yaml", "cbor", "smile" -> RestResponse.json(json -> json(table, selected, json));
+            case "text", "txt" -> RestResponse.text(text(table, selected, request.get(HEADERS, false)) + footer);
+            case "json", "yaml", "cbor", "smile" -> asJson.apply(json -> json(table, selected, json));
             default -> throw SearchException.invalid("format is not supported [" + format + "]");
         };
     }

@@ -21,16 +21,16 @@ import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.SegmentStats;
 import io.diagon.protocol.shard.ShardStats;
 import io.diagon.settings.RequestSettings;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.springframework.stereotype.Component;
 
-/** {@code _cat/shards} and {@code _cat/segments}. */
+/** {@code _cat/shards}, {@code _list/shards} and {@code _cat/segments}. */
 @Component
 final class CatShardsEndpoint implements RestEndpoint {
+    private static final int PAGE_SIZE = 2000;
     private static final List<Column> SEGMENTS = List.of(
             Column.text("index", "i,idx", "index name"),
             Column.number("shard", "s,sh", "shard name"),
@@ -56,6 +56,8 @@ final class CatShardsEndpoint implements RestEndpoint {
         this.stats = stats;
     }
 
+    private record Copy(IndexMetadata index, ShardRouting routing) {}
+
     private record CopyKey(String indexUuid, int shard, String nodeId) {}
 
     @Override
@@ -63,6 +65,8 @@ final class CatShardsEndpoint implements RestEndpoint {
         ParameterSet parameters = ParameterSet.of(CatResponse.PARAMETERS, IndexParameters.OPTIONS);
         routes.get("/_cat/shards", Action.INDEX_STATS, this::shards, parameters);
         routes.get("/_cat/shards/{index}", Action.INDEX_STATS, this::shards, parameters);
+        routes.get("/_list/shards", Action.INDEX_STATS, this::page, ListPage.PARAMETERS);
+        routes.get("/_list/shards/{index}", Action.INDEX_STATS, this::page, ListPage.PARAMETERS);
         routes.get("/_cat/segments", Action.SEGMENTS, this::segments, parameters);
         routes.get("/_cat/segments/{index}", Action.SEGMENTS, this::segments, parameters);
     }
@@ -103,14 +107,36 @@ final class CatShardsEndpoint implements RestEndpoint {
 
     private RestResponse shards(RestRequest request) {
         ClusterState state = request.view(watcher.current());
+        List<Copy> copies = copies(state, request);
+        CatLimits.check(state, RequestSettings.CAT_SHARDS, copies.size());
+        return CatResponse.of(request, table(state, copies));
+    }
+
+    private RestResponse page(RestRequest request) {
+        ClusterState state = request.view(watcher.current());
+        ListPage<Copy> page = ListPage.of(
+                request,
+                copies(state, request),
+                copy -> ListPage.Position.of(copy.index, copy.routing.getShard()),
+                PAGE_SIZE);
+        return CatResponse.ofPage(request, table(state, page.items()), "shards", page);
+    }
+
+    private static List<Copy> copies(ClusterState state, RestRequest request) {
         List<IndexMetadata> indices = IndexParameters.resolve(
                 state, request, request.hasVariable("index") ? IndexParameters.OPEN_OR_NAMED : IndexParameters.ALL);
-        CatLimits.check(
-                state,
-                RequestSettings.CAT_SHARDS,
-                indices.stream()
-                        .mapToInt(index -> state.shards(index.getUuid()).size())
-                        .sum());
+
+        return indices.stream()
+                .flatMap(index -> ShardCopies.expected(state, index.getUuid()).stream()
+                        .sorted(Comparator.comparingInt(ShardRouting::getShard)
+                                .thenComparing(copy -> !copy.getPrimary()))
+                        .map(routing -> new Copy(index, routing)))
+                .toList();
+    }
+
+    private CatTable table(ClusterState state, List<Copy> copies) {
+        List<IndexMetadata> indices =
+                copies.stream().map(Copy::index).distinct().toList();
         Map<CopyKey, ShardStats> statsByCopy = new HashMap<>();
         stats.ofIndices(state, indices).nodes().forEach((node, nodeStats) -> {
             for (ShardStats shard : nodeStats.getShardsList()) {
@@ -119,14 +145,10 @@ final class CatShardsEndpoint implements RestEndpoint {
             }
         });
         CatTable table = ShardColumns.table();
-        for (IndexMetadata index : indices) {
-            List<ShardRouting> copies = new ArrayList<>(ShardCopies.expected(state, index.getUuid()));
-            copies.sort(Comparator.comparingInt(ShardRouting::getShard).thenComparing(copy -> !copy.getPrimary()));
-            for (ShardRouting copy : copies) {
-                ShardStats shard = statsByCopy.get(new CopyKey(index.getUuid(), copy.getShard(), copy.getNodeId()));
-                table.add(ShardColumns.row(new ShardColumns.Copy(state, index, copy, shard)));
-            }
+        for (Copy copy : copies) {
+            CopyKey key = new CopyKey(copy.index.getUuid(), copy.routing.getShard(), copy.routing.getNodeId());
+            table.add(ShardColumns.row(new ShardColumns.Copy(state, copy.index, copy.routing, statsByCopy.get(key))));
         }
-        return CatResponse.of(request, table);
+        return table;
     }
 }

@@ -92,6 +92,16 @@ final class CatTable {
             };
         }
 
+        static Cell time(long millis) {
+            return millis == 0 ? EMPTY : of(HumanReadable.time(millis));
+        }
+
+        /** Returns 100 % if the whole is empty. */
+        static Cell percent(long part, long whole) {
+            double percent = whole <= 0 ? 100 : 100.0 * part / whole;
+            return new Cell(String.format(Locale.ROOT, "%.1f%%", percent), percent);
+        }
+
         private Cell inUnits(String bytes, String time) {
             return switch (unit) {
                 case NONE -> this;

@@ -44,6 +44,7 @@ import tools.jackson.core.JsonGenerator;
 final class HealthEndpoint implements RestEndpoint {
     private static final Parameter<String> WAIT_FOR_EVENTS = Parameter.of("wait_for_events", HealthEndpoint::priority);
     private static final Parameter<String> LEVEL = Parameter.text("level");
+    private static final Parameter<String> AWARENESS_ATTRIBUTE = Parameter.text("awareness_attribute");
     private static final Parameter<String> WAIT_FOR_RELOCATING_SHARDS = Parameter.text("wait_for_relocating_shards");
     private static final Parameter<String> WAIT_FOR_STATUS = Parameter.text("wait_for_status");
     private static final Parameter<Boolean> WAIT_FOR_NO_RELOCATING_SHARDS =
@@ -62,6 +63,8 @@ final class HealthEndpoint implements RestEndpoint {
             TimeoutParameters.LOCAL,
             TimeoutParameters.UNUSED_MASTER,
             LEVEL,
+            AWARENESS_ATTRIBUTE,
+            Parameter.withoutEffect("ensure_node_weighed_in", "Zones have no weights, so every node is weighed in."),
             WAIT_FOR_STATUS,
             WAIT_FOR_NODES,
             WAIT_FOR_ACTIVE_SHARDS,
@@ -109,6 +112,14 @@ final class HealthEndpoint implements RestEndpoint {
 
     private RestResponse health(RestRequest request) {
         watcher.requireOwnCluster();
+        boolean listsZones = request.get(LEVEL, "").equals("awareness_attributes");
+        if (listsZones && request.hasVariable("index")) {
+            throw SearchException.validation("awareness_attribute is not a supported parameter with index health");
+        }
+        if (!listsZones && request.has(AWARENESS_ATTRIBUTE)) {
+            throw SearchException.validation(
+                    "level=awareness_attributes is required with awareness_attribute parameter");
+        }
         Predicate<ClusterState> condition = condition(request);
         Duration timeout = request.get(TimeoutParameters.TIMEOUT, Duration.ofSeconds(30));
         long start = System.nanoTime();
@@ -121,9 +132,12 @@ final class HealthEndpoint implements RestEndpoint {
             throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, "cluster manager not discovered");
         }
         ClusterHealth health = health(state, request);
-        return RestResponse.object(
-                reached.isPresent() ? 200 : 408,
-                json -> write(state, health, queue, reached.isEmpty(), request.get(LEVEL, "cluster"), json));
+        return RestResponse.object(reached.isPresent() ? 200 : 408, json -> {
+            write(state, health, queue, reached.isEmpty(), request.get(LEVEL, "cluster"), json);
+            if (listsZones) {
+                AwarenessHealth.write(state, request.get(AWARENESS_ATTRIBUTE, ""), json);
+            }
+        });
     }
 
     /** Waits for the commands of all priorities. Returns false if the timeout passes first. */
@@ -139,10 +153,13 @@ final class HealthEndpoint implements RestEndpoint {
 
     /** The health of the whole cluster names no index, so it also counts those that the user may not see. */
     private static ClusterHealth health(ClusterState state, RestRequest request) {
-        boolean namesIndices =
-                request.hasVariable("index") || !request.get(LEVEL, "cluster").equals("cluster");
+        boolean namesIndices = request.hasVariable("index") || listsIndices(request.get(LEVEL, "cluster"));
         return ClusterHealth.of(
                 state, IndexParameters.resolve(namesIndices ? request.view(state) : state, request, LENIENT));
+    }
+
+    private static boolean listsIndices(String level) {
+        return level.equals("indices") || level.equals("shards");
     }
 
     private static Predicate<ClusterState> condition(RestRequest request) {
@@ -228,7 +245,7 @@ final class HealthEndpoint implements RestEndpoint {
             // The reasons may name indices that the user may not see. They are in the log of the leader.
             JsonMembers.writeTexts(json, "failing_cluster_manager_duties", queue.failingDuties());
         }
-        if (!level.equals("cluster")) {
+        if (listsIndices(level)) {
             json.writeObjectPropertyStart("indices");
             health.indices().forEach(index -> index(index, level.equals("shards"), json));
             json.writeEndObject();

@@ -17,7 +17,7 @@ import org.springframework.stereotype.Component;
  */
 @Component
 final class UnsupportedEndpoint implements RestEndpoint {
-    private static final List<String> APIS = List.of("_plugins", "_security", "_wlm", "_insights", "_list");
+    private static final List<String> APIS = List.of("_plugins", "_security", "_wlm", "_insights", "_list/wlm_stats");
     private static final List<RestMethod> METHODS = List.of(
             RestMethod.GET, RestMethod.HEAD, RestMethod.POST, RestMethod.PUT, RestMethod.DELETE, RestMethod.PATCH);
 
@@ -26,11 +26,6 @@ final class UnsupportedEndpoint implements RestEndpoint {
         for (String api : APIS) {
             refuse(routes, "/" + api, api);
         }
-        for (String name : List.of("reload_secure_settings")) {
-            refuse(routes, "/_nodes/" + name, name);
-            refuse(routes, "/_nodes/{node}/" + name, name);
-        }
-        refuse(routes, "/_cat/segment_replication", "_cat/segment_replication");
         for (String name : List.of("routing", "decommission", "voting_config_exclusions")) {
             refuse(routes, "/_cluster/" + name, "_cluster/" + name);
         }

@@ -14,6 +14,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -21,6 +22,7 @@ import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.IndexTemplate.Kind;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
@@ -30,11 +32,12 @@ import tools.jackson.core.JsonGenerator;
 @Component
 final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
     private static final Parameter<Long> ORDER = Parameter.number("order");
+    private static final Parameter<List<String>> INDEX_PATTERNS = Parameter.list("index_patterns");
     private static final Parameter<Boolean> CREATE = Parameter.flag("create");
     private static final Parameter<Boolean> FLAT_SETTINGS = Parameter.flag("flat_settings");
 
     private static final Parameter<Void> CAUSE = Parameter.withoutEffect("cause", "OpenSearch only logs it.");
-    private static final ParameterSet PUT = ParameterSet.of(CREATE, ORDER, CAUSE, TimeoutParameters.CHANGE);
+    private static final ParameterSet PUT = ParameterSet.of(CREATE, CAUSE, TimeoutParameters.CHANGE);
     private static final ParameterSet FIND = ParameterSet.of(TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
     private static final ParameterSet SIMULATE = ParameterSet.of(CAUSE, TimeoutParameters.UNUSED);
     private static final String SIMULATED = "simulated template";
@@ -82,8 +85,9 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
 
     private void register(RestRoutes routes, String path, Kind kind, Action put, Action get, Action delete) {
         String named = path + "/{name}";
-        routes.put(named, put, request -> put(kind, request), PUT);
-        routes.post(named, put, request -> put(kind, request), PUT);
+        ParameterSet parameters = kind == Kind.LEGACY ? ParameterSet.of(PUT, ORDER, INDEX_PATTERNS) : PUT;
+        routes.put(named, put, request -> put(kind, request), parameters);
+        routes.post(named, put, request -> put(kind, request), parameters);
         ParameterSet flat = kind == Kind.LEGACY
                 ? ParameterSet.of(FLAT_SETTINGS)
                 : ParameterSet.withoutEffect(
@@ -108,8 +112,15 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
     }
 
     private RestResponse put(Kind kind, RestRequest request) {
-        IndexTemplate template = TemplateJson.parse(kind, request.variable("name"), request.json());
-        if (kind == Kind.LEGACY && request.has(ORDER)) {
+        Json body = request.json();
+        if (request.has(INDEX_PATTERNS) && body.find("index_patterns").isEmpty()) {
+            List<Json> patterns = request.list(INDEX_PATTERNS).stream()
+                    .map(pattern -> Json.scalar(Json.Kind.STRING, pattern))
+                    .toList();
+            body = body.with("index_patterns", new Json(Json.Kind.ARRAY, Map.of(), patterns, "", 0, 0));
+        }
+        IndexTemplate template = TemplateJson.parse(kind, request.variable("name"), body);
+        if (request.has(ORDER) && body.find("order").isEmpty()) {
             template = template.toBuilder().setPriority(request.get(ORDER, 0L)).build();
         }
         commands.putTemplate(template, request.get(CREATE, false), TimeoutParameters.master(request));

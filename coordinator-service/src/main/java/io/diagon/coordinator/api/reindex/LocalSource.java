@@ -113,7 +113,7 @@ record LocalSource(
 
     /** Its time starts now. */
     private SearchRequest request(SearchBody body, RequestMemory memory) {
-        return new SearchRequest(Caller.ofTask(search.access(), memory), search.targets(), body, search.options());
+        return search.part(body).withCaller(Caller.ofTask(search.access(), memory));
     }
 
     private final class LocalPages implements Pages {

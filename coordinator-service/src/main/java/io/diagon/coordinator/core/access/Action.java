@@ -60,6 +60,7 @@ public enum Action {
     KNN_CLEAR_CACHE(Scope.INDEX, "indices:admin/knn_clear_cache"),
     INDEX_STATS(Scope.INDEX, "indices:monitor/stats"),
     SEGMENTS(Scope.INDEX, "indices:monitor/segments"),
+    SEGMENT_REPLICATION(Scope.INDEX, "indices:monitor/segment_replication"),
     RECOVERY(Scope.INDEX, "indices:monitor/recovery"),
     SHARD_STORES(Scope.INDEX, "indices:monitor/shard_stores"),
 
@@ -114,6 +115,7 @@ public enum Action {
     MANAGE_SEARCH_CONTEXTS(Scope.CLUSTER, "cluster:admin/search_contexts"),
     PUT_CLUSTER_SETTINGS(Scope.CLUSTER, "cluster:admin/settings/update"),
     REROUTE(Scope.CLUSTER, "cluster:admin/reroute"),
+    RELOAD_SECURE_SETTINGS(Scope.CLUSTER, "cluster:admin/nodes/reload_secure_settings"),
     RAISE_FEATURE_LEVEL(Scope.CLUSTER, "cluster:admin/feature_level/update"),
     TOP_QUERIES(Scope.CLUSTER, "cluster:admin/opensearch/insights/top_queries"),
     LIST_DANGLING(Scope.CLUSTER, "cluster:admin/indices/dangling/list"),

@@ -11,6 +11,7 @@ import io.diagon.metrics.ProcessCounters;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.node.SearchStatsRequest;
 import io.diagon.protocol.node.ShardSearchServiceGrpc;
 import io.diagon.protocol.node.SlowLogEntries;
@@ -21,6 +22,7 @@ import io.diagon.protocol.shard.NodeSamples;
 import io.diagon.protocol.shard.NodeSamplesRequest;
 import io.diagon.protocol.shard.NodeStats;
 import io.diagon.protocol.shard.NodeStatsRequest;
+import io.diagon.protocol.shard.ReplicaProgress;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.protocol.shard.ShardRecovery;
 import io.diagon.protocol.shard.ShardStats;
@@ -218,6 +220,23 @@ public final class StatsCollector {
                 .thenComparingInt(recovery -> recovery.progress.getShard().getNumber())
                 .thenComparing(recovery -> !recovery.progress.getPrimary()));
         return recoveries;
+    }
+
+    /** Asks the primaries how far their copies are behind. The result is ordered by index and shard. */
+    public List<ReplicaProgress> replicas(ClusterState state, List<IndexMetadata> indices) {
+        Map<Node, NodeStatsRequest> requests = Maps.transformValues(
+                ShardBroadcast.shardsByNode(state, indices, ShardBroadcast.Copies.PRIMARIES),
+                shards -> NodeStatsRequest.newBuilder()
+                        .addAllShards(shards)
+                        .setRecent(true)
+                        .setWithReplicas(true)
+                        .build());
+        return collect(requests, TIMEOUT).nodes().values().stream()
+                .flatMap(node -> node.getReplicasList().stream())
+                .sorted(Comparator.comparing(
+                        ReplicaProgress::getShard,
+                        Comparator.comparing(ShardId::getIndexName).thenComparingInt(ShardId::getNumber)))
+                .toList();
     }
 
     private static <R> Map<Node, R> toDataNodes(ClusterState state, R request) {

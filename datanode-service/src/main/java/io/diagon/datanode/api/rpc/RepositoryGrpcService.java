@@ -10,6 +10,8 @@ import io.diagon.protocol.cluster.DanglingIndicesResponse;
 import io.diagon.protocol.repository.IntegrityResponse;
 import io.diagon.protocol.repository.OwnerResponse;
 import io.diagon.protocol.repository.ReadMetadataRequest;
+import io.diagon.protocol.repository.ReloadCredentialsRequest;
+import io.diagon.protocol.repository.ReloadCredentialsResponse;
 import io.diagon.protocol.repository.RepositoryServiceGrpc;
 import io.diagon.protocol.repository.SnapshotList;
 import io.diagon.protocol.repository.SnapshotMetadata;
@@ -53,6 +55,15 @@ public final class RepositoryGrpcService extends RepositoryServiceGrpc.Repositor
                 observer,
                 () -> cache.withTemporaryDirectory(
                         directory -> BlobUsage.verify(repositories.get(request), directory)));
+    }
+
+    @Override
+    public void reloadCredentials(
+            ReloadCredentialsRequest request, StreamObserver<ReloadCredentialsResponse> observer) {
+        Calls.answer(observer, () -> {
+            repositories.reloadCredentials();
+            return ReloadCredentialsResponse.getDefaultInstance();
+        });
     }
 
     @Override

@@ -213,6 +213,12 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
                 stats.setHost(nodeStatistics.host()).addAllCorruptionMarkers(nodeStatistics.corruptionMarkers());
                 nodeStatistics.uncleanShutdown().ifPresent(stats::setUncleanShutdown);
             }
+            if (request.getWithReplicas()) {
+                asked.stream()
+                        .map(groups::find)
+                        .filter(Objects::nonNull)
+                        .forEach(group -> stats.addAllReplicas(group.views().progress()));
+            }
             if (request.getWithRecoveries()) {
                 asked.forEach(shard -> stats.addRecoveries(shard.recovery().describe()));
             }

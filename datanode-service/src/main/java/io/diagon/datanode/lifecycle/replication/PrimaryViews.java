@@ -7,6 +7,8 @@ import io.diagon.datanode.storage.shard.ViewListener;
 import io.diagon.engine.EngineView;
 import io.diagon.engine.ViewTransfer;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.shard.ReplicaProgress;
+import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.view.ViewFile;
 import java.time.Duration;
 import java.util.HashMap;
@@ -156,6 +158,21 @@ public final class PrimaryViews implements ViewListener {
                 .mapToLong(sender -> sender.lag().toMillis())
                 .max()
                 .orElse(0);
+    }
+
+    /** One for each copy that gets views now. */
+    public List<ReplicaProgress> progress() {
+        if (!hasSenders()) {
+            return List.of();
+        }
+        // With itself as the base, the description of a view needs no deletions.
+        try (EngineView view = shard.engine().acquireView();
+                ViewTransfer transfer = shard.engine().transfer(view, view)) {
+            ShardView newest = transfer.description();
+            return senders.stream().map(sender -> sender.describe(newest)).toList();
+        } catch (SearchException closed) {
+            return List.of();
+        }
     }
 
     /** Whether a copy gets views from this primary now. */

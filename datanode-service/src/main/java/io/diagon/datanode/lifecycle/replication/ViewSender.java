@@ -8,6 +8,8 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.replication.OfferView;
+import io.diagon.protocol.shard.ReplicaProgress;
+import io.diagon.protocol.shard.TransferProgress;
 import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.view.ViewFile;
 import java.time.Duration;
@@ -15,9 +17,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +42,7 @@ final class ViewSender implements AutoCloseable {
 
     private final PrimaryGroup group;
     private final String allocationId;
+    private final Node node;
     private final Wakeup wakeup = new Wakeup();
     private final Wakeup session;
     private final boolean usesRepository;
@@ -47,6 +52,8 @@ final class ViewSender implements AutoCloseable {
 
     private volatile @Nullable RuntimeException failure;
     private volatile @Nullable ShardView installed;
+    private volatile TransferProgress progress = TransferProgress.getDefaultInstance();
+    private volatile Duration lastLag = Duration.ZERO;
 
     /** By {@link System#nanoTime}; null: the copy has the newest view. */
     private volatile @Nullable Long behindSince;
@@ -57,7 +64,8 @@ final class ViewSender implements AutoCloseable {
     /** The installed view. Only for the thread of this sender. */
     private @Nullable EngineView base;
 
-    private ViewSender(PrimaryGroup group, String allocationId, Wakeup session, boolean usesRepository) {
+    private ViewSender(PrimaryGroup group, String allocationId, Node node, Wakeup session, boolean usesRepository) {
+        this.node = node;
         this.usesRepository = usesRepository;
         this.group = group;
         this.allocationId = allocationId;
@@ -70,15 +78,18 @@ final class ViewSender implements AutoCloseable {
      */
     static ViewSender start(
             PrimaryGroup group, String allocationId, Node node, Wakeup session, boolean usesRepository) {
-        ViewSender sender = new ViewSender(group, allocationId, session, usesRepository);
-        Thread.ofVirtual().name("diagon-views-" + allocationId).start(() -> sender.run(node));
+        ViewSender sender = new ViewSender(group, allocationId, node, session, usesRepository);
+        Thread.ofVirtual().name("diagon-views-" + allocationId).start(sender::run);
         return sender;
     }
 
-    private void run(Node node) {
+    private void run() {
         group.views().add(this);
         try (ViewStream stream = new ViewStream(
-                group.shard(), new ReplicaStream(group.context().connections(), node, wakeup), this::requireOpen)) {
+                group.shard(),
+                new ReplicaStream(group.context().connections(), node, wakeup),
+                this::requireOpen,
+                next -> progress = next)) {
             group.shard().remote().resume();
             while (true) {
                 stream.takeAnswers();
@@ -124,6 +135,7 @@ final class ViewSender implements AutoCloseable {
                 stream.takeAnswers();
             }
             installed = send(stream, view);
+            lastLag = lag();
             behindSince = start;
             replaceBase(view);
             group.views().onInstalled(allocationId, view);
@@ -234,6 +246,26 @@ final class ViewSender implements AutoCloseable {
     Duration lag() {
         Long since = behindSince;
         return since == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - since);
+    }
+
+    /** @param newest the view of the primary */
+    ReplicaProgress describe(ShardView newest) {
+        ShardView own = Objects.requireNonNullElse(installed, ShardView.getDefaultInstance());
+        long views = Math.max(0, newest.getGeneration() - own.getGeneration());
+        Set<String> names =
+                own.getSegmentsList().stream().map(ViewFile::getName).collect(Collectors.toSet());
+        return ReplicaProgress.newBuilder()
+                .setShard(group.shard().id())
+                .setNodeId(node.getId())
+                .setViewsBehind(views)
+                .setBytesBehind(newest.getSegmentsList().stream()
+                        .filter(segment -> views > 0 && !names.contains(segment.getName()))
+                        .mapToLong(ViewFile::getBytes)
+                        .sum())
+                .setLagMillis(lag().toMillis())
+                .setLastLagMillis(lastLag.toMillis())
+                .setTransfer(progress)
+                .build();
     }
 
     boolean isClose() {

@@ -9,6 +9,7 @@ import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.replication.OfferView;
 import io.diagon.protocol.replication.ReplicateRequest;
 import io.diagon.protocol.replication.ReplicateResponse;
+import io.diagon.protocol.shard.TransferProgress;
 import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.view.ViewFile;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Sends files and views to one copy, and remembers which files the copy has. Not thread-safe. */
@@ -33,6 +35,7 @@ final class ViewStream implements AutoCloseable {
     private final IndexShard shard;
     private final ReplicaStream stream;
     private final Runnable requireOpen;
+    private final Consumer<TransferProgress> onProgress;
     private final Set<String> verified = new HashSet<>();
 
     /** Bytes of the files that the copy has not verified yet. */
@@ -43,7 +46,8 @@ final class ViewStream implements AutoCloseable {
     private boolean isRefreshWanted;
 
     /** @param requireOpen fails when the copy is not wanted any more */
-    ViewStream(IndexShard shard, ReplicaStream stream, Runnable requireOpen) {
+    ViewStream(IndexShard shard, ReplicaStream stream, Runnable requireOpen, Consumer<TransferProgress> onProgress) {
+        this.onProgress = onProgress;
         this.shard = shard;
         this.stream = stream;
         this.requireOpen = requireOpen;
@@ -65,7 +69,16 @@ final class ViewStream implements AutoCloseable {
      */
     void install(ViewTransfer transfer, ShardView view, @Nullable RateLimiter rate) throws InterruptedException {
         List<ViewFile> files = ViewFiles.all(view);
-        for (ViewFile file : files) {
+        List<ViewFile> missing =
+                files.stream().filter(file -> unsentBytes(file) > 0).toList();
+        TransferProgress.Builder progress = TransferProgress.newBuilder()
+                .setStartMillis(System.currentTimeMillis())
+                .setFilesTotal(files.size())
+                .setFilesMissing(missing.size())
+                .setBytesTotal(files.stream().mapToLong(ViewFile::getBytes).sum())
+                .setBytesMissing(missing.stream().mapToLong(this::unsentBytes).sum());
+        onProgress.accept(progress.build());
+        for (ViewFile file : missing) {
             while (unsentBytes(file) > 0) {
                 int bytes =
                         (int) Math.min(unsentBytes(file), rate == null ? CHUNK_BYTES : rate.chunkBytes(CHUNK_BYTES));
@@ -73,11 +86,15 @@ final class ViewStream implements AutoCloseable {
                 TimeUnit.NANOSECONDS.sleep(pause);
                 throttledNanos += pause;
                 sendChunk(transfer, file, bytes);
+                onProgress.accept(
+                        progress.setBytesSent(progress.getBytesSent() + bytes).build());
             }
+            onProgress.accept(progress.setFilesSent(progress.getFilesSent() + 1).build());
         }
         await(() -> files.stream().allMatch(this::has));
         stream.send(ReplicateRequest.newBuilder().setInstall(view));
         await(() -> installedGeneration == view.getGeneration());
+        onProgress.accept(progress.setStopMillis(System.currentTimeMillis()).build());
         Set<String> kept = new HashSet<>(view.getUpcomingList());
         view.getSegmentsList().forEach(segment -> kept.add(segment.getName()));
         verified.retainAll(kept);

@@ -136,6 +136,10 @@ public final class BlobRepository {
         return files;
     }
 
+    void reloadCredentials() throws IOException {
+        store.reloadCredentials();
+    }
+
     @FunctionalInterface
     interface StoreCall<T extends @Nullable Object> {
         T call(BlobStore store) throws IOException;

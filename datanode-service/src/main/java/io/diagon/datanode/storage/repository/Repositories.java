@@ -3,6 +3,8 @@ package io.diagon.datanode.storage.repository;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Snapshots;
 import io.diagon.datanode.base.settings.DataNodeSettings;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.files.OptionalModule;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.snapshot.Repository;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +70,27 @@ public final class Repositories implements AutoCloseable {
     /** Fails with {@code REPOSITORY_MISSING} if it is not registered. */
     public BlobRepository get(ClusterState state, String name) {
         return get(Snapshots.repository(state, name));
+    }
+
+    /** See {@link BlobStore#reloadCredentials}. A repository that opens later reads them anyway. */
+    public void reloadCredentials() {
+        Map<Repository, Open> all;
+        synchronized (this) {
+            all = Map.copyOf(open);
+        }
+        List<String> failures = new ArrayList<>();
+        all.forEach((definition, each) -> {
+            try {
+                each.repository().reloadCredentials();
+            } catch (IOException failure) {
+                if (state.get().snapshots().getRepositoriesMap().containsValue(definition)) {
+                    failures.add("[" + definition.getName() + "] " + failure.getMessage());
+                }
+            }
+        });
+        if (!failures.isEmpty()) {
+            throw new SearchException(ErrorCode.REPOSITORY, "credentials were not reloaded " + failures);
+        }
     }
 
     /** The live traffic counters, which all repositories of the node share. */

@@ -65,6 +65,11 @@ public record SearchRequest(
         return new SearchRequest(caller, other, body, options, cancellation, steps);
     }
 
+    /** A copy for a later request of the same user, with its own time and memory. */
+    public SearchRequest withCaller(Caller other) {
+        return new SearchRequest(other, targets, body, options, new Cancellation(), steps);
+    }
+
     /** Searches only the shard of one routing value, without the filters of aliases. */
     public SearchRequest inShard(IndexMetadata index, String routing) {
         return withTargets(List.of(new Target(index, List.of(), Set.of(routing))));
