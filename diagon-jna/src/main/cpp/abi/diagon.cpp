@@ -32,6 +32,7 @@
 #include "search/usage.h"
 #include "shard/combine.h"
 #include "shard/remote_segment.h"
+#include "shard/segment_stats.h"
 #include "shard/shard.h"
 
 namespace {
@@ -529,6 +530,15 @@ int32_t diagon_searcher_open(diagon_shard shard, diagon_searcher* out, uint64_t*
     auto snapshot = shards().get(shard)->snapshot();
     *generation = snapshot->generation();
     *out = searchers().add(std::move(snapshot));
+  });
+}
+
+int32_t diagon_searcher_segments(diagon_searcher searcher, diagon_buffer* out) noexcept {
+  return guarded([&] {
+    const auto snapshot = searchers().get(searcher);
+    diagon::v1::EngineStats stats;
+    for (const auto& segment : snapshot->segments()) *stats.add_searchable_segments() = diagon::segment_stats(segment);
+    write_response(stats, out);
   });
 }
 

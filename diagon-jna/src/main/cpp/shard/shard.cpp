@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "mapping/schema.h"
+#include "shard/segment_stats.h"
 #include "store/directory.h"
 
 namespace diagon {
@@ -237,23 +238,6 @@ void Shard::next_view_locked(int64_t checkpoint) {
   view_ = std::make_shared<const View>(View{view_->generation + 1, checkpoint, snapshot_->segments()});
 }
 
-static uint64_t live_nested_docs(const Segment& segment) {
-  const std::vector<NestedDocuments>& all = segment.core()->nested();
-  uint64_t count = 0;
-  for (const NestedDocuments& nested : all) {
-    count += nested.fields.max_doc();
-    if (segment.live_docs() == nullptr) continue;
-    std::vector<const NestedDocuments*> around;
-    for (auto* outer = find_outer(all, nested.path); outer != nullptr; outer = find_outer(all, outer->path))
-      around.push_back(outer);
-    for (uint32_t doc : nested.parents()) {
-      for (const NestedDocuments* outer : around) doc = outer->parents()[doc];
-      count -= segment.live_docs()->get(doc) ? 0 : 1;
-    }
-  }
-  return count;
-}
-
 // The cluster state has the ranges of each uploaded shard, so they are few. `@timestamp` sorts before other names.
 static void add_time_ranges(const ShardSnapshot& snapshot, v1::EngineStats& stats) {
   constexpr int kMaxRanges = 2;
@@ -293,13 +277,7 @@ v1::EngineStats Shard::stats() const {
       stats.set_vector_graphs(stats.vector_graphs() + field->has_graph());
       stats.set_vector_index_bytes(stats.vector_index_bytes() + field->index_bytes());
     }
-    v1::SegmentStats& one = *stats.add_searchable_segments();
-    one.set_generation(segment_number(segment.core()->name()));
-    one.set_docs(segment.live_doc_count());
-    one.set_deleted_docs(segment.max_doc() - segment.live_doc_count());
-    one.set_bytes(segment.core()->file().bytes().size());
-    one.set_nested_docs(live_nested_docs(segment));
-    one.set_committed(segment.core()->committed());
+    *stats.add_searchable_segments() = segment_stats(segment);
   }
   auto write = [](const std::map<std::string, uint64_t>& fields, auto* out) {
     for (const auto& [field, bytes] : fields) {

@@ -172,6 +172,9 @@ DIAGON_API int32_t diagon_text_return(void* response, const uint8_t* message, in
 /* Opens a searcher on the current point in time. *generation is that of EngineStats.reader_generation. */
 DIAGON_API int32_t diagon_searcher_open(diagon_shard shard, diagon_searcher* out, uint64_t* generation) DIAGON_NOEXCEPT;
 DIAGON_API int32_t diagon_searcher_close(diagon_searcher searcher) DIAGON_NOEXCEPT;
+
+/* -> EngineStats, with only the segments of the searcher. */
+DIAGON_API int32_t diagon_searcher_segments(diagon_searcher searcher, diagon_buffer* out) DIAGON_NOEXCEPT;
 /*
  * ShardSearchRequest -> ShardSearchResponse. For ordinal, see SortField.shard_doc. A timeout_millis of 0 means no
  * timeout. cancelled may be null. The search checks it regularly, and fails with TASK_CANCELLED once it is not 0.

@@ -1,0 +1,11 @@
+#pragma once
+
+#include "diagon/v1/shard.pb.h"
+#include "segment/segment.h"
+
+namespace diagon {
+
+// Describes a segment of a shard or of an open searcher.
+v1::SegmentStats segment_stats(const Segment& segment);
+
+}  // namespace diagon
