@@ -75,8 +75,11 @@ final class SourceReader {
 
     /** @param prefix the path of the object, with a dot at its end */
     private void readMember(JsonParser json, String prefix, String key, Map<String, @Nullable Object> object) {
-        String name = types.getOrDefault(prefix + root(key), UNMAPPED).isObject() ? root(key) : key;
-        String path = prefix + name;
+        String name = key.indexOf('.') >= 0
+                        && types.getOrDefault(prefix + root(key), UNMAPPED).isObject()
+                ? root(key)
+                : key;
+        String path = prefix.isEmpty() ? name : prefix + name;
         SourceType type = types.getOrDefault(path, UNMAPPED);
         Object value;
         if (name.length() < key.length()) {

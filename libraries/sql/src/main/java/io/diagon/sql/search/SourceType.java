@@ -1,5 +1,6 @@
 package io.diagon.sql.search;
 
+import com.google.common.primitives.Longs;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -56,9 +57,9 @@ record SourceType(FieldMapping mapping, Type type) {
     }
 
     private @Nullable Number number(String text) {
-        Number number;
+        Number number = Longs.tryParse(text);
         try {
-            number = Values.toNumber(text);
+            number = number != null ? number : Values.toNumber(text);
         } catch (SearchException malformed) {
             return null;
         }
