@@ -1,5 +1,6 @@
 package io.diagon.gcs;
 
+import java.nio.ByteBuffer;
 import com.google.cloud.ReadChannel;
 import com.google.cloud.WriteChannel;
 import com.google.cloud.storage.BlobId;
@@ -121,16 +122,12 @@ record GcsBlobStore(Storage client, String bucket, String prefix, Consumer<BlobS
     public ReadableByteChannel read(String name, long from, long to) throws IOException {
         ReadChannel reader = client.reader(id(name)).limit(to);
         reader.seek(from);
+requests.accept(Request.GET);
         reader.setChunkSize(0); // no buffer
-        PushbackInputStream in = new PushbackInputStream(Channels.newInputStream(reader));
-        try {
-            int first = call(Request.GET, in::read);
-            if (first < 0) {
-                reader.close();
-                return Channels.newChannel(InputStream.nullInputStream());
-            }
-            in.unread(first);
-            return Channels.newChannel(in);
+        ByteBuffer first = ByteBuffer.allocate(1);
+try {
+ reader.read(first);
+ return new OpenRead(first.flip(), reader);
         } catch (IOException failure) {
             reader.close();
             if (failure.getCause() instanceof StorageException refusal
@@ -143,8 +140,23 @@ record GcsBlobStore(Storage client, String bucket, String prefix, Consumer<BlobS
         }
     }
 
-    @Override
-    public List<Blob> list(String directory, Predicate<Blob> isWanted) throws IOException {
+    /** Not a channel of the JDK: a thread that interrupts its read would close the reader, and so wait for that read. */
+private record OpenRead(ByteBuffer first, ReadChannel rest) implements ReadableByteChannel {
+ @Override
+ public int read(ByteBuffer target) throws IOException {
+  if (first.hasRemaining() && target.hasRemaining()) { target.put(first); return 1; }
+  return rest.isOpen() ? rest.read(target) : -1;
+ }
+
+ @Override
+ public boolean isOpen() { return rest.isOpen(); }
+
+ @Override
+ public void close() { rest.close(); }
+}
+
+@Override
+public List<Blob> list(String directory, Predicate<Blob> isWanted) throws IOException {
         BlobListOption start = BlobListOption.prefix(directory.isEmpty() ? prefix : prefix + directory + "/");
         return call(
                 Request.LIST,

@@ -114,10 +114,11 @@ final class AuditEndpoint implements RestEndpoint {
         return options;
     }
 
-    /** As in OpenSearch, only {@code enabled} is true by default. */
+    /** As in OpenSearch, only {@code enabled} is true by default. A part of {@code OFF} means all of it, as in 1.0. */
     private static Compliance parseCompliance(Json config) {
         Json options = writable(config, "compliance");
-        return options.isNull()
+        Json off = ResourceKind.toJson(Compliance.OFF);
+return options.isNull() || off.withAll(options).isSameAs(off)
                 ? Compliance.OFF
                 : ResourceKind.read(
                         options.with("enabled", ResourceKind.toJson(options.flag("enabled", true))), Compliance.class);
