@@ -164,6 +164,7 @@ class SecurityConfiguration {
     AuditLog auditLog(
             SecurityProperties properties,
             SecuritySource source,
+            ClusterStateWatcher watcher,
             @Value("${diagon.node.name:coordinator}") String node,
             MeterRegistry meters) {
         ContextBase context = new ContextBase();
@@ -175,7 +176,8 @@ class SecurityConfiguration {
         if (!out.isStarted()) {
             throw new IllegalStateException("the audit log cannot be written [" + file + "]");
         }
-        return new AuditLog(properties.audit().requests(), source::current, node, out::doAppend, meters);
+        return new AuditLog(
+                properties.audit().requests(), source::current, watcher::current, node, out::doAppend, meters);
     }
 
     private static OutputStreamAppender<String> rollingFile(String file, ContextBase context) {

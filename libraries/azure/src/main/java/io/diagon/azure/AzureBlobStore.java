@@ -147,11 +147,12 @@ record AzureBlobStore(BlobContainerClient container, String prefix) implements B
         return Channels.newChannel(new FilterInputStream(call(() -> blob(name).openInputStream(range))) {
             @Override
             public int read(byte[] bytes, int offset, int length) throws IOException {
-                return call(() -> in.read(bytes, offset, length)); }
+                return call(() -> in.read(bytes, offset, length));
+            }
 
-/** The stream holds only a buffer. Closing it could make an interrupting thread wait for a running read. */
-@Override
-public void close() {}
+            // The stream holds only a buffer. Closing it could make an interrupting thread wait for a running read.
+            @Override
+            public void close() {}
         });
     }
 

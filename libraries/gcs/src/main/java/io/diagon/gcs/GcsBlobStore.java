@@ -1,6 +1,5 @@
 package io.diagon.gcs;
 
-import java.nio.ByteBuffer;
 import com.google.cloud.ReadChannel;
 import com.google.cloud.WriteChannel;
 import com.google.cloud.storage.BlobId;
@@ -15,8 +14,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.PushbackInputStream;
 import java.net.HttpURLConnection;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.NoSuchFileException;
@@ -122,12 +121,12 @@ record GcsBlobStore(Storage client, String bucket, String prefix, Consumer<BlobS
     public ReadableByteChannel read(String name, long from, long to) throws IOException {
         ReadChannel reader = client.reader(id(name)).limit(to);
         reader.seek(from);
-requests.accept(Request.GET);
+        requests.accept(Request.GET);
         reader.setChunkSize(0); // no buffer
         ByteBuffer first = ByteBuffer.allocate(1);
-try {
- reader.read(first);
- return new OpenRead(first.flip(), reader);
+        try {
+            reader.read(first);
+            return new OpenRead(first.flip(), reader);
         } catch (IOException failure) {
             reader.close();
             if (failure.getCause() instanceof StorageException refusal
@@ -140,23 +139,30 @@ try {
         }
     }
 
-    /** Not a channel of the JDK: a thread that interrupts its read would close the reader, and so wait for that read. */
-private record OpenRead(ByteBuffer first, ReadChannel rest) implements ReadableByteChannel {
- @Override
- public int read(ByteBuffer target) throws IOException {
-  if (first.hasRemaining() && target.hasRemaining()) { target.put(first); return 1; }
-  return rest.isOpen() ? rest.read(target) : -1;
- }
+    /** With a channel of the JDK, an interrupting thread would close the reader, and so wait for its read. */
+    private record OpenRead(ByteBuffer first, ReadChannel rest) implements ReadableByteChannel {
+        @Override
+        public int read(ByteBuffer target) throws IOException {
+            if (first.hasRemaining() && target.hasRemaining()) {
+                target.put(first);
+                return 1;
+            }
+            return rest.isOpen() ? rest.read(target) : -1;
+        }
 
- @Override
- public boolean isOpen() { return rest.isOpen(); }
+        @Override
+        public boolean isOpen() {
+            return rest.isOpen();
+        }
 
- @Override
- public void close() { rest.close(); }
-}
+        @Override
+        public void close() {
+            rest.close();
+        }
+    }
 
-@Override
-public List<Blob> list(String directory, Predicate<Blob> isWanted) throws IOException {
+    @Override
+    public List<Blob> list(String directory, Predicate<Blob> isWanted) throws IOException {
         BlobListOption start = BlobListOption.prefix(directory.isEmpty() ? prefix : prefix + directory + "/");
         return call(
                 Request.LIST,

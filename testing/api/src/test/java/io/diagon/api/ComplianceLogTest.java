@@ -99,6 +99,13 @@ class ComplianceLogTest extends SecureClusterTest {
     }
 
     @Test
+    void aPatternMatchesAnAlias() {
+        ADMIN.ok("PUT", "/ward", "{\"aliases\": {\"pat-ward\": {}}}");
+        ADMIN.ok("PUT", "/ward/_doc/1", "{\"age\": 5}");
+        assertThat(eventsOf(ADMIN, "GET", "/ward/_doc/1", "")).containsExactly("DOC_READ 1 {age:[5]}");
+    }
+
+    @Test
     void theSecurityApiIsWatched() {
         assertThat(eventsOf(ADMIN, "PUT", API + "roles/watched", "{}")).containsExactly("INTERNAL_CONFIG_WRITE roles");
         assertThat(eventsOf(ADMIN, "GET", API + "rolesmapping", ""))

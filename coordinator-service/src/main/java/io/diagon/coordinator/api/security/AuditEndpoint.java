@@ -118,7 +118,7 @@ final class AuditEndpoint implements RestEndpoint {
     private static Compliance parseCompliance(Json config) {
         Json options = writable(config, "compliance");
         Json off = ResourceKind.toJson(Compliance.OFF);
-return options.isNull() || off.withAll(options).isSameAs(off)
+        return options.isNull() || off.withAll(options).isSameAs(off)
                 ? Compliance.OFF
                 : ResourceKind.read(
                         options.with("enabled", ResourceKind.toJson(options.flag("enabled", true))), Compliance.class);

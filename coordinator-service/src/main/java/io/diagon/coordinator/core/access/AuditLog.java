@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.access;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
@@ -53,6 +54,7 @@ public final class AuditLog implements AutoCloseable {
 
     private final Requests requests;
     private final Supplier<SecuritySnapshot> resources;
+    private final Supplier<ClusterState> state;
     private final String node;
     private final Consumer<String> lines;
     private final Map<Category, Counter> counters = new EnumMap<>(Category.class);
@@ -61,11 +63,13 @@ public final class AuditLog implements AutoCloseable {
     public AuditLog(
             Requests requests,
             Supplier<SecuritySnapshot> resources,
+            Supplier<ClusterState> state,
             String node,
             Consumer<String> lines,
             MeterRegistry meters) {
         this.requests = requests;
         this.resources = resources;
+        this.state = state;
         this.node = node;
         this.lines = lines;
         for (Category category : Category.values()) {
@@ -156,7 +160,7 @@ public final class AuditLog implements AutoCloseable {
 
     /** The compliance log of a request. */
     public ComplianceLog compliance(Request request, String user) {
-        return new ComplianceLog(user, this::watched, (category, details) -> {
+        return new ComplianceLog(user, this::watched, state, (category, details) -> {
             Objects.requireNonNull(counters.get(category)).increment();
             lines.accept(ResourceKind.JSON.writeValueAsString(event(category, request, user, details)));
         });

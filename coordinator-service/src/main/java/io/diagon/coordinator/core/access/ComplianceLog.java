@@ -1,10 +1,12 @@
 package io.diagon.coordinator.core.access;
 
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.AuditLog.Category;
 import io.diagon.coordinator.core.access.resources.Resource.Compliance;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
 import java.util.HashMap;
@@ -20,7 +22,8 @@ import java.util.stream.Stream;
  * that record block until the line is written, so a user can not hide an event behind many others. Thread-safe.
  */
 public final class ComplianceLog {
-    static final ComplianceLog NONE = new ComplianceLog("", () -> Compliance.OFF, (_, _) -> {});
+    static final ComplianceLog NONE =
+            new ComplianceLog("", () -> Compliance.OFF, () -> ClusterState.UNKNOWN, (_, _) -> {});
     /** An event has at most about so many characters of a document. */
     static final int MAX_BODY = 64 << 10;
 
@@ -28,11 +31,17 @@ public final class ComplianceLog {
 
     private final String user;
     private final Supplier<Compliance> config;
+    private final Supplier<ClusterState> state;
     private final BiConsumer<Category, Map<String, Object>> events;
 
-    ComplianceLog(String user, Supplier<Compliance> config, BiConsumer<Category, Map<String, Object>> events) {
+    ComplianceLog(
+            String user,
+            Supplier<Compliance> config,
+            Supplier<ClusterState> state,
+            BiConsumer<Category, Map<String, Object>> events) {
         this.user = user;
         this.config = config;
+        this.state = state;
         this.events = events;
     }
 
@@ -57,7 +66,7 @@ public final class ComplianceLog {
     public void onRead(String index, String id, Consumer<WatchedFields> read) {
         Compliance watched = config.get();
         List<String> patterns = watched.readWatchedFields().entrySet().stream()
-                .filter(entry -> Wildcards.matches(entry.getKey(), index))
+                .filter(entry -> isWatched(List.of(entry.getKey()), index))
                 .flatMap(entry -> entry.getValue().isEmpty() ? Stream.of("*") : entry.getValue().stream())
                 .flatMap(field -> Stream.of(field, field + ".*"))
                 .toList();
@@ -93,7 +102,7 @@ public final class ComplianceLog {
                     case FAILED, NOT_FOUND, NOOP, UNRECOGNIZED -> "";
                 };
         Compliance watched = config.get();
-        if (operation.isEmpty() || !watchesWrites() || !Wildcards.matchesAny(watched.writeWatchedIndices(), index)) {
+        if (operation.isEmpty() || !watchesWrites() || !isWatched(watched.writeWatchedIndices(), index)) {
             return;
         }
         Map<String, Object> event = about(index, write.getId());
@@ -104,6 +113,14 @@ public final class ComplianceLog {
             event.put(BODY, body.substring(0, Math.min(body.size(), MAX_BODY)).toStringUtf8());
         }
         events.accept(Category.COMPLIANCE_DOC_WRITE, event);
+    }
+
+    /** The patterns match as those of a role do. */
+    private boolean isWatched(List<String> patterns, String name) {
+        IndexMetadata index = state.get().indices().get(name);
+        return index == null
+                ? Wildcards.matchesAny(patterns, name)
+                : Privileges.isNamed(index, each -> Wildcards.matchesAny(patterns, each));
     }
 
     private static ByteString sent(WriteOperation write, WriteResult result) {

@@ -47,9 +47,7 @@ public final class Privileges {
             IndexRules rules,
             Predicate<String> guarded) {
         boolean covers(IndexMetadata index) {
-            return names.test(index.getName())
-                    || index.getAliasesMap().keySet().stream().anyMatch(names)
-                    || (index.hasBacking() && names.test(index.getBacking().getDataStream()));
+            return isNamed(index, names);
         }
 
         boolean permits(Action action, String name) {
@@ -224,5 +222,12 @@ public final class Privileges {
             derived = new SoftReference<>(known);
         }
         return known;
+    }
+
+    /** Whether the index, one of its aliases or its data stream has one of the names. */
+    public static boolean isNamed(IndexMetadata index, Predicate<String> names) {
+        return names.test(index.getName())
+                || index.getAliasesMap().keySet().stream().anyMatch(names)
+                || (index.hasBacking() && names.test(index.getBacking().getDataStream()));
     }
 }
