@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -222,12 +221,14 @@ class DamagedCopyTest extends ReplicatedShardFixture {
         write(primary);
         Files.createDirectories(log.resolve("translog-3.tlog/obstacle"));
         Random random = new Random(1);
-        byte[] noise = new byte[1 << 20];
+        // Punctuation has no tokens, so the log is large before a merge leads to a flush.
+        String marks = "!$%&()+,-./:;<=>?@[]^`{|}~";
+        StringBuilder noise = new StringBuilder();
+        random.ints(4 << 20, 0, marks.length()).forEach(mark -> noise.append(marks.charAt(mark)));
 
         assertThatThrownBy(() -> {
                     for (int i = 0; i < 100; i++) {
-                        random.nextBytes(noise);
-                        bulk(primary, index("large", HexFormat.of().formatHex(noise)));
+                        bulk(primary, index("large" + i, noise.toString()));
                     }
                 })
                 .hasMessageContaining("translog failed");
