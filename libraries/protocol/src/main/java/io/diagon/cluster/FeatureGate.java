@@ -29,6 +29,8 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.Aggregation.table", 1),
             Map.entry("diagon.v1.PartialAggregation.table", 1),
             Map.entry("diagon.v1.ShardSearchRequest.complete_fields", 1),
+            // An older data node counts these readers as scrolls.
+            Map.entry("diagon.v1.OpenReadersRequest.ends_with_request", 1),
             // An older master ignores them.
             Map.entry("diagon.v1.RegisterRequest.position", 1),
             Map.entry("diagon.v1.HeartbeatRequest.position", 1),

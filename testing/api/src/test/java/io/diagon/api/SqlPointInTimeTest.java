@@ -27,6 +27,17 @@ class SqlPointInTimeTest extends SharedClusterTest {
     }
 
     @Test
+    void aJoinNeedsNoRoomForScrolls() throws Exception {
+        index("joined", List.of("{\"n\": 1}"));
+        send("PUT", "/_cluster/settings", "{\"transient\": {\"search.max_open_scroll_context\": 0}}");
+        try {
+            assertThat(rows("sql", "SELECT count(*) FROM joined a, joined b")).isEqualTo("[[1]]");
+        } finally {
+            send("PUT", "/_cluster/settings", "{\"transient\": {\"*\": null}}");
+        }
+    }
+
+    @Test
     void scalarColumnsNeedOneSearchAndNoReader() throws Exception {
         index("plain", List.of("{\"a.b\": 1, \"c\": 1.50, \"tags\": [1, 2]}", "{\"a\": {\"b\": null}}"));
         assertThat(rows("sql", "SELECT a.b, c FROM plain")).isEqualTo("[[1,1.5],[null,null]]");

@@ -61,6 +61,7 @@ final class UserCluster implements Cluster, AutoCloseable {
     private final Map<String, List<SearchRequest.Target>> pinned = new HashMap<>();
 
     private PinnedReaders readers;
+    private RequestMemory attemptMemory;
 
     /** Of the last search. So a long scan holds only one page. */
     private RequestMemory pageMemory;
@@ -72,6 +73,7 @@ final class UserCluster implements Cluster, AutoCloseable {
         this.access = request.access().to(Action.SEARCH);
         this.task = task;
         this.readers = searches.newReaders(false);
+        this.attemptMemory = request.memory().part();
         this.pageMemory = request.memory().part();
     }
 
@@ -86,7 +88,9 @@ final class UserCluster implements Cluster, AutoCloseable {
                 }
                 pinned.clear();
                 readers.close();
-                readers = searches.newReaders(true);
+                readers = searches.newReaders(attempt + 1 == MAX_ATTEMPTS);
+                attemptMemory.close();
+                attemptMemory = request.memory().part();
             }
         }
     }
@@ -202,7 +206,7 @@ final class UserCluster implements Cluster, AutoCloseable {
 
     @Override
     public RequestMemory memory() {
-        return request.memory();
+        return attemptMemory;
     }
 
     @Override

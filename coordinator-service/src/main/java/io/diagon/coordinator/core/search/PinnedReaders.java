@@ -64,7 +64,7 @@ public final class PinnedReaders implements AutoCloseable {
         if (!missing.shards().isEmpty()) {
             renewedNanos = contexts.isEmpty() ? search.nanoTime() : renewedNanos;
             contexts.add(pointsInTime
-                    .open(missing, pointsInTime.defaultKeepAliveMillis(), ByteString.EMPTY)
+                    .open(missing, pointsInTime.defaultKeepAliveMillis(), ByteString.EMPTY, true)
                     .context());
             contexts.getLast().getReadersList().forEach(reader -> readers.put(reader.getShard(), reader));
         }

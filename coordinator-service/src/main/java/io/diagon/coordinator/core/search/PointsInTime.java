@@ -80,10 +80,10 @@ public final class PointsInTime {
 
     /** @param salt of the id of a point in time; empty for a scroll, which is not listed */
     Opened open(SearchRequest request, long keepAliveMillis, ByteString salt) {
-        return open(planner.plan(request, state.get()), keepAliveMillis, salt);
+        return open(planner.plan(request, state.get()), keepAliveMillis, salt, false);
     }
 
-    Opened open(SearchPlan plan, long keepAliveMillis, ByteString salt) {
+    Opened open(SearchPlan plan, long keepAliveMillis, ByteString salt, boolean endsWithRequest) {
         checkKeepAlive(keepAliveMillis, salt.isEmpty());
         ClusterState now = state.get();
         SearchRequest request = plan.request();
@@ -106,6 +106,7 @@ public final class PointsInTime {
                         OpenReadersRequest.newBuilder()
                                 .setKeepAliveMillis(keepAliveMillis)
                                 .setPointInTime(listed)
+                                .setEndsWithRequest(endsWithRequest)
                                 .addAllTargets(group.targets())
                                 .build()),
                 (shard, node, result) -> SearchContext.Reader.newBuilder()

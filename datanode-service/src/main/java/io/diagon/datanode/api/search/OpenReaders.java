@@ -27,9 +27,13 @@ import java.util.function.ToIntFunction;
  * So a copy may move, reopen or make room for another one. Thread-safe.
  */
 public final class OpenReaders {
+    /** Enough for 100 running queries of 1,000 shards each. Readers of the same view share their segments. */
+    private static final int MAX_REQUEST_READERS = 100_000;
+
     private final ReaderLeases leases;
     private final Predicate<String> indexExists;
     private final ToIntFunction<Setting<Integer>> limits;
+    private final AtomicInteger requestReaders = new AtomicInteger();
     private final AtomicInteger scrollReaders = new AtomicInteger();
     private final AtomicInteger pointInTimeReaders = new AtomicInteger();
 
@@ -57,6 +61,7 @@ public final class OpenReaders {
         private final boolean mayWait;
         private final int ordinal;
         private final ByteString pointInTime;
+        private final AtomicInteger count;
         private volatile ByteString scrollPosition = ByteString.EMPTY;
         private final long opened;
         private long keepAliveNanos;
@@ -67,6 +72,7 @@ public final class OpenReaders {
                 ReaderLeases.Lease lease,
                 int ordinal,
                 ByteString pointInTime,
+                AtomicInteger count,
                 long keepAliveNanos,
                 long now) {
             this.shard = shard;
@@ -74,6 +80,7 @@ public final class OpenReaders {
             this.mayWait = shard.remote().mayWait();
             this.ordinal = ordinal;
             this.pointInTime = pointInTime;
+            this.count = count;
             this.keepAliveNanos = keepAliveNanos;
             this.opened = now;
             this.expiry = now + keepAliveNanos;
@@ -108,14 +115,18 @@ public final class OpenReaders {
         ReaderLeases.Lease lease = leases.current(shard);
         boolean isScroll = request.getPointInTime().isEmpty();
         Setting<Integer> setting = isScroll ? RequestSettings.MAX_SCROLLS : RequestSettings.MAX_POINTS_IN_TIME;
-        int limit = limits.applyAsInt(setting);
-        if (count(request.getPointInTime()).getAndUpdate(open -> open < limit ? open + 1 : open) >= limit) {
+        int limit = request.getEndsWithRequest() ? MAX_REQUEST_READERS : limits.applyAsInt(setting);
+        AtomicInteger count =
+                request.getEndsWithRequest() ? requestReaders : isScroll ? scrollReaders : pointInTimeReaders;
+        if (count.getAndUpdate(open -> open < limit ? open + 1 : open) >= limit) {
             lease.close();
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION,
-                    "Trying to create too many " + (isScroll ? "scroll" : "Point In Time")
-                            + " contexts. Must be less than or equal to: [" + limit
-                            + "]. This limit can be set by changing the [" + setting.name() + "] setting.");
+                    request.getEndsWithRequest()
+                            ? "the running queries have too many readers on a node [" + limit + "]"
+                            : "Trying to create too many " + (isScroll ? "scroll" : "Point In Time")
+                                    + " contexts. Must be less than or equal to: [" + limit
+                                    + "]. This limit can be set by changing the [" + setting.name() + "] setting.");
         }
         String id = UUID.randomUUID().toString();
         readers.put(
@@ -125,14 +136,11 @@ public final class OpenReaders {
                         lease,
                         ordinal,
                         request.getPointInTime(),
+                        count,
                         Math.max(1, request.getKeepAliveMillis()) * 1_000_000L,
                         nanoTime.getAsLong()));
         counter(shard, request.getPointInTime()).begin(1);
         return id;
-    }
-
-    private AtomicInteger count(ByteString pointInTime) {
-        return pointInTime.isEmpty() ? scrollReaders : pointInTimeReaders;
     }
 
     private static ShardCounters.Operation counter(IndexShard shard, ByteString pointInTime) {
@@ -195,7 +203,7 @@ public final class OpenReaders {
         for (String id : ids) {
             OpenReader reader = readers.remove(id);
             if (reader != null) {
-                count(reader.pointInTime).decrementAndGet();
+                reader.count.decrementAndGet();
                 reader.lease.close();
                 ShardCounters.Operation counter = counter(reader.shard, reader.pointInTime);
                 counter.end(1);
