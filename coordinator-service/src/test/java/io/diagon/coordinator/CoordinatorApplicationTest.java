@@ -206,7 +206,7 @@ class CoordinatorApplicationTest {
                 "GET|/books/_explain/1||400|query is missing",
                 "GET|/_cat/nodes?format=csv||400|csv",
                 "POST|/_bulk|{\"index\":{}}|400|illegal_argument_exception",
-                "GET|/_plugins/_sql/stats||400|[_plugins/_sql] is not supported",
+                "GET|/_plugins/_alerting/stats||400|[_plugins/_alerting] is not supported",
                 "POST|/_cluster/voting_config_exclusions?node_names=a||400|voting_config_exclusions] is not supported",
                 "GET|/_wlm/stats||400|[_wlm] is not supported",
                 "GET|/_list/wlm_stats||400|[_list/wlm_stats] is not supported",

@@ -132,6 +132,8 @@ final class DiagonLibrary {
 
     static native int diagon_fetch(long searcher, long spec, long specLength, long docs, long docCount, long outBuffer);
 
+    static native int diagon_searcher_segments(long searcher, long outBuffer);
+
     static native int diagon_statistics(long searcher, long request, long requestLength, long outBuffer);
 
     static native void diagon_script_set_host(long host);

@@ -1,6 +1,7 @@
 package io.diagon.engine;
 
 import com.google.protobuf.ByteString;
+import io.diagon.protocol.shard.EngineStats;
 
 /**
  * Searches a shard at a point in time, and keeps its files until it is closed. Thread-safe. Requests and answers are
@@ -33,6 +34,11 @@ public interface EngineSearcher extends AutoCloseable {
 
     /** Returns the {@code TermStatistics} of all terms that the query of a {@code ShardSearchRequest} scores. */
     ByteString statistics(ByteString request);
+
+    /** Has only the segments that this searcher reads; none if the engine has no files. */
+    default EngineStats segments() {
+        return EngineStats.getDefaultInstance();
+    }
 
     @Override
     void close();

@@ -1,6 +1,7 @@
 package io.diagon.engine;
 
 import com.google.protobuf.ByteString;
+import io.diagon.protocol.shard.EngineStats;
 import java.lang.ref.Reference;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -65,6 +66,15 @@ final class NativeSearcher implements EngineSearcher {
             NativeCall.Result answer = call.answer();
             call.check(DiagonLibrary.diagon_statistics(searcher, bytes.address(), bytes.length(), answer.address()));
             return call.takeBytes(answer);
+        }
+    }
+
+    @Override
+    public EngineStats segments() {
+        try (NativeCall call = new NativeCall()) {
+            NativeCall.Result answer = call.answer();
+            call.check(DiagonLibrary.diagon_searcher_segments(searcher, answer.address()));
+            return call.take(answer, EngineStats.parser());
         }
     }
 

@@ -61,4 +61,16 @@ class ShardTablesTest extends SharedClusterTest {
         assertThat(zone.get("data_nodes").asInt()).isEqualTo(2);
         assertThat(zone.get("active_shards").asInt()).isEqualTo(5);
     }
+
+    @Test
+    void aPointInTimeKeepsItsSegmentsAfterAMerge() throws Exception {
+        fill("new", 0, 3);
+        String first = "{\"pit_id\": "
+                + rest.post("/new/_search/point_in_time?keep_alive=1h", "").get("pit_id") + "}";
+        fill("new", 2, 5);
+        rest.post("/new/_forcemerge?max_num_segments=1", "");
+        rest.post("/new/_search/point_in_time?keep_alive=1h", "");
+        assertThat(send("GET", "/_cat/pit_segments?h=i,p,dc,dd", first)).isEqualTo("new p 3 0\n");
+        assertThat(send("GET", "/_cat/pit_segments/_all?h=dc&s=dc", "")).isEqualTo("3\n5\n");
+    }
 }

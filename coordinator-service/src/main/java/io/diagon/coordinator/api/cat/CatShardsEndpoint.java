@@ -2,9 +2,6 @@ package io.diagon.coordinator.api.cat;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
-import io.diagon.coordinator.api.cat.CatTable.Cell;
-import io.diagon.coordinator.api.cat.CatTable.Column;
-import io.diagon.coordinator.api.cluster.SegmentNames;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
@@ -15,10 +12,8 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.common.ShardId;
-import io.diagon.protocol.shard.SegmentStats;
 import io.diagon.protocol.shard.ShardStats;
 import io.diagon.settings.RequestSettings;
 import java.util.Comparator;
@@ -27,26 +22,10 @@ import java.util.List;
 import java.util.Map;
 import org.springframework.stereotype.Component;
 
-/** {@code _cat/shards}, {@code _list/shards} and {@code _cat/segments}. */
+/** {@code _cat/shards} and {@code _list/shards}. */
 @Component
 final class CatShardsEndpoint implements RestEndpoint {
     private static final int PAGE_SIZE = 2000;
-    private static final List<Column> SEGMENTS = List.of(
-            Column.text("index", "i,idx", "index name"),
-            Column.number("shard", "s,sh", "shard name"),
-            Column.text("prirep", "p,pr,primaryOrReplica", "primary or replica"),
-            Column.text("ip", "", "ip of node where it lives"),
-            Column.text("id", "", "unique id of node where it lives").hidden(),
-            Column.text("segment", "seg", "segment name"),
-            Column.number("generation", "g,gen", "segment generation"),
-            Column.number("docs.count", "dc,docsCount", "number of docs in segment"),
-            Column.number("docs.deleted", "dd,docsDeleted", "number of deleted docs in segment"),
-            Column.number("size", "si", "segment size in bytes"),
-            Column.number("size.memory", "sm,sizeMemory", "segment memory in bytes"),
-            Column.text("committed", "ic,isCommitted", "is segment committed"),
-            Column.text("searchable", "is,isSearchable", "is segment searched"),
-            Column.text("version", "v,ver", "version of the node where it lives"),
-            Column.text("compound", "ico,isCompound", "is segment one file"));
 
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
@@ -67,42 +46,6 @@ final class CatShardsEndpoint implements RestEndpoint {
         routes.get("/_cat/shards/{index}", Action.INDEX_STATS, this::shards, parameters);
         routes.get("/_list/shards", Action.INDEX_STATS, this::page, ListPage.PARAMETERS);
         routes.get("/_list/shards/{index}", Action.INDEX_STATS, this::page, ListPage.PARAMETERS);
-        routes.get("/_cat/segments", Action.SEGMENTS, this::segments, parameters);
-        routes.get("/_cat/segments/{index}", Action.SEGMENTS, this::segments, parameters);
-    }
-
-    private RestResponse segments(RestRequest request) {
-        ClusterState state = request.view(watcher.current());
-        List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN);
-        CatLimits.check(state, RequestSettings.CAT_SEGMENTS, indices.size());
-        CatTable table = new CatTable(SEGMENTS);
-        stats.ofIndices(state, indices).nodes().forEach((node, nodeStats) -> {
-            for (ShardStats copy : nodeStats.getShardsList()) {
-                for (SegmentStats segment : copy.getEngine().getSearchableSegmentsList()) {
-                    table.add(row(node, copy, segment));
-                }
-            }
-        });
-        return CatResponse.of(request, table);
-    }
-
-    private static List<Cell> row(Node node, ShardStats copy, SegmentStats segment) {
-        return List.of(
-                Cell.of(copy.getShard().getIndexName()),
-                Cell.of(copy.getShard().getNumber()),
-                Cell.of(copy.getPrimary() ? "p" : "r"),
-                Cell.of(node.getHost()),
-                Cell.of(node.getId()),
-                Cell.of(SegmentNames.of(segment)),
-                Cell.of(segment.getGeneration()),
-                Cell.of(segment.getDocs()),
-                Cell.of(segment.getDeletedDocs()),
-                Cell.bytes(segment.getBytes()),
-                Cell.of(0), // segments are mapped files
-                Cell.of(Boolean.toString(segment.getCommitted())),
-                Cell.of("true"),
-                Cell.of(node.getVersion().replace("-SNAPSHOT", "")),
-                Cell.of("true"));
     }
 
     private RestResponse shards(RestRequest request) {

@@ -5,7 +5,6 @@ import static io.diagon.error.SearchException.invalid;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.SearchException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +36,7 @@ record RunLimits(long maxDocs, boolean ignoresConflicts) {
         }
         long maxDocs = given.isEmpty() ? Long.MAX_VALUE : given.getFirst();
         if (maxDocs <= 0) {
-            throw SearchException.validation("[max_docs] parameter must be greater than 0");
+            throw invalid("[max_docs] parameter must be greater than 0");
         }
         Json conflicts = body.remove("conflicts");
         return new RunLimits(

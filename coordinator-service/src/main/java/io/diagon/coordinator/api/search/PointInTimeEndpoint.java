@@ -10,7 +10,6 @@ import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
-import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchContext;
@@ -74,17 +73,7 @@ class PointInTimeEndpoint implements RestEndpoint {
     }
 
     private RestResponse close(RestRequest request) {
-        Json id = request.json().members().get("pit_id");
-        List<String> ids = id == null ? List.of() : id.asTexts();
-        if (ids.isEmpty()) {
-            throw SearchException.validation("no pit ids specified");
-        }
-        Map<String, SearchContext> known = new LinkedHashMap<>();
-        ids.forEach(each -> known.put(each, contexts.decode(each, Kind.POINT_IN_TIME)));
-        if (!known.values().stream().allMatch(request.access()::mayManage)) {
-            request.access().require(Action.MANAGE_SEARCH_CONTEXTS);
-        }
-        return close(known);
+        return close(contexts.pointsInTime(request.json(), request.access()));
     }
 
     private RestResponse close(Map<String, SearchContext> ids) {

@@ -60,6 +60,7 @@ public enum Action {
     KNN_CLEAR_CACHE(Scope.INDEX, "indices:admin/knn_clear_cache"),
     INDEX_STATS(Scope.INDEX, "indices:monitor/stats"),
     SEGMENTS(Scope.INDEX, "indices:monitor/segments"),
+    PIT_SEGMENTS(Scope.INDEX, "indices:monitor/point_in_time/segments"),
     SEGMENT_REPLICATION(Scope.INDEX, "indices:monitor/segment_replication"),
     RECOVERY(Scope.INDEX, "indices:monitor/recovery"),
     SHARD_STORES(Scope.INDEX, "indices:monitor/shard_stores"),

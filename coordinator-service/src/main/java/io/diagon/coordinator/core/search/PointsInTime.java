@@ -213,6 +213,19 @@ public final class PointsInTime {
      * their keep-alive expires.
      */
     public int close(List<SearchContext> contexts) {
+        Map<Node, List<String>> readers = readerIds(contexts);
+        return send(readers.keySet(), node -> CloseReadersRequest.newBuilder().addAllReaderIds(readers.get(node)));
+    }
+
+    /** Lists readers by their nodes. Only those of these points in time have their segments. */
+    public Map<Node, ListReadersResponse> segments(List<SearchContext> contexts) {
+        Map<Node, ListReadersRequest> requests = Maps.transformValues(
+                readerIds(contexts),
+                ids -> ListReadersRequest.newBuilder().addAllWithSegments(ids).build());
+        return client.collectResponses(requests, ShardSearchServiceGrpc.getListReadersMethod(), timeout);
+    }
+
+    private Map<Node, List<String>> readerIds(List<SearchContext> contexts) {
         ClusterState now = state.get();
         Map<Node, List<String>> readers = new HashMap<>();
         for (SearchContext context : contexts) {
@@ -223,7 +236,7 @@ public final class PointsInTime {
                 }
             }
         }
-        return send(readers.keySet(), node -> CloseReadersRequest.newBuilder().addAllReaderIds(readers.get(node)));
+        return readers;
     }
 
     /** The sort values after which the next page of a scroll starts. */

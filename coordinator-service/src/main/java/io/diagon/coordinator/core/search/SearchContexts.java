@@ -1,7 +1,11 @@
 package io.diagon.coordinator.core.search;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchContext;
@@ -10,6 +14,8 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.crypto.AEADBadTagException;
@@ -112,6 +118,19 @@ public final class SearchContexts {
             }
             throw invalid;
         }
+    }
+
+    /** The points in time that a body names, by their ids. Fails unless the user may manage all of them. */
+    public Map<String, SearchContext> pointsInTime(Json body, Access access) {
+        List<String> ids = body.find("pit_id").map(Json::asTexts).orElse(List.of());
+        if (ids.isEmpty()) {
+            throw SearchException.validation("no pit ids specified");
+        }
+        Map<String, SearchContext> named = Maps.toMap(ids, id -> decode(id, Kind.POINT_IN_TIME));
+        if (!named.values().stream().allMatch(access::mayManage)) {
+            access.require(Action.MANAGE_SEARCH_CONTEXTS);
+        }
+        return named;
     }
 
     private Cipher cipher(int mode, byte[] salt, Kind kind) throws GeneralSecurityException {

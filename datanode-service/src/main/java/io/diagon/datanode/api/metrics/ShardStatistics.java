@@ -81,7 +81,7 @@ public final class ShardStatistics {
     }
 
     /** The statistics of OpenSearch count each nested object as a document. */
-    private static EngineStats withNestedDocuments(EngineStats engine) {
+    public static EngineStats withNestedDocuments(EngineStats engine) {
         EngineStats.Builder all = engine.toBuilder();
         for (SegmentStats.Builder segment : all.getSearchableSegmentsBuilderList()) {
             segment.setDocs(segment.getDocs() + segment.getNestedDocs());

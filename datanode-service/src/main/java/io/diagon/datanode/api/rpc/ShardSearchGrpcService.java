@@ -1,6 +1,7 @@
 package io.diagon.datanode.api.rpc;
 
 import com.google.protobuf.ByteString;
+import io.diagon.datanode.api.metrics.ShardStatistics;
 import io.diagon.datanode.api.search.FetchPhase;
 import io.diagon.datanode.api.search.OpenReaders;
 import io.diagon.datanode.api.search.QueryPhase;
@@ -27,6 +28,7 @@ import io.diagon.protocol.node.ShardSearchServiceGrpc;
 import io.diagon.protocol.node.ShardTarget;
 import io.diagon.protocol.node.SlowLogEntries;
 import io.grpc.stub.StreamObserver;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Search requests from coordinators. */
@@ -105,11 +107,18 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
 
     @Override
     public void listReaders(ListReadersRequest request, StreamObserver<ListReadersResponse> observer) {
-        Calls.answer(
-                observer,
-                () -> ListReadersResponse.newBuilder()
-                        .addAllReaders(readers.pointsInTime())
-                        .build());
+        Calls.answer(observer, () -> {
+            Set<String> withSegments = Set.copyOf(request.getWithSegmentsList());
+            ListReadersResponse.Builder response =
+                    ListReadersResponse.newBuilder().addAllReaders(readers.pointsInTime());
+            for (ListReadersResponse.Reader.Builder reader : response.getReadersBuilderList()) {
+                if (withSegments.contains(reader.getReaderId())) {
+                    reader.addAllSegments(ShardStatistics.withNestedDocuments(readers.segments(reader.getReaderId()))
+                            .getSearchableSegmentsList());
+                }
+            }
+            return response.build();
+        });
     }
 
     @Override

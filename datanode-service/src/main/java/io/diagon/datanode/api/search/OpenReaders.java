@@ -9,6 +9,7 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.node.ListReadersResponse;
 import io.diagon.protocol.node.OpenReadersRequest;
 import io.diagon.protocol.node.ShardTarget;
+import io.diagon.protocol.shard.EngineStats;
 import io.diagon.settings.RequestSettings;
 import io.diagon.settings.Setting;
 import java.util.ArrayList;
@@ -95,6 +96,7 @@ public final class OpenReaders {
             return ListReadersResponse.Reader.newBuilder()
                     .setReaderId(id)
                     .setShard(shard.id())
+                    .setPrimary(shard.assignment().primary())
                     .setOrdinal(ordinal)
                     .setKeepAliveMillis(keepAliveNanos / 1_000_000L)
                     .setPointInTime(pointInTime)
@@ -230,6 +232,18 @@ public final class OpenReaders {
                 .filter(entry -> !entry.getValue().pointInTime.isEmpty())
                 .map(entry -> entry.getValue().describe(entry.getKey()))
                 .toList();
+    }
+
+    /** Has only the segments of the reader; none if the reader has ended. Does not keep it alive. */
+    public EngineStats segments(String id) {
+        try (ReaderLeases.Lease lease = get(id).lease.retain()) {
+            return lease.searcher().segments();
+        } catch (SearchException failure) {
+            if (failure.code() != ErrorCode.SEARCH_CONTEXT_MISSING) {
+                throw failure;
+            }
+            return EngineStats.getDefaultInstance();
+        }
     }
 
     /** Closes expired readers and the readers of deleted indices. */

@@ -203,6 +203,11 @@ public final class JournaledEngines implements EngineProvider {
 
         private record Searcher(EngineSearcher searcher, Calls calls) implements EngineSearcher {
             @Override
+            public EngineStats segments() {
+                return searcher.segments();
+            }
+
+            @Override
             public SearchUsage lastUsage() {
                 return searcher.lastUsage();
             }

@@ -117,7 +117,12 @@ final class BuiltInResources {
                         "index",
                         "indices:admin/data_stream/*",
                         "indices:monitor/data_stream/stats"),
-                group("manage_point_in_time", "index", "indices:data/read/point_in_time/*", "indices:data/read/search"),
+                group(
+                        "manage_point_in_time",
+                        "index",
+                        "indices:data/read/point_in_time/*",
+                        "indices:monitor/point_in_time/segments",
+                        "indices:data/read/search"),
                 group("create_index", "index", "indices:admin/create", "indices:admin/mapping/put"),
                 group("get", "index", "indices:data/read/get*"),
                 group("search", "index", "indices:data/read/search*", "indices:admin/resolve/index"),
