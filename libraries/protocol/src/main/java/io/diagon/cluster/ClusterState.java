@@ -1,5 +1,7 @@
 package io.diagon.cluster;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.ClusterStateMessage;
@@ -17,7 +19,6 @@ import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.snapshot.SnapshotState;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -296,12 +297,10 @@ public record ClusterState(
 
     /** All cluster settings. Transient settings override persistent ones. */
     public Map<String, String> settings() {
-        if (transientSettings.isEmpty()) {
-            return persistentSettings; // each search reads them
-        }
-        Map<String, String> settings = new HashMap<>(persistentSettings);
-        settings.putAll(transientSettings);
-        return settings;
+        // A view, because each search reads some.
+        return Maps.asMap(
+                Sets.union(persistentSettings.keySet(), transientSettings.keySet()),
+                name -> transientSettings.getOrDefault(name, persistentSettings.getOrDefault(name, "")));
     }
 
     /** Compares the terms and then the versions. Unlike {@link #replaces}, it ignores the cluster uuid. */

@@ -207,7 +207,7 @@ public final class IndexSettings {
             "index.query.parse.allow_unmapped_fields",
             "true",
             ValueType.bool(),
-            "whether queries and aggregations may name fields that are not mapped");
+            "whether queries, aggregations and, unlike in OpenSearch, `docvalue_fields` may name unmapped fields");
     public static final Setting<Integer> MAX_DOCVALUE_FIELDS = ALL.dynamic(
             "index.max_docvalue_fields_search", "100", ValueType.integer(0), "`docvalue_fields` per search");
     public static final Setting<Integer> MAX_TERMS =

@@ -24,6 +24,15 @@ public final class Rollover {
                         ErrorCode.VERSION_CONFLICT, "the write index has changed meanwhile [" + name + "]"));
         IndexMetadata.Builder rolled = old.toBuilder().putRolloverMillis(name, nowMillis);
         if (DataStreams.isOf(old, name)) {
+            // The template passes such an alias on to the new index.
+            old.getAliasesMap().forEach((alias, metadata) -> {
+                if (metadata.getIsWriteIndex()) {
+                    rolled.putAliases(
+                                    alias,
+                                    metadata.toBuilder().setIsWriteIndex(false).build())
+                            .setAliasesVersion(old.getAliasesVersion() + 1);
+                }
+            });
             return Decision.inSequence(
                     state,
                     List.of(

@@ -66,14 +66,23 @@ class LifecycleTest extends SharedClusterTest {
     void backingIndicesGetTheAliasesOfTheirTemplate() {
         rest.put("/_index_template/events", """
                 {"index_patterns": ["events"], "data_stream": {},
-                 "template": {"aliases": {"warnings": {"filter": {"term": {"level": "warn"}}}}}}""");
+                 "template": {"aliases": {"newest": {"is_write_index": true},
+                                          "warnings": {"filter": {"term": {"level": "warn"}}}}}}""");
         String event = "{\"@timestamp\": 1, \"level\": \"%s\"}";
         rest.post("/events/_doc?refresh", event.formatted("warn"));
         assertBadRequest("POST", "/warnings/_rollover", "", "roll over its data stream");
         rest.post("/events/_rollover", "");
         rest.post("/events/_doc?refresh", event.formatted("warn"));
-        rest.post("/events/_doc?refresh", event.formatted("info"));
+        rest.post("/newest/_doc?refresh", event.formatted("info"));
         assertThat(rest.get("/warn*/_count").get("count").asInt()).isEqualTo(2);
+
+        rest.put("/_snapshot/events", "{\"type\": \"fs\", \"settings\": {\"location\": \"events\"}}");
+        rest.put("/_snapshot/events/old?wait_for_completion", "{\"indices\": \".ds-events-000001\"}");
+        rest.post("/.ds-events-000001/_close", "");
+        rest.post(
+                "/_snapshot/events/old/_restore?wait_for_completion",
+                "{\"indices\": \".ds-events-000001\", \"include_aliases\": false}");
+        assertThat(rest.get("/warnings/_count").get("count").asInt()).isEqualTo(2);
 
         rest.ok("DELETE", "/.ds-events-000001/_alias/warnings", "");
         rest.put("/.ds-events-000001/_alias/warnings", "");

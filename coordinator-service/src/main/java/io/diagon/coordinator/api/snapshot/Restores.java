@@ -141,12 +141,14 @@ public final class Restores {
     /** A closed index passes its data stream on to its successor, and its aliases unless the snapshot brings them. */
     private IndexMetadata withNamesOfReplaced(IndexMetadata index, Json body) {
         IndexMetadata replaced = commands.state().indices().getOrDefault(index.getName(), index);
+        IndexMetadata.Builder named = index.toBuilder();
         if (replaced.hasBacking()) {
-            return index.toBuilder().setBacking(replaced.getBacking()).build();
+            named.setBacking(replaced.getBacking());
         }
-        return body.flag("include_aliases", true)
-                ? index
-                : index.toBuilder().putAllAliases(replaced.getAliasesMap()).build();
+        if (!body.flag("include_aliases", true)) {
+            named.putAllAliases(replaced.getAliasesMap());
+        }
+        return named.build();
     }
 
     /** A remote snapshot is an index of idle shards that never wake. */

@@ -230,8 +230,11 @@ public final class NodeGauges {
                 limits,
                 DataNodeSettings.Limits::nativeMemoryBytes);
         gauge("diagon.readers", "points in time that are kept", sources.leases(), ReaderLeases::size);
-        gauge("diagon.readers.open", "scrolls and points in time of users", sources.readers(), OpenReaders::size);
-        gauge("diagon.readers.limit", "how many of these there may be", sources.readers(), OpenReaders::limit);
+        for (OpenReaders.Kind kind : OpenReaders.Kind.values()) {
+            String[] tags = {"kind", kind.name().toLowerCase(Locale.ROOT)};
+            gauge("diagon.readers.open", "shard readers of users", sources.readers(), all -> all.size(kind), tags);
+            gauge("diagon.readers.limit", "how many there may be", sources.readers(), all -> all.limit(kind), tags);
+        }
 
         RequestCache cache = sources.cache();
         gauge("diagon.request.cache.bytes", "answers kept", cache, RequestCache::bytes);

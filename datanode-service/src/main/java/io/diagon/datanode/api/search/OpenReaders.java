@@ -31,12 +31,25 @@ public final class OpenReaders {
     /** Enough for 100 running queries of 1,000 shards each. Readers of the same view share their segments. */
     private static final int MAX_REQUEST_READERS = 100_000;
 
+    /** Each kind of reader has its own limit. */
+    public enum Kind {
+        SCROLL,
+        POINT_IN_TIME;
+
+        static Kind of(ByteString pointInTime) {
+            return pointInTime.isEmpty() ? SCROLL : POINT_IN_TIME;
+        }
+
+        Setting<Integer> limit() {
+            return this == SCROLL ? RequestSettings.MAX_SCROLLS : RequestSettings.MAX_POINTS_IN_TIME;
+        }
+    }
+
     private final ReaderLeases leases;
     private final Predicate<String> indexExists;
     private final ToIntFunction<Setting<Integer>> limits;
     private final AtomicInteger requestReaders = new AtomicInteger();
-    private final AtomicInteger scrollReaders = new AtomicInteger();
-    private final AtomicInteger pointInTimeReaders = new AtomicInteger();
+    private final Map<Kind, AtomicInteger> counts = new ConcurrentHashMap<>();
 
     private final LongSupplier nanoTime;
     private final Map<String, OpenReader> readers = new ConcurrentHashMap<>();
@@ -115,20 +128,19 @@ public final class OpenReaders {
      */
     public String open(IndexShard shard, int ordinal, OpenReadersRequest request) {
         ReaderLeases.Lease lease = leases.current(shard);
-        boolean isScroll = request.getPointInTime().isEmpty();
-        Setting<Integer> setting = isScroll ? RequestSettings.MAX_SCROLLS : RequestSettings.MAX_POINTS_IN_TIME;
-        int limit = request.getEndsWithRequest() ? MAX_REQUEST_READERS : limits.applyAsInt(setting);
-        AtomicInteger count =
-                request.getEndsWithRequest() ? requestReaders : isScroll ? scrollReaders : pointInTimeReaders;
+        Kind kind = Kind.of(request.getPointInTime());
+        int limit = request.getEndsWithRequest() ? MAX_REQUEST_READERS : limit(kind);
+        AtomicInteger count = request.getEndsWithRequest() ? requestReaders : count(kind);
         if (count.getAndUpdate(open -> open < limit ? open + 1 : open) >= limit) {
             lease.close();
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION,
                     request.getEndsWithRequest()
                             ? "the running queries have too many readers on a node [" + limit + "]"
-                            : "Trying to create too many " + (isScroll ? "scroll" : "Point In Time")
+                            : "Trying to create too many " + (kind == Kind.SCROLL ? "scroll" : "Point In Time")
                                     + " contexts. Must be less than or equal to: [" + limit
-                                    + "]. This limit can be set by changing the [" + setting.name() + "] setting.");
+                                    + "]. This limit can be set by changing the ["
+                                    + kind.limit().name() + "] setting.");
         }
         String id = UUID.randomUUID().toString();
         readers.put(
@@ -259,14 +271,17 @@ public final class OpenReaders {
                 .toList());
     }
 
-    /** The limits of scrolls and of points in time together. */
-    public long limit() {
-        return (long) limits.applyAsInt(RequestSettings.MAX_SCROLLS)
-                + limits.applyAsInt(RequestSettings.MAX_POINTS_IN_TIME);
+    /** How many shard readers of this kind may be open. */
+    public int limit(Kind kind) {
+        return limits.applyAsInt(kind.limit());
     }
 
-    /** The number of open shard readers, of scrolls and points in time together. */
-    public int size() {
-        return readers.size();
+    /** The number of open shard readers of this kind. */
+    public int size(Kind kind) {
+        return count(kind).get();
+    }
+
+    private AtomicInteger count(Kind kind) {
+        return counts.computeIfAbsent(kind, _ -> new AtomicInteger());
     }
 }

@@ -244,7 +244,7 @@ class QueryPhaseTest {
         assertThat(query(withReader(id)).hasResponse()).isTrue();
         clock.addAndGet(900_000_000L);
         readers.closeExpired();
-        assertThat(readers.size()).isOne();
+        assertThat(readers.size(OpenReaders.Kind.SCROLL)).isOne();
 
         clock.addAndGet(1_100_000_000L);
         readers.closeExpired();
