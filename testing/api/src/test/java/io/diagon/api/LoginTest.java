@@ -16,6 +16,8 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
+import io.diagon.coordinator.core.access.resources.Resource.AuditFilter;
+import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.testing.Poll;
 import io.diagon.testing.Repository;
 import io.diagon.testing.RestClient;
@@ -203,6 +205,25 @@ class LoginTest extends SecureClusterTest {
                 .isEqualTo(409);
         assertThat(ADMIN.status("PUT", API + "audit/config", "{\"audit\": {\"disabled_rest_categories\": [\"X\"]}}"))
                 .isEqualTo(400);
+    }
+
+    @Test
+    void theAuditLogCanLeaveOutResolvedIndices() {
+        ADMIN.ok("PUT", API + "audit/config", """
+            {"audit": {"resolve_indices": false, "disabled_transport_categories": ["AUTHENTICATED"]}}""");
+        assertThat(ADMIN.ok("GET", API + "audit", "").toString())
+                .contains("\"resolve_indices\":false", "[\"AUTHENTICATED\"]");
+        ADMIN.ok("PUT", "/unresolved", "");
+        ADMIN.ok("DELETE", "/unresolv*", "");
+
+        Poll.until(
+                "the log has the event",
+                () -> Repository.read(directory.resolve("audit.json")).contains("/unresolv*"));
+        ADMIN.ok("PUT", API + "audit/config", "{}");
+        assertThat(Repository.read(directory.resolve("audit.json"))).doesNotContain("[\"unresolved\"]");
+        assertThat(ResourceKind.toJson(AuditFilter.NONE).members())
+                .as("the members that version 1.0 knows")
+                .hasSize(5);
     }
 
     @Test

@@ -32,10 +32,8 @@ import org.springframework.stereotype.Component;
 @ConditionalOnBooleanProperty(NetworkSettings.SECURITY)
 final class AuditEndpoint implements RestEndpoint {
     private static final Json READ_ONLY = ResourceKind.parse("""
-        {"audit": {"enable_transport": false, "disabled_transport_categories": [], "resolve_bulk_requests": false,
-          "log_request_body": false,
-                   "resolve_indices": true, "exclude_sensitive_headers": true, "ignore_headers": [],
-                   "ignore_url_params": []},
+        {"audit": {"enable_transport": false, "resolve_bulk_requests": false, "log_request_body": false,
+                   "exclude_sensitive_headers": true, "ignore_headers": [], "ignore_url_params": []},
          "compliance": {"external_config": false, "write_log_diffs": false}}""");
 
     /** Those that OpenSearch knows for REST requests. The log has events of only some. */
@@ -83,7 +81,11 @@ final class AuditEndpoint implements RestEndpoint {
     }
 
     private static Json show(SecuritySnapshot known) {
-        Json own = ResourceKind.toJson(known.auditFilter());
+        AuditFilter filter = known.auditFilter();
+        Json own = ResourceKind.toJson(filter)
+                .with("omits_indices", null)
+                .with("resolve_indices", ResourceKind.toJson(!filter.omitsIndices()))
+                .with("disabled_transport_categories", ResourceKind.toJson(filter.disabledTransportCategories()));
         Json config = READ_ONLY
                 .with("enabled", own.at("enabled"))
                 .with("compliance", READ_ONLY.at("compliance").withAll(ResourceKind.toJson(known.compliance())))
@@ -124,7 +126,7 @@ final class AuditEndpoint implements RestEndpoint {
                         options.with("enabled", ResourceKind.toJson(options.flag("enabled", true))), Compliance.class);
     }
 
-    private static AuditFilter parse(Json config) {
+    private AuditFilter parse(Json config) {
         for (String path : readOnlyPaths()) {
             String[] names = path.substring(1).split("/");
             if (!config.at(names).isNull() && !config.at(names).isSameAs(READ_ONLY.at(names))) {
@@ -140,7 +142,15 @@ final class AuditEndpoint implements RestEndpoint {
         Json own = ResourceKind.toJson(AuditFilter.NONE)
                 .withAll(writable(config, "audit"))
                 .withAll(config.at("enabled").under("enabled"));
-        AuditFilter filter = ResourceKind.read(own, AuditFilter.class);
+        Json omitsIndices = ResourceKind.toJson(!own.flag("resolve_indices", true));
+        AuditFilter filter = ResourceKind.read(
+                own.with("resolve_indices", null).with("omits_indices", omitsIndices), AuditFilter.class);
+        if (filter.omitsIndices() || !filter.disabledTransportCategories().isEmpty()) {
+            FeatureLevels.requireReached(
+                    watcher.current().featureLevel(),
+                    FeatureLevels.VERSION_1_1,
+                    "resolve_indices, disabled_transport_categories");
+        }
         if (!CATEGORIES.containsAll(filter.disabledRestCategories())) {
             throw invalid("[disabled_rest_categories] takes " + CATEGORIES);
         }

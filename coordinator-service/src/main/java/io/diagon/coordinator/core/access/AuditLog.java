@@ -122,7 +122,7 @@ public final class AuditLog implements AutoCloseable {
                             "audit_request_privilege",
                             action.permission(),
                             "audit_trace_resolved_indices",
-                            indices,
+                            resources.get().auditFilter().omitsIndices() ? List.of() : indices,
                             "audit_missing_privileges",
                             denials.stream().map(AuditLog::shortened).toList()));
         }

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.access.resources;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.diagon.index.Wildcards;
 import java.util.List;
 import java.util.Map;
@@ -123,15 +124,21 @@ public sealed interface Resource
      * The events that the audit log leaves out.
      *
      * @param ignoreRequests patterns of permissions and of paths
+     * @param disabledTransportCategories drop nothing, because the log has no events of the transport layer
+     * @param omitsIndices {@code resolve_indices} is false. Version 1.0 refuses the last two members, so their defaults
+     *     are not stored
      */
     record AuditFilter(
             boolean enabled,
             boolean enableRest,
             List<String> disabledRestCategories,
             List<String> ignoreUsers,
-            List<String> ignoreRequests)
+            List<String> ignoreRequests,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> disabledTransportCategories,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean omitsIndices)
             implements Resource {
-        public static final AuditFilter NONE = new AuditFilter(true, true, List.of(), List.of(), List.of());
+        public static final AuditFilter NONE =
+                new AuditFilter(true, true, List.of(), List.of(), List.of(), List.of(), false);
 
         /** @param request its permission or its path */
         public boolean drops(String category, String user, String... request) {
