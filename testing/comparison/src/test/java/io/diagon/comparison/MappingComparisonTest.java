@@ -26,8 +26,8 @@ import tools.jackson.databind.JsonNode;
 class MappingComparisonTest {
     private static final int MAPPINGS = Integer.getInteger("diagon.mappings", 2);
 
-/** One mapping in twenty still shows a difference that is not listed, so only a run by hand takes a new seed. */
-private static final long SEED = System.getProperty("diagon.mappings") == null ? 42 : Suite.seed();
+    /** One mapping in twenty still shows a difference that is not listed, so only a run by hand takes a new seed. */
+    private static final long SEED = System.getProperty("diagon.mappings") == null ? 42 : Suite.seed();
 
     private static final int SEARCHES = 40;
     private static final int DOCUMENTS = 8;

@@ -12,7 +12,6 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.lucene.document.InetAddressPoint;
-import org.apache.lucene.geo.GeoEncodingUtils;
 import org.opensearch.common.network.InetAddresses;
 
 /** {@code params._fields[field]}: the stored values of a field. It is a list, so that the sandbox can measure it. */
@@ -27,7 +26,10 @@ public final class StoredValues extends AbstractList<Object> {
             values.add(metadata);
         }
         for (FieldValues stored : document.getFieldsList()) {
-            if (stored.getObjectsCount() + stored.getRangesCount() > 0) {
+            if (stored.getFormat().getKind() == ValueFormat.Kind.GEO_POINT) { // JSON strings: "latitude, longitude"
+                stored.getObjectsList()
+                        .forEach(point -> values.add(point.toStringUtf8().replace("\"", "")));
+            } else if (stored.getObjectsCount() + stored.getRangesCount() > 0) {
                 throw new IllegalArgumentException("scripts can not read fields of type [" + type + "]");
             }
             stored.getValuesList().forEach(value -> values.add(decode(value, stored.getFormat(), type)));
@@ -37,7 +39,7 @@ public final class StoredValues extends AbstractList<Object> {
     private static Object decode(SortValue value, ValueFormat format, String type) {
         long whole = value.getLongValue();
         return switch (format.getKind()) {
-            case STRING, KIND_UNSPECIFIED, UNRECOGNIZED ->
+            case STRING, GEO_POINT, KIND_UNSPECIFIED, UNRECOGNIZED ->
                 value.getStringValue().toStringUtf8();
             case IP ->
                 InetAddresses.toAddrString(
@@ -46,9 +48,7 @@ public final class StoredValues extends AbstractList<Object> {
             case DATE -> date(Instant.ofEpochMilli(whole), format);
             case DATE_NANOS -> date(Instant.EPOCH.plusNanos(whole), format);
             case UNSIGNED_LONG -> new BigInteger(Long.toUnsignedString(value.getUnsignedLongValue()));
-            case GEO_POINT ->
-                GeoEncodingUtils.decodeLatitude((int) (whole >> Integer.SIZE)) + ", "
-                        + GeoEncodingUtils.decodeLongitude((int) whole);
+
             case LONG, DOUBLE ->
                 switch (type) {
                     case "byte" -> (byte) whole;
