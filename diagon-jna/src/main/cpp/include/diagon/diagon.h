@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 14
+#define DIAGON_ABI_VERSION 15
 
 #ifdef __cplusplus
 extern "C" {
