@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <unordered_set>
 #include <utility>
 
 namespace diagon {
@@ -109,15 +110,21 @@ std::unordered_map<std::string, TermMatches> term_matches(const TokenStream& tok
                                                           SpanMatches in_spans) {
   std::unordered_map<std::string, TermMatches> places;
   for (const std::string& term : terms.terms) places[term].anywhere = true;
+  // Each pattern tests each distinct token once.
+  std::unordered_set<std::string_view> distinct;
+  for (size_t at = 0; !terms.expansions.empty() && at < tokens.size(); ++at) distinct.insert(tokens[at].text);
   for (uint32_t i = 0; i < terms.expansions.size(); ++i) {
     const HighlightExpansion& expansion = terms.expansions[i];
     auto add = [&](std::string_view term) {
       std::vector<uint32_t>& own = places[std::string(term)].expansions;
       if (own.empty() || own.back() != i) own.push_back(i);
     };
-    if (!expansion.matches) std::ranges::for_each(expansion.terms, add);
-    for (size_t at = 0; expansion.matches && at < tokens.size(); ++at) {
-      if (expansion.matches(tokens[at].text)) add(tokens[at].text);
+    if (!expansion.matches) {
+      std::ranges::for_each(expansion.terms, add);
+      continue;
+    }
+    for (std::string_view token : distinct) {
+      if (expansion.matches(token)) add(token);
     }
   }
   if (terms.phrases.empty() && terms.spans.empty()) return places;
