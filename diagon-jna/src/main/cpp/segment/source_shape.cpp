@@ -1,3 +1,4 @@
+// The writer and the readers of a shape share its layout, so they are one file of over 400 lines.
 #include "segment/source_shape.h"
 
 #include <algorithm>

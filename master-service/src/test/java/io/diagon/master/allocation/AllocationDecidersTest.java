@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** The deciders act together, so their tests share one file of over 400 lines. */
 class AllocationDecidersTest {
     private final TestCluster cluster = new TestCluster();
 

@@ -21,7 +21,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /**
  * A JSON value of a request body as a tree, with its position for error messages. Documents are never parsed into this
- * tree.
+ * tree. It has over 400 lines, because all parsers call its accessors, and a record can not be split.
  *
  * @param members the members of an object in the order of the body; empty for other values
  * @param elements the elements of an array; empty for other values
