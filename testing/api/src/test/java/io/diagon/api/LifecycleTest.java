@@ -64,30 +64,30 @@ class LifecycleTest extends SharedClusterTest {
 
     @Test
     void backingIndicesGetTheAliasesOfTheirTemplate() {
-        rest.put("/_index_template/events", """
-                {"index_patterns": ["events"], "data_stream": {},
+        rest.put("/_index_template/signals", """
+                {"index_patterns": ["signals"], "data_stream": {},
                  "template": {"aliases": {"newest": {"is_write_index": true},
                                           "warnings": {"filter": {"term": {"level": "warn"}}}}}}""");
         String event = "{\"@timestamp\": 1, \"level\": \"%s\"}";
-        rest.post("/events/_doc?refresh", event.formatted("warn"));
+        rest.post("/signals/_doc?refresh", event.formatted("warn"));
         assertBadRequest("POST", "/warnings/_rollover", "", "roll over its data stream");
-        rest.post("/events/_rollover", "");
-        rest.post("/events/_doc?refresh", event.formatted("warn"));
+        rest.post("/signals/_rollover", "");
+        rest.post("/signals/_doc?refresh", event.formatted("warn"));
         rest.post("/newest/_doc?refresh", event.formatted("info"));
         assertThat(rest.get("/warn*/_count").get("count").asInt()).isEqualTo(2);
 
-        rest.put("/_snapshot/events", "{\"type\": \"fs\", \"settings\": {\"location\": \"events\"}}");
-        rest.put("/_snapshot/events/old?wait_for_completion", "{\"indices\": \".ds-events-000001\"}");
-        rest.post("/.ds-events-000001/_close", "");
+        rest.put("/_snapshot/signals", "{\"type\": \"fs\", \"settings\": {\"location\": \"signals\"}}");
+        rest.put("/_snapshot/signals/old?wait_for_completion", "{\"indices\": \".ds-signals-000001\"}");
+        rest.post("/.ds-signals-000001/_close", "");
         rest.post(
-                "/_snapshot/events/old/_restore?wait_for_completion",
-                "{\"indices\": \".ds-events-000001\", \"include_aliases\": false}");
+                "/_snapshot/signals/old/_restore?wait_for_completion",
+                "{\"indices\": \".ds-signals-000001\", \"include_aliases\": false}");
         assertThat(rest.get("/warnings/_count").get("count").asInt()).isEqualTo(2);
 
-        rest.ok("DELETE", "/.ds-events-000001/_alias/warnings", "");
-        rest.put("/.ds-events-000001/_alias/warnings", "");
-        assertBadRequest("PUT", "/.ds-events-000001/_alias/other", "", "don't support aliases");
-        rest.ok("DELETE", "/_data_stream/events", "");
+        rest.ok("DELETE", "/.ds-signals-000001/_alias/warnings", "");
+        rest.put("/.ds-signals-000001/_alias/warnings", "");
+        assertBadRequest("PUT", "/.ds-signals-000001/_alias/other", "", "don't support aliases");
+        rest.ok("DELETE", "/_data_stream/signals", "");
     }
 
     @Test
