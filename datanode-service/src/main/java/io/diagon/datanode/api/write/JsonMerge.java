@@ -22,7 +22,7 @@ import tools.jackson.core.json.JsonReadFeature;
 final class JsonMerge {
     private static final int MAX_NUMBER_LENGTH = 10_000;
     private static final int SMALL_BYTES = 4 << 10;
-    private static final int VALUE_BYTES = 64;
+    private static final int VALUE_BYTES = 80;
 
     private final JsonFactory factory = JsonFactory.builder()
             .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
@@ -60,14 +60,9 @@ final class JsonMerge {
         return 6L * json.size() + VALUE_BYTES * values;
     }
 
-    /** A decimal keeps all digits, but has no negative zero. */
-    private static Number exactNumber(JsonParser json) {
-        if (json.isExpectedNumberIntToken()) {
-            return json.getNumberValue();
-        }
-        return json.getString().startsWith("-0") && json.getString().matches("-[0.]+([eE].*)?")
-                ? Double.valueOf(-0.0)
-                : json.getDecimalValue();
+    /** Another spelling could be another keyword, or turn a decimal into an integer. */
+    private static Object exactNumber(JsonParser json) {
+        return new JsonMaps.SpelledNumber(json.getString());
     }
 
     private Map<String, @Nullable Object> object(ByteString json) {

@@ -27,6 +27,14 @@ class JsonMergeTest {
     }
 
     @Test
+    void decimalsKeepTheirSpelling() {
+        String document = "{\"a\":[0.0000001,1.2345678E7,-0.0,1e-99999999999]}";
+
+        assertThat(merged(document, "{\"more\":1}")).isEqualTo(document.replace("}", ",\"more\":1}"));
+        assertThat(merged(document, document)).isNull();
+    }
+
+    @Test
     void mergeWithoutChangesReturnsNull() {
         assertThat(merged("{\"a\":{\"x\":1},\"b\":\"c\"}", "{\"a\":{\"x\":1}}")).isNull();
         assertThat(merged("{\"a\":1}", "{}")).isNull();

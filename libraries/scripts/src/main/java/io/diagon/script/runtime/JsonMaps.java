@@ -51,6 +51,9 @@ public final class JsonMaps {
                     StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
             .build();
 
+    /** A number that is written exactly as it was read. */
+    public record SpelledNumber(String text) {}
+
     private JsonMaps() {}
 
     /** Reads an object. Fails with PARSE if the JSON is something else or malformed. */
@@ -96,12 +99,12 @@ public final class JsonMaps {
      *
      * @param numbers reads the number at the current token
      */
-    public static @Nullable Object readStored(JsonParser parser, Function<JsonParser, Number> numbers) {
+    public static @Nullable Object readStored(JsonParser parser, Function<JsonParser, Object> numbers) {
         return new Reader(parser, (_, _) -> {}, numbers, false).value();
     }
 
     private record Reader(
-            JsonParser parser, MemoryAccount charges, Function<JsonParser, Number> numbers, boolean isStrict) {
+            JsonParser parser, MemoryAccount charges, Function<JsonParser, Object> numbers, boolean isStrict) {
         @Nullable
         Object value() {
             charges.add(parser.currentToken().isNumeric() ? VALUE_BYTES / 2 : VALUE_BYTES, LABEL);
@@ -179,6 +182,7 @@ public final class JsonMaps {
             case Float number -> json.writeNumber(number);
             case Boolean flag -> json.writeBoolean(flag);
             case BigInteger number -> json.writeNumber(number);
+            case SpelledNumber number -> json.writeNumber(number.text());
             case BigDecimal number -> json.writeNumber(number);
             default -> json.writeString(value.toString());
         }
