@@ -59,6 +59,13 @@ class LoginTest extends SecureClusterTest {
     }
 
     @Test
+    void partsOfTheWrongTypeAreRefused() {
+        assertThat(ADMIN.status("PUT", API + "audit/config", "{\"audit\": 3}")).isEqualTo(400);
+        assertThat(ADMIN.status("PATCH", API + "roles", "[{\"op\": \"add\", \"path\": \"/new\", \"value\": null}]"))
+                .isEqualTo(400);
+    }
+
+    @Test
     void wrongCredentialsGetAChallenge() {
         HttpResponse<String> response = STRANGER.send("GET", "/", "");
         assertThat(response.headers().firstValue("WWW-Authenticate")).hasValue("Basic realm=\"Diagon Search\"");

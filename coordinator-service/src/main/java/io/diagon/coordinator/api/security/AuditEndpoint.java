@@ -110,6 +110,7 @@ final class AuditEndpoint implements RestEndpoint {
 
     private static Json writable(Json config, String group) {
         Json options = config.at(group);
+        var _ = options.asObject(group);
         for (String name : READ_ONLY.at(group).members().keySet()) {
             options = options.with(name, null);
         }

@@ -106,7 +106,8 @@ final class ResourceEndpoint implements RestEndpoint {
             Json after = apply(patch, before);
             return Stream.concat(before.members().keySet().stream(), after.members().keySet().stream())
                     .distinct()
-                    .filter(name -> !before.at(name).isSameAs(after.at(name)))
+                    .filter(name -> !before.members().containsKey(name)
+                            || !before.at(name).isSameAs(after.at(name)))
                     .map(name -> change(kind, name, after.members().get(name), known))
                     .toList();
         });
