@@ -46,7 +46,7 @@ class DateRounding {
     // As in OpenSearch, the hard bounds are rounded down, without the offset.
     auto rounded = [&](int64_t bound) {
       int64_t offset = spec_.offset_millis();
-      return round(std::clamp(bound, -kMaxMillis, kMaxMillis) + offset).from - offset;
+      return round(std::clamp(bound, -kMaxMillis, kMaxMillis) + offset) - offset;
     };
     if (spec_.has_hard_min_millis()) spec_.set_hard_min_millis(rounded(spec_.hard_min_millis()));
     if (spec_.has_hard_max_millis()) spec_.set_hard_max_millis(rounded(spec_.hard_max_millis()));
@@ -70,12 +70,12 @@ class DateRounding {
       for (int64_t key = fixed_intervals_->number_of(low); key <= fixed_intervals_->number_of(high); ++key) f(key);
       return;
     }
-    for (int64_t key = round(low).from, last = round(high).from; key <= last;) {
+    for (int64_t key = round(low), last = round(high); key <= last;) {
       f(key);
       int64_t step = spec_.has_fixed_millis() ? spec_.fixed_millis() : kDayMillis;
-      int64_t time = spec_.has_fixed_millis() ? key + step : next_start(key), next = round(time).from;
-      while (next <= key) next = round(time += step).from;             // the clocks were set back
-      while (round(next - 1).from > key) next = round(next - 1).from;  // a change has made a short bucket
+      int64_t time = spec_.has_fixed_millis() ? key + step : next_start(key), next = round(time);
+      while (next <= key) next = round(time += step);        // the clocks were set back
+      while (round(next - 1) > key) next = round(next - 1);  // a change has made a short bucket
       key = next;
     }
   }
@@ -85,11 +85,12 @@ class DateRounding {
   }
   const CalendarIntervals* calendar_intervals(int64_t min, int64_t max, uint64_t documents) {
     bool limited = spec_.has_hard_min_millis() || spec_.has_hard_max_millis();
-    if (spec_.has_fixed_millis() || limited || !within(min) || !within(max) || !keeps_order(min, max)) return nullptr;
-    std::vector<int64_t> starts{round(min).from};
-    for (int64_t last = round(max).from; starts.back() < last;) {
+    if (spec_.has_fixed_millis() || limited || !within(min) || !within(max)) return nullptr;
+    std::vector<int64_t> starts{round(min)};
+    if (!keeps_order(starts[0], max)) return nullptr;
+    for (int64_t last = round(max); starts.back() < last;) {
       int64_t next = next_start(starts.back());
-      bool follows = next > starts.back() && round(next).from == next && round(next - 1).from == starts.back();
+      bool follows = next > starts.back() && round(next) == next && round(next - 1) == starts.back();
       if (!follows || starts.size() >= std::min(kMaxStarts, documents / kDocsPerStart)) return nullptr;
       starts.push_back(next);
     }
@@ -117,13 +118,14 @@ class DateRounding {
       return calendar_intervals_->start(static_cast<size_t>(key));
     }
     Span& known = known_[(static_cast<uint64_t>(millis) >> kChunkBits) % known_.size()];
-    if (millis < known.from || millis >= known.to) known = round(millis);
-    return key = known.from;
+    if (millis < known.from || millis >= known.to) known = span_of(millis);
+    return key = known.start;
   }
 
   static bool within(int64_t millis) { return millis >= -kMaxMillis && millis <= kMaxMillis; }
+  // All times in [from, to) fall into the bucket that begins at `start`.
   struct Span {
-    int64_t from = 0, to = 0;
+    int64_t from = 0, to = 0, start = 0;
   };
   // Listing the start of an interval takes as long as rounding this many times.
   static constexpr uint64_t kDocsPerStart = 16;
@@ -140,7 +142,7 @@ class DateRounding {
     const auto& changes = spec_.time_zone().transition_millis();
     return std::all_of(changes.begin(), changes.end(), [&](int64_t change) {
       int64_t millis = change + spec_.offset_millis();
-      return millis <= min || millis > max || round(millis - 1).from <= round(millis).from;
+      return millis <= min || millis > max || round(millis - 1) <= round(millis);
     });
   }
 
@@ -148,21 +150,29 @@ class DateRounding {
   static constexpr int kChunkBits = 26;
   static constexpr size_t kChunks = 1024;
 
-  // The bucket of the time. Span::to may be earlier than its end.
-  Span round(int64_t millis) const {
-    int64_t shifted = millis - spec_.offset_millis();
-    Span span;
-    if (spec_.has_fixed_millis()) {
-      span.from = zone_.floor(shifted, spec_.fixed_millis(), ZoneRules::SkippedStart::kStartsAtChange);
-      span.to = shifted + 1;
-    } else {
-      span.from = round_down(shifted, spec_.calendar_unit(), zone_);
-      span.to = zone_.is_utc() ? add_units(span.from, spec_.calendar_unit(), 1) : shifted + 1;
-      // Clocks that go back soon after midnight return to the day before. Such a bucket has a hole, and is not cached.
-      if (zone_.offset_millis(span.from + kDayMillis) < zone_.offset_millis(span.from)) span.to = span.from;
-    }
-    span.from += spec_.offset_millis();
-    span.to += spec_.offset_millis();
+  // The start of the bucket of the time. It is never after the time.
+  int64_t round(int64_t millis) const {
+    constexpr auto skipped = ZoneRules::SkippedStart::kStartsAtChange;
+    const int64_t offset = spec_.offset_millis();
+    if (spec_.has_fixed_millis()) return zone_.floor(millis - offset, spec_.fixed_millis(), skipped) + offset;
+    int64_t start = round_down(millis - offset, spec_.calendar_unit(), zone_);
+    // If the clocks skip midnight, the day starts at the change. round_down may return a later time.
+    if (spec_.calendar_unit() >= v1::DAY) start = zone_.floor(start, kDayMillis, skipped);
+    return start + offset;
+  }
+  // The times around this one that have its local interval and its offset. Only those surely share its bucket: clocks
+  // that go back across the start of an interval leave a hole in two buckets.
+  Span span_of(int64_t millis) const {
+    const int64_t shifted = millis - spec_.offset_millis(), local = zone_.to_local(shifted),
+                  step = spec_.fixed_millis();
+    const int64_t first = step > 0 ? floor_div(local, step) * step : floor_local(local, spec_.calendar_unit());
+    const int64_t next = step > 0 ? first + step : add_units(first, spec_.calendar_unit(), 1);
+    Span span{millis - (local - first), millis + (next - local), round(millis)};
+    const auto& changes = spec_.time_zone().transition_millis();
+    const auto change = std::upper_bound(changes.begin(), changes.end(), shifted);
+    if (change != changes.begin())
+      span.from = std::max(span.from - spec_.offset_millis(), change[-1]) + spec_.offset_millis();
+    if (change != changes.end()) span.to = std::min(span.to - spec_.offset_millis(), *change) + spec_.offset_millis();
     return span;
   }
 

@@ -2,6 +2,7 @@
 
 #include <random>
 
+#include "aggregate/date_rounding.h"
 #include "aggregate/intervals.h"
 #include "search/search_fixture.h"
 #include "suite.h"
@@ -92,6 +93,34 @@ TEST_F(DateHistogramTest, ListedIntervalsAgreeWithRoundingEachDate) {
           EXPECT_EQ(answer(months, false), answer(months, true))
               << "zone " << z << ", unit " << unit << ", offset " << offset;
         }
+      }
+    }
+  }
+}
+
+TEST(DateRoundingTest, TheBucketOfATimeDoesNotDependOnOtherTimes) {
+  std::mt19937_64 random(test_seed(42));
+  const int64_t midnight = days_from_civil({2018, 1, 1}) * kDayMillis;  // starts each calendar unit
+  auto near = [&] { return midnight + (static_cast<int64_t>(random() % 240) - 120) * 60'000; };
+  for (int round = 0; round < 2000; ++round) {
+    v1::DateHistogramAggregation spec;
+    spec.set_calendar_unit(static_cast<v1::CalendarUnit>(v1::HOUR + random() % (v1::YEAR - v1::HOUR + 1)));
+    if (round % 3 == 0) spec.set_fixed_millis(static_cast<int64_t>(1 + random() % 8) * 1'800'000);
+    spec.set_offset_millis(round % 2 * 600'000);
+    spec.mutable_time_zone()->add_offset_seconds(0);
+    spec.mutable_time_zone()->add_transition_millis(near());
+    spec.mutable_time_zone()->add_offset_seconds(round % 5 == 0 ? 3600 : -3600);
+    std::vector<int64_t> times(2 + random() % 8);
+    std::ranges::generate(times, near);
+    DateRounding cached(spec), listed(spec);
+    listed.calendar_intervals(std::ranges::min(times), std::ranges::max(times), 1000);
+    for (int64_t time : times) {
+      int64_t alone = 0, key = 0;
+      DateRounding(spec).key_of(time, alone);
+      for (DateRounding* rounding : {&cached, &listed}) {
+        rounding->key_of(time, key);
+        ASSERT_EQ(rounding->start_of(key), alone)
+            << "round " << round << (rounding == &cached ? ", cached" : ", listed");
       }
     }
   }

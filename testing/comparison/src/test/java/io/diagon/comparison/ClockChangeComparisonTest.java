@@ -51,7 +51,8 @@ class ClockChangeComparisonTest {
         servers.bulk(
                 "/clocks",
                 random.longs(40, change - SPREAD_SECONDS, change + SPREAD_SECONDS)
-                        .mapToObj(at -> "{\"index\": {}}\n{\"at\": %d000, \"change\": %d}\n".formatted(at, change))
+                        .mapToObj(at -> "{\"index\": {\"_id\": \"%d\"}}\n{\"at\": %<d000, \"change\": %d}\n"
+                                .formatted(at, change))
                         .collect(Collectors.joining()));
         for (String interval : List.of("30m", "1h", random.nextInt(5, 200) + "m", "1d", "hour", "day")) {
             String source = "'field': 'at', 'time_zone': '%s', '%s_interval': '%s'"
