@@ -104,7 +104,9 @@ class TableGenerator {
     switch (depth == 0 ? 0 : pick(4)) {
       case 0: return field("price", Step::DOUBLE);
       case 1: return add(Step::TO_DOUBLE, Step::DOUBLE, {whole(depth - 1)});
-      case 2: return add(any({Step::TO_FLOAT, Step::FLOOR, Step::ROUND, Step::SQRT}), Step::DOUBLE, {real(depth - 1)});
+      case 2:
+        return add(any({Step::TO_FLOAT, Step::FROM_FLOAT, Step::FLOOR, Step::ROUND, Step::SQRT}), Step::DOUBLE,
+                   {real(depth - 1)});
       default: return add(any({Step::SUBTRACT, Step::DIVIDE, Step::MODULO}), Step::DOUBLE, {real(0), real(depth - 1)});
     }
   }

@@ -99,6 +99,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.ClusterRecord.resource_put", 2),
             Map.entry("diagon.v1.FieldType.MURMUR3", 2),
             Map.entry("diagon.v1.GeoGrid.hexagons", 2),
+            Map.entry("diagon.v1.Step.Op.FROM_FLOAT", 2),
             Map.entry("diagon.v1.ShardSearchRequest.rules", 2),
             Map.entry("diagon.v1.FetchSpec.rules", 2),
             Map.entry("diagon.v1.SchemaSettings.refuses_unmapped_fields", 2),
