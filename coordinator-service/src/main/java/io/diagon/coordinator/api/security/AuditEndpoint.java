@@ -111,10 +111,7 @@ final class AuditEndpoint implements RestEndpoint {
     private static Json writable(Json config, String group) {
         Json options = config.at(group);
         var _ = options.asObject(group);
-        for (String name : READ_ONLY.at(group).members().keySet()) {
-            options = options.with(name, null);
-        }
-        return options;
+        return options.without(READ_ONLY.at(group).members().keySet());
     }
 
     /** As in OpenSearch, only {@code enabled} is true by default. A part of {@code OFF} means all of it, as in 1.0. */

@@ -151,7 +151,7 @@ final class DashboardsEndpoint implements RestEndpoint {
                         hasAccess ? disabled : Map.of()));
     }
 
-    /** Dashboards lets nobody in by a login that the cluster lacks, or into a tenant that it lacks. */
+    /** Refuses an unknown default tenant or sign-in option, which would lock users out of Dashboards. */
     private static void checkTenancy(Json kibana, SecuritySnapshot known) {
         Tenancy tenancy = Tenancy.of(kibana);
         Stream<String> tenants = Stream.concat(

@@ -165,10 +165,7 @@ final class ResourceEndpoint implements RestEndpoint {
                                 definition.find(flag).map(Json::asBoolean).orElse(false))) {
             throw invalid("the definition must be a JSON object that is none of " + FLAGS);
         }
-        Json json = definition;
-        for (String flag : FLAGS) {
-            json = json.with(flag, null);
-        }
+        Json json = definition.without(FLAGS);
         if (kind.equals(ResourceKind.USERS)) {
             json = withHash(json, known.all(ResourceKind.USERS).get(name));
         }
@@ -181,7 +178,7 @@ final class ResourceEndpoint implements RestEndpoint {
             domains.saml().ifPresent(SamlProvider::new);
             domains.certificates().ifPresent(CertificateNames::new);
             if (domains.saml().isPresent() || domains.certificates().isPresent()) {
-                store.requireUpgrade("logins by SAML and by client certificate");
+                store.requireUpgrade("saml, clientcert");
             }
         }
         return kind.change(name, resource);

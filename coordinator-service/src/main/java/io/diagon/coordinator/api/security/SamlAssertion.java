@@ -71,7 +71,7 @@ final class SamlAssertion extends SamlResponse {
         }
     }
 
-    /** After this time the assertion must be refused, whatever its conditions allow. */
+    /** The assertion expires at this time, even if its conditions name a later one. */
     Instant expiry() {
         return time("/@IssueInstant", Instant.EPOCH).plus(MAX_AGE);
     }

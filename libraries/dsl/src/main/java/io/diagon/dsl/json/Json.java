@@ -1,5 +1,6 @@
 package io.diagon.dsl.json;
 
+import java.util.Collection;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -159,6 +160,13 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         Map<String, Json> changed = new LinkedHashMap<>(members);
         changed.compute(name, (_, _) -> value);
         return new Json(kind, changed, elements, text, line, column);
+    }
+
+    /** Returns a copy of this object without these members. */
+    public Json without(Collection<String> names) {
+        Map<String, Json> kept = new LinkedHashMap<>(members);
+        names.forEach(kept::remove);
+        return new Json(kind, kept, elements, text, line, column);
     }
 
     /** Returns an object with the members of both values. Those of the other value win, unless they are null. */

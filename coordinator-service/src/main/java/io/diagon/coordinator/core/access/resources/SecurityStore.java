@@ -116,10 +116,7 @@ public final class SecurityStore {
 
     /** Fails while the cluster may have coordinators of version 1.0, which lack the feature. */
     public void requireUpgrade(String feature) {
-        if (watcher.current().featureLevel() < FeatureLevels.VERSION_1_1) {
-            throw new SearchException(
-                    ErrorCode.UNSUPPORTED_OPERATION, "finish the upgrade first: older nodes lack " + feature);
-        }
+        FeatureLevels.requireReached(watcher.current().featureLevel(), FeatureLevels.VERSION_1_1, feature);
     }
 
     /** Stores resources of a snapshot. */

@@ -14,7 +14,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Reports to the compliance log what a search has read. */
+/** Reports the documents and fields of a search response to the compliance log. */
 record WatchedReads(ComplianceLog log) {
     static PendingResult<SearchResponse> report(SearchResponse response) {
         ComplianceLog log = response.plan().request().access().compliance();
