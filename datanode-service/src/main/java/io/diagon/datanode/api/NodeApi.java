@@ -98,7 +98,7 @@ public final class NodeApi {
                 readers);
         ShardStatistics statistics = new ShardStatistics(cache);
         Scripts scripts = new Scripts(state::awaitVersion);
-        NodeStatistics nodeStatistics = new NodeStatistics(sources, metrics.sampler(), scripts);
+        NodeStatistics nodeStatistics = new NodeStatistics(sources, metrics.sampler(), scripts, storage.fileCache());
         this.sample = () -> nodeStatistics.sample(() ->
                 RepositoryMetrics.sample(storage.repositories().counters(), storage.fileCache(), lifecycle.remote()));
         this.openSearchMetrics = new OpenSearchMetrics(settings.name(), nodeId, sources, statistics);

@@ -54,6 +54,7 @@ public final class ProcessCounters {
                 .setOsArch(System.getProperty("os.arch"))
                 .setHomePath(System.getProperty("user.dir"))
                 .setLogPath(logPath())
+                .setTransport(TransportCounters.read())
                 .setPid(ProcessHandle.current().pid())
                 .setProcessors(Runtime.getRuntime().availableProcessors())
                 .setResidentBytes(MemoryProbe.residentBytes().orElse(0));

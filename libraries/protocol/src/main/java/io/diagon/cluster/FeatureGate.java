@@ -68,6 +68,11 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.JvmAndHost.log_path", 1),
             Map.entry("diagon.v1.ShardStats.metadata_bytes", 1),
             Map.entry("diagon.v1.JvmAndHost.carriers", 1),
+            Map.entry("diagon.v1.JvmAndHost.search_queue_capacity", 1),
+            Map.entry("diagon.v1.JvmAndHost.write_queue_capacity", 1),
+            Map.entry("diagon.v1.JvmAndHost.transport", 1),
+            Map.entry("diagon.v1.JvmAndHost.file_cache", 1),
+            Map.entry("diagon.v1.JvmAndHost.file_cache_limit_bytes", 1),
             Map.entry("diagon.v1.JvmAndHost.script_compilations", 1),
             Map.entry("diagon.v1.JvmAndHost.script_evictions", 1),
             // An older master creates the index without its history. `diagon migrate` notices that, and stops.

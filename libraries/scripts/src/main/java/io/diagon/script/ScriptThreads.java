@@ -81,7 +81,9 @@ public final class ScriptThreads implements AutoCloseable {
     public ThreadPoolStats stats() {
         return new ThreadPoolStats(
                 name,
+                false,
                 threads.getPoolSize(),
+                MAX_WAITING,
                 threads.getQueue().size(),
                 threads.getActiveCount(),
                 rejected.sum(),

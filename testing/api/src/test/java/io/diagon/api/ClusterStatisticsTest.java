@@ -72,6 +72,44 @@ class ClusterStatisticsTest extends SharedClusterTest {
     }
 
     @Test
+    void searchPipelinesCountTheirRunsUntilTheyChange() throws Exception {
+        String stats = "/_nodes/_local/stats/search_pipeline";
+        send("PUT", "/_search/pipeline/counted", """
+                {"request_processors": [{"filter_query": {"tag": "all", "query": {"match_all": {}}}}],
+                 "response_processors": [{"truncate_hits": {"ignore_failure": true}}]}""");
+        long before = rest.get(stats).findPath("total_request").get("count").asLong();
+        rest.get("/counted/_search?search_pipeline=counted");
+        rest.get("/counted/_search?search_pipeline=counted");
+
+        JsonNode after = rest.get(stats);
+        assertThat(after.findPath("total_request").get("count").asLong()).isEqualTo(before + 2);
+        assertThat(after.findPath("filter_query:all").at("/stats/count")).hasToString("2");
+        assertThat(after.findPath("truncate_hits").at("/stats/failed")).hasToString("2");
+        assertThat(after.findPath("counted").at("/response/failed")).hasToString("0");
+        send("PUT", "/_search/pipeline/counted", "{\"version\": 2}");
+        assertThat(rest.get(stats).findValue("counted")).isNull();
+    }
+
+    @Test
+    void nodesReportTheirLoadAndTheirFileCache() {
+        rest.get("/counted/_search");
+        JsonNode nodes = rest.get("/_nodes/stats/adaptive_selection,file_cache");
+
+        assertThat(nodes.findPath("avg_response_time_ns").asLong()).isPositive();
+        assertThat(nodes.findPath("aggregate_file_cache").get("total_in_bytes").asLong())
+                .isPositive();
+    }
+
+    @Test
+    void nodesDescribeTheirPoolsAndProcessors() {
+        JsonNode nodes = rest.get("/_nodes/thread_pool,search_pipelines");
+
+        assertThat(nodes.findPath("write").get("queue_size").asInt()).isPositive();
+        assertThat(nodes.findPath("request_processors").findValuesAsString("type"))
+                .contains("oversample");
+    }
+
+    @Test
     void hotThreadsCanBeThoseThatWait() throws Exception {
         String path = "/_cluster/nodes/data:true/hot_threads?interval=1ms&snapshots=1&ignore_idle_threads=false&type=";
         assertThat(send("GET", path + "wait", "")).contains("wait usage by thread");

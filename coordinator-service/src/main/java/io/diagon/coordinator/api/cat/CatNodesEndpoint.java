@@ -95,6 +95,7 @@ final class CatNodesEndpoint implements RestEndpoint {
             Column.number("active", "a", "number of active threads"),
             Column.number("size", "sz", "number of threads").hidden(),
             Column.number("queue", "q", "number of tasks currently in queue"),
+            Column.number("queue_size", "qs", "limit of waiting tasks").hidden(),
             Column.number("rejected", "r", "number of rejected tasks"),
             Column.number("completed", "c", "number of completed tasks").hidden());
     private static final List<Column> NODE_ATTRIBUTES = List.of(
@@ -200,10 +201,11 @@ final class CatNodesEndpoint implements RestEndpoint {
                             Cell.of(node.getHost()),
                             Cell.of(node.getGrpcPort()),
                             Cell.of(pool.name()),
-                            Cell.of(pool.name().equals(ThreadPoolStats.GENERIC) ? "scaling" : "fixed"),
+                            Cell.of(pool.type()),
                             Cell.of(pool.active()),
                             Cell.of(pool.threads()),
                             Cell.of(pool.queue()),
+                            Cell.of(pool.queueCapacity()),
                             Cell.of(pool.rejected()),
                             Cell.of(pool.completed())));
                 }

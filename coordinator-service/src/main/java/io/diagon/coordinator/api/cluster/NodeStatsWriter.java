@@ -3,8 +3,10 @@ package io.diagon.coordinator.api.cluster;
 import static io.diagon.coordinator.api.cluster.NodeWriter.percent;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.cluster.NodeLoad;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.memory.ThreadPoolStats;
+import io.diagon.protocol.cache.CacheStats;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.JvmAndHost.BufferPool;
@@ -13,6 +15,7 @@ import io.diagon.protocol.shard.UncleanShutdown;
 import io.diagon.settings.HumanReadable;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import tools.jackson.core.JsonGenerator;
@@ -71,6 +74,12 @@ final class NodeStatsWriter {
         }
         if (isWanted.test("fs")) {
             writeDisk(host, json);
+        }
+        if (host.hasFileCache() && isWanted.test("file_cache")) {
+            writeFileCache(host, json);
+        }
+        if (host.hasTransport() && isWanted.test("transport")) {
+            writeTransport(host.getTransport(), json);
         }
         if (isWanted.test("breaker")) {
             JsonMembers.writeObject(json, "breakers", () -> writeBreakers(host, json));
@@ -182,6 +191,41 @@ final class NodeStatsWriter {
             json.writeNumberProperty("peak_max_in_bytes", pool.getPeakMaxBytes());
         });
         json.writeEndObject();
+    }
+
+    private static void writeFileCache(JvmAndHost host, JsonGenerator json) {
+        CacheStats cache = host.getFileCache();
+        json.writeObjectPropertyStart("aggregate_file_cache");
+        json.writeNumberProperty("timestamp", System.currentTimeMillis());
+        json.writeNumberProperty("total_in_bytes", host.getFileCacheLimitBytes());
+        json.writeNumberProperty("used_in_bytes", cache.getBytes());
+        json.writeNumberProperty("evictions_in_bytes", cache.getEvictedBytes());
+        json.writeNumberProperty("used_percent", percent(cache.getBytes(), host.getFileCacheLimitBytes()));
+        json.writeNumberProperty("hit_count", cache.getHits());
+        json.writeNumberProperty("miss_count", cache.getMisses());
+        json.writeEndObject();
+    }
+
+    private static void writeTransport(JvmAndHost.Transport transport, JsonGenerator json) {
+        json.writeObjectPropertyStart("transport");
+        json.writeNumberProperty("server_open", transport.getOpenInboundConnections());
+        json.writeNumberProperty("total_outbound_connections", transport.getOutboundConnections());
+        json.writeNumberProperty("rx_count", transport.getReceivedMessages());
+        json.writeNumberProperty("rx_size_in_bytes", transport.getReceivedBytes());
+        json.writeNumberProperty("tx_count", transport.getSentMessages());
+        json.writeNumberProperty("tx_size_in_bytes", transport.getSentBytes());
+        json.writeEndObject();
+    }
+
+    /** Writes a coordinator's estimates of the data nodes, by their ids. The rank is in milliseconds. */
+    static void writeAdaptiveSelection(Map<String, NodeLoad.Averages> nodes, JsonGenerator json) {
+        JsonMembers.writeByKey(json, "adaptive_selection", nodes, node -> {
+            json.writeNumberProperty("outgoing_searches", node.inFlight());
+            json.writeNumberProperty("avg_queue_size", Math.round(node.queueSize()));
+            json.writeNumberProperty("avg_service_time_ns", Math.round(node.serviceNanos()));
+            json.writeNumberProperty("avg_response_time_ns", Math.round(node.responseNanos()));
+            json.writeStringProperty("rank", String.format(Locale.ROOT, "%.1f", node.rank() / 1e6));
+        });
     }
 
     private static void writeBreakers(JvmAndHost host, JsonGenerator json) {

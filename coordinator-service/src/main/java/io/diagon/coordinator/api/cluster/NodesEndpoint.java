@@ -7,6 +7,9 @@ import io.diagon.coordinator.core.admin.NodeSearches;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CoordinatorClient;
+import io.diagon.coordinator.core.cluster.NodeLoad;
+import io.diagon.coordinator.core.search.pipeline.SearchPipelineStats;
+import io.diagon.coordinator.core.search.pipeline.SearchPipelines;
 import io.diagon.coordinator.http.ConnectionStats;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
@@ -58,6 +61,8 @@ final class NodesEndpoint implements RestEndpoint {
     private final CoordinatorClient peers;
     private final ConnectionStats connections;
     private final ScriptThreads scripts;
+    private final NodeLoad load;
+    private final SearchPipelines searchPipelines;
 
     NodesEndpoint(
             ClusterStateWatcher watcher,
@@ -66,7 +71,11 @@ final class NodesEndpoint implements RestEndpoint {
             IngestPipelines pipelines,
             CoordinatorClient peers,
             ConnectionStats connections,
-            ScriptThreads scripts) {
+            ScriptThreads scripts,
+            NodeLoad load,
+            SearchPipelines searchPipelines) {
+        this.load = load;
+        this.searchPipelines = searchPipelines;
         this.scripts = scripts;
         this.connections = connections;
         this.peers = peers;
@@ -160,6 +169,13 @@ final class NodesEndpoint implements RestEndpoint {
         if (isWanted.test("ingest")) {
             IngestStatsWriter.writeStats(
                     isOwn ? pipelines.total() : new OperationStats(), isOwn ? pipelines.used() : List.of(), json);
+        }
+        if (isWanted.test("search_pipeline")) {
+            IngestStatsWriter.writeSearchStats(
+                    isOwn ? searchPipelines.stats() : new SearchPipelineStats(), watcher.current(), json);
+        }
+        if (isWanted.test("adaptive_selection")) {
+            NodeStatsWriter.writeAdaptiveSelection(isOwn ? load.averages() : Map.of(), json);
         }
         if (isWanted.test("http")) {
             json.writeObjectPropertyStart("http");

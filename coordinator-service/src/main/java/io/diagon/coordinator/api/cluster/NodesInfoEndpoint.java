@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.index.SettingsWriter;
+import io.diagon.coordinator.core.search.pipeline.SearchPipelines;
 import io.diagon.coordinator.http.GlobalParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -16,13 +17,16 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.aggregation.AggregationParser;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.IngestPipelines;
+import io.diagon.memory.ThreadPoolStats;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.HotThreadsRequest;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeStats;
+import io.diagon.script.ScriptThreads;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -64,12 +68,15 @@ final class NodesInfoEndpoint implements RestEndpoint {
             "http",
             "plugins",
             "ingest",
+            "search_pipelines",
             "aggregations",
             "indices");
 
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
     private final IngestPipelines pipelines;
+    private final SearchPipelines searchPipelines;
+    private final ScriptThreads scripts;
     private final CoordinatorClient peers;
     private final long maxContentBytes;
 
@@ -77,11 +84,15 @@ final class NodesInfoEndpoint implements RestEndpoint {
             ClusterStateWatcher watcher,
             StatsCollector stats,
             IngestPipelines pipelines,
+            SearchPipelines searchPipelines,
+            ScriptThreads scripts,
             CoordinatorClient peers,
             @Value("${diagon.http.max-content-length:100MB}") DataSize maxContentLength) {
         this.watcher = watcher;
         this.stats = stats;
         this.pipelines = pipelines;
+        this.searchPipelines = searchPipelines;
+        this.scripts = scripts;
         this.peers = peers;
         this.maxContentBytes = maxContentLength.toBytes();
     }
@@ -119,8 +130,9 @@ final class NodesInfoEndpoint implements RestEndpoint {
                 stats.ownId());
         Set<String> sections = infoMetrics(request);
         boolean flat = request.get(FLAT_SETTINGS, false);
-        List<Node> asked =
-                Collections.disjoint(sections, Set.of("settings", "os", "process", "jvm")) ? List.of() : nodes;
+        List<Node> asked = Collections.disjoint(sections, Set.of("settings", "os", "process", "jvm", "thread_pool"))
+                ? List.of()
+                : nodes;
         Map<Node, NodeStats> processes = stats.ofProcesses(asked).nodes();
         Map<Node, Optional<Json>> ofPeers = peers.entries(
                 asked,
@@ -144,13 +156,19 @@ final class NodesInfoEndpoint implements RestEndpoint {
                 if (process != null) {
                     writeProcess(process.getHost(), sections, json);
                 }
+                if (process != null && sections.contains("thread_pool")) {
+                    writeThreadPools(node, process.getHost(), json);
+                }
                 writeAddresses(node, sections, json);
                 if (sections.contains("plugins")) {
                     json.writeArrayPropertyStart("plugins").writeEndArray();
                     json.writeArrayPropertyStart("modules").writeEndArray();
                 }
                 if (sections.contains("ingest") && node.getRolesList().contains(NodeRole.COORDINATOR)) {
-                    IngestStatsWriter.writeTypes(pipelines, json);
+                    IngestStatsWriter.writeTypes("ingest", Map.of("processors", pipelines.types()), json);
+                }
+                if (sections.contains("search_pipelines") && node.getRolesList().contains(NodeRole.COORDINATOR)) {
+                    IngestStatsWriter.writeTypes("search_pipelines", searchPipelines.types(), json);
                 }
                 if (sections.contains("aggregations")) {
                     writeAggregations(json);
@@ -164,6 +182,21 @@ final class NodesInfoEndpoint implements RestEndpoint {
         Set<String> metrics = new HashSet<>(request.variableList(request.hasVariable("metric") ? "metric" : "node"));
         metrics.retainAll(INFO_METRICS);
         return metrics.isEmpty() || metrics.contains("_all") ? INFO_METRICS : metrics;
+    }
+
+    private void writeThreadPools(Node node, JvmAndHost host, JsonGenerator json) {
+        List<ThreadPoolStats> pools =
+                ThreadPoolStats.of(host, node.getRolesList().contains(NodeRole.DATA));
+        if (node.getId().equals(stats.ownId())) {
+            pools.addAll(List.of(pipelines.threadStats(), scripts.stats()));
+        }
+        JsonMembers.writeByKey(json, "thread_pool", pools, ThreadPoolStats::name, pool -> {
+            json.writeStringProperty("type", pool.type());
+            if (pool.isFixed()) {
+                json.writeNumberProperty("size", pool.threads());
+            }
+            json.writeNumberProperty("queue_size", pool.queueCapacity());
+        });
     }
 
     /** Each aggregation accepts every type of field that it supports, so they have no types of their own. */

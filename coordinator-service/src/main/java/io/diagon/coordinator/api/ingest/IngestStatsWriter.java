@@ -1,26 +1,30 @@
 package io.diagon.coordinator.api.ingest;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.search.pipeline.SearchPipelineStats;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
-import io.diagon.ingest.IngestPipelines;
 import io.diagon.ingest.pipeline.OperationStats;
 import io.diagon.ingest.pipeline.Pipeline;
-import io.diagon.ingest.pipeline.ProcessorStep;
 import io.diagon.protocol.cluster.StoredCode;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** Writes the processors of the ingest pipelines and their statistics. Each coordinator only knows its own. */
+/** Writes the processors of pipelines and their statistics. Each coordinator only knows its own. */
 public final class IngestStatsWriter {
     private IngestStatsWriter() {}
 
-    /** Writes the {@code ingest} member of the nodes info API into an open object. */
-    public static void writeTypes(IngestPipelines pipelines, JsonGenerator json) {
-        json.writeObjectPropertyStart("ingest");
-        JsonMembers.writeObjects(json, "processors", pipelines.types(), type -> json.writeStringProperty("type", type));
+    /** Writes a section of the nodes info API: lists of the types of processors. */
+    public static void writeTypes(String section, Map<String, ? extends Collection<String>> lists, JsonGenerator json) {
+        json.writeObjectPropertyStart(section);
+        new TreeMap<>(lists)
+                .forEach((name, types) -> JsonMembers.writeObjects(
+                        json, name, new TreeSet<>(types), type -> json.writeStringProperty("type", type)));
         json.writeEndObject();
     }
 
@@ -30,7 +34,8 @@ public final class IngestStatsWriter {
         JsonMembers.writeObject(json, "total", () -> write(total, json));
         JsonMembers.writeByKey(json, "pipelines", used, Pipeline::id, pipeline -> {
             write(pipeline.stats(), json);
-            JsonMembers.writeObjects(json, "processors", pipeline.steps(), step -> write(step, json));
+            JsonMembers.writeObjects(
+                    json, "processors", pipeline.steps(), step -> write(step.type(), step.tag(), step.stats(), json));
         });
         json.writeEndObject();
     }
@@ -60,10 +65,28 @@ public final class IngestStatsWriter {
         json.writeEndObject();
     }
 
-    private static void write(ProcessorStep step, JsonGenerator json) {
-        json.writeObjectPropertyStart(step.type() + (step.tag() == null ? "" : ":" + step.tag()));
-        json.writeStringProperty("type", step.type());
-        JsonMembers.writeObject(json, "stats", () -> write(step.stats(), json));
+    /** Writes the {@code search_pipeline} member of the node stats. */
+    public static void writeSearchStats(SearchPipelineStats stats, ClusterState state, JsonGenerator json) {
+        json.writeObjectPropertyStart("search_pipeline");
+        JsonMembers.writeObject(json, "total_request", () -> write(stats.requests(), json));
+        JsonMembers.writeObject(json, "total_response", () -> write(stats.responses(), json));
+        JsonMembers.writeByKey(json, "pipelines", stats.used(state), runs -> {
+            write("request", runs.request(), json);
+            write("response", runs.response(), json);
+        });
+        json.writeEndObject();
+    }
+
+    private static void write(String name, SearchPipelineStats.Phase phase, JsonGenerator json) {
+        JsonMembers.writeObject(json, name, () -> write(phase.stats(), json));
+        JsonMembers.writeObjects(
+                json, name + "_processors", phase.steps(), step -> write(step.type(), step.tag(), step.stats(), json));
+    }
+
+    private static void write(String type, @Nullable String tag, OperationStats stats, JsonGenerator json) {
+        json.writeObjectPropertyStart(type + (tag == null ? "" : ":" + tag));
+        json.writeStringProperty("type", type);
+        JsonMembers.writeObject(json, "stats", () -> write(stats, json));
         json.writeEndObject();
     }
 

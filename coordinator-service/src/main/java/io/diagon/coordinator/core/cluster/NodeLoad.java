@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.cluster;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -95,6 +96,16 @@ public final class NodeLoad {
                 : node.rank(additionalCalls, coordinators, clock.getAsLong());
     }
 
+    /** The calls in flight to a node, its moving averages and its rank. */
+    public record Averages(int inFlight, double queueSize, double serviceNanos, double responseNanos, double rank) {}
+
+    /** The current values of each node that has got a call, by its id. */
+    public Map<String, Averages> averages() {
+        Map<String, Averages> all = new TreeMap<>();
+        nodes.forEach((id, node) -> all.put(id, node.averages(rank(id, 0))));
+        return all;
+    }
+
     /** Forgets all other nodes. */
     public void retain(Set<String> nodeIds) {
         nodes.keySet().retainAll(nodeIds);
@@ -175,6 +186,10 @@ public final class NodeLoad {
         private void addMiss(long now) {
             misses = Math.min(MAX_MISSES, misses(now) + 1);
             lastMiss = now;
+        }
+
+        synchronized Averages averages(double rank) {
+            return new Averages(inFlight, queueSize, serviceNanos, responseNanos, rank);
         }
 
         synchronized long p95Nanos() {

@@ -3,6 +3,7 @@ package io.diagon.datanode.api.metrics;
 import io.diagon.datanode.base.admission.IndexingPressure;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.base.disk.DiskSpace;
+import io.diagon.datanode.storage.repository.FileCache;
 import io.diagon.metrics.ProcessCounters;
 import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.JvmAndHost;
@@ -19,8 +20,10 @@ public final class NodeStatistics {
     private final MetricSources sources;
     private final NodeSampler sampler;
     private final Scripts scripts;
+    private final FileCache fileCache;
 
-    public NodeStatistics(MetricSources sources, NodeSampler sampler, Scripts scripts) {
+    public NodeStatistics(MetricSources sources, NodeSampler sampler, Scripts scripts, FileCache fileCache) {
+        this.fileCache = fileCache;
         this.scripts = scripts;
         this.sources = sources;
         this.sampler = sampler;
@@ -71,11 +74,13 @@ public final class NodeStatistics {
                 .setNativeMemoryBytes(sources.engines().memoryBytes())
                 .setNativeMemoryLimitBytes(sources.limits().nativeMemoryBytes())
                 .setSearchQueue(search.queued())
+                .setSearchQueueCapacity(search.queueCapacity())
                 .setSearchActive(search.active())
                 .setSearchRejected(search.rejected())
                 .setSearchCompleted(search.completed())
                 .setSearchThreads(search.threads())
                 .setWriteQueue(write.queued())
+                .setWriteQueueCapacity(write.queueCapacity())
                 .setWriteActive(write.active())
                 .setWriteRejected(write.rejected())
                 .setWriteCompleted(write.completed())
@@ -84,6 +89,8 @@ public final class NodeStatistics {
                 .setWriteRequestTotalBytes(pressure.totalBytes())
                 .setWriteRequestRejected(pressure.rejected())
                 .setWriteRequestLimitBytes(pressure.limitBytes())
+                .setFileCache(fileCache.stats())
+                .setFileCacheLimitBytes(fileCache.maxBytes())
                 .setDataPath(disk.path())
                 .setDiskTotalBytes(disk.totalBytes())
                 .setDiskFreeBytes(disk.freeBytes())

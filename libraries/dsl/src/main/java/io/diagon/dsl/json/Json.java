@@ -1,6 +1,5 @@
 package io.diagon.dsl.json;
 
-import java.util.Collection;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -8,6 +7,7 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.Value;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.diagon.ingest.pipeline;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How many documents went through a processor or a pipeline, and how long that took. */
+/** How many documents or searches went through a processor or a pipeline, and how long that took. */
 public final class OperationStats {
     private final LongAdder started = new LongAdder();
     private final LongAdder ended = new LongAdder();
@@ -21,6 +21,19 @@ public final class OperationStats {
         nanos.add(duration);
         if (hasFailed) {
             failed.increment();
+        }
+    }
+
+    /** Runs the work as one operation, which fails if the work throws. */
+    public void measure(Runnable work) {
+        start();
+        long begin = System.nanoTime();
+        boolean hasFailed = true;
+        try {
+            work.run();
+            hasFailed = false;
+        } finally {
+            end(System.nanoTime() - begin, hasFailed);
         }
     }
 

@@ -112,6 +112,14 @@ class MutualTlsTest {
         assertThat(stats.at("/_nodes/failed").asInt(-1)).isZero();
         assertThat(stats.get("nodes"))
                 .allMatch(node -> node.at("/jvm/mem/heap_used_in_bytes").asLong(0) > 0);
+        assertThat(rest.get("/_nodes/stats/transport").get("nodes")).allSatisfy(node -> {
+            assertThat(node.at("/transport/rx_size_in_bytes").asLong()).isPositive();
+            assertThat(node.at("/transport/tx_count").asLong()).isPositive();
+        });
+        assertThat(rest.get("/_nodes/data-node-0/stats/transport")
+                        .findPath("server_open")
+                        .asInt())
+                .isPositive();
         assertThat(rest.get("/_nodes/stats?level=shards").get("nodes"))
                 .allMatch(node -> node.at("/indices/shards").isObject());
         assertThat(rest.get("/_nodes").get("nodes"))

@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.search.pipeline.SearchPipelines.Configured;
 import io.diagon.coordinator.core.search.pipeline.SearchPipelines.Pipeline;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
+import io.diagon.ingest.pipeline.OperationStats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,12 +28,15 @@ final class PipelineExecution {
     private record Change(Run run, Map<String, @Nullable Object> options) {}
 
     private final Pipeline pipeline;
+    private final SearchPipelineStats.Runs runs;
     private final PipelineSearch search;
     private final @Nullable Json verboseBody;
     /** By the position of the request processor, because filters run last. */
     private final SortedMap<Integer, Change> changes = new TreeMap<>();
 
-    PipelineExecution(Pipeline pipeline, PipelineSearch search, @Nullable Json verboseBody) {
+    PipelineExecution(
+            Pipeline pipeline, SearchPipelineStats.Runs runs, PipelineSearch search, @Nullable Json verboseBody) {
+        this.runs = runs;
         this.pipeline = pipeline;
         this.search = search;
         this.verboseBody = verboseBody;
@@ -46,7 +50,8 @@ final class PipelineExecution {
                 continue;
             }
             var before = verboseBody == null ? null : RequestSteps.options(search.body());
-            Run run = run(processor, step -> step.accept(search), verboseBody != null);
+            Run run = run(
+                    processor, runs.request().steps().get(i).stats(), step -> step.accept(search), verboseBody != null);
             if (before != null) {
                 var changed = RequestSteps.options(search.body());
                 changed.entrySet().removeAll(before.entrySet());
@@ -56,7 +61,8 @@ final class PipelineExecution {
     }
 
     void configurePhases() {
-        pipeline.phaseResults().forEach(processor -> run(processor, step -> step.accept(search), false));
+        pipeline.phaseResults()
+                .forEach(processor -> run(processor, new OperationStats(), step -> step.accept(search), false));
     }
 
     boolean changesResponse() {
@@ -69,22 +75,29 @@ final class PipelineExecution {
                 .hits()
                 .forEach(hit -> hits.add(new EditableHit(hit, response.plan().request())));
         List<Step<List<SearchHit>>> steps = new ArrayList<>();
-        for (var processor : pipeline.response()) {
-            Run run = run(processor, step -> step.apply(hits, search), verboseBody != null);
-            if (verboseBody != null) {
-                List<SearchHit> output = hits.stream().map(EditableHit::toHit).toList();
-                output.forEach(hit -> response.plan()
-                        .request()
-                        .memory()
-                        .add((long) HIT_BYTES + hit.document().getSerializedSize(), "<search_pipeline>"));
-                steps.add(new Step<>(
-                        run,
-                        steps.isEmpty()
-                                ? response.hits().hits()
-                                : steps.getLast().output(),
-                        output));
+        runs.response().measure(() -> {
+            for (int i = 0; i < pipeline.response().size(); i++) {
+                Run run = run(
+                        pipeline.response().get(i),
+                        runs.response().steps().get(i).stats(),
+                        step -> step.apply(hits, search),
+                        verboseBody != null);
+                if (verboseBody != null) {
+                    List<SearchHit> output =
+                            hits.stream().map(EditableHit::toHit).toList();
+                    output.forEach(hit -> response.plan()
+                            .request()
+                            .memory()
+                            .add((long) HIT_BYTES + hit.document().getSerializedSize(), "<search_pipeline>"));
+                    steps.add(new Step<>(
+                            run,
+                            steps.isEmpty()
+                                    ? response.hits().hits()
+                                    : steps.getLast().output(),
+                            output));
+                }
             }
-        }
+        });
         return response.with(
                 response.hits().with(hits.stream().map(EditableHit::toHit).toList()),
                 verboseBody == null ? PipelineTrace.EMPTY : new PipelineTrace(requestSteps(verboseBody), steps));
@@ -105,11 +118,11 @@ final class PipelineExecution {
     }
 
     /** As in OpenSearch, a processor that is traced does not fail the search. */
-    private static <T> Run run(Configured<T> processor, Consumer<T> apply, boolean isTraced) {
+    private static <T> Run run(Configured<T> processor, OperationStats stats, Consumer<T> apply, boolean isTraced) {
         long start = System.nanoTime();
         String error = null;
         try {
-            apply.accept(processor.step());
+            stats.measure(() -> apply.accept(processor.step()));
         } catch (SearchException failure) {
             if (!processor.ignoresFailure() && !isTraced) {
                 throw failure;

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SearchPipelines implements PipelineRunner {
     private static final int MAX_PROCESSORS = 100;
+    private static final String REQUEST = "request_processors";
+    private static final String PHASE_RESULTS = "phase_results_processors";
+    private static final String RESPONSE = "response_processors";
 
     record Configured<T>(String type, @Nullable String tag, T step, boolean ignoresFailure) {}
 
@@ -43,15 +47,32 @@ public final class SearchPipelines implements PipelineRunner {
             List<Configured<ResponseSteps.Step>> response) {}
 
     private final ScriptThreads threads;
+    private final SearchPipelineStats stats = new SearchPipelineStats();
 
     public SearchPipelines(ScriptThreads threads) {
         this.threads = threads;
     }
 
+    /** The types of processors, by the name of their list in a pipeline. */
+    public Map<String, Set<String>> types() {
+        return Map.of(
+                REQUEST,
+                RequestSteps.types(threads.scripts()).keySet(),
+                PHASE_RESULTS,
+                PhaseResultsSteps.TYPES.keySet(),
+                RESPONSE,
+                ResponseSteps.TYPES.keySet());
+    }
+
+    /** The runs on this coordinator. */
+    public SearchPipelineStats stats() {
+        return stats;
+    }
+
     @Override
     public SearchSteps start(
             PipelineChoice choice, List<ResolvedIndex> indices, SearchBody.Builder body, QueryContext context) {
-        ByteString definition = find(context.state(), choice.name(), choice.inBody(), indices);
+        StoredCode definition = find(context.state(), choice.name(), choice.inBody(), indices);
         if (definition == null) {
             if (choice.verboseBody() != null) {
                 throw invalid("The 'verbose pipeline' option requires a search pipeline to be defined.");
@@ -67,14 +88,14 @@ public final class SearchPipelines implements PipelineRunner {
      * Returns the definition of the pipeline of a search; null: it has none. Indices with different default pipelines
      * have none.
      */
-    private static @Nullable ByteString find(
+    private static @Nullable StoredCode find(
             ClusterState state, @Nullable String parameter, @Nullable Json member, List<ResolvedIndex> indices) {
         if (member != null && member.isObject()) {
             if (parameter != null) {
                 throw invalid(
                         "Both named and inline search pipeline were specified. Please only specify one or the other.");
             }
-            return member.toBytes();
+            return StoredCode.newBuilder().setDefinition(member.toBytes()).build();
         }
         String id = parameter != null ? parameter : member != null ? member.asText() : defaultOf(indices);
         if (id.equals(IndexSettings.NO_PIPELINE)) {
@@ -84,7 +105,7 @@ public final class SearchPipelines implements PipelineRunner {
         if (stored == null) {
             throw invalid("Pipeline " + id + " is not defined");
         }
-        return stored.getDefinition();
+        return stored;
     }
 
     private static String defaultOf(List<ResolvedIndex> indices) {
@@ -104,13 +125,20 @@ public final class SearchPipelines implements PipelineRunner {
         var _ = threads.call(_ -> parse(pipeline.getDefinition()));
     }
 
-    private SearchSteps start(ByteString definition, PipelineSearch search, @Nullable Json verboseBody) {
-        PipelineExecution execution = threads.call(_ -> {
-            PipelineExecution begun = new PipelineExecution(parse(definition), search, verboseBody);
-            begun.changeRequest(false);
-            return begun;
+    private SearchSteps start(StoredCode code, PipelineSearch search, @Nullable Json verboseBody) {
+        Pipeline pipeline = threads.call(_ -> parse(code.getDefinition()));
+        SearchPipelineStats.Runs runs =
+                stats.of(code, pipeline, search.context().state());
+        PipelineExecution execution = new PipelineExecution(pipeline, runs, search, verboseBody);
+        runs.request().measure(() -> {
+            if (!pipeline.request().stream().allMatch(processor -> processor.step() instanceof RequestSteps.Filter)) {
+                var _ = threads.call(_ -> {
+                    execution.changeRequest(false);
+                    return execution;
+                });
+            }
+            execution.changeRequest(true);
         });
-        execution.changeRequest(true);
         execution.configurePhases();
         return response ->
                 execution.changesResponse() ? threads.call(_ -> execution.changeResponse(response)) : response;
@@ -122,9 +150,9 @@ public final class SearchPipelines implements PipelineRunner {
         var _ = options.optionalText("description");
         var _ = options.number("version", 0);
         Pipeline pipeline = new Pipeline(
-                parse(options, "request_processors", RequestSteps.types(threads.scripts())),
-                parse(options, "phase_results_processors", PhaseResultsSteps.TYPES),
-                parse(options, "response_processors", ResponseSteps.TYPES));
+                parse(options, REQUEST, RequestSteps.types(threads.scripts())),
+                parse(options, PHASE_RESULTS, PhaseResultsSteps.TYPES),
+                parse(options, RESPONSE, ResponseSteps.TYPES));
         options.requireAllRead("the pipeline");
         return pipeline;
     }
