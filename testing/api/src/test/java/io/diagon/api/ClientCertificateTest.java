@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Logins by client certificate. */
 class ClientCertificateTest extends SecureClusterTest {
-    private static final SSLContext ANN = issue("clients/ca", "clientAuth");
+    private static final SSLContext ANN = issue("clients/ca", "clientAuth", "/OU=sales/OU=a,OU=b/CN=ann");
 
     @AfterAll
     static void disable() {
@@ -31,14 +31,14 @@ class ClientCertificateTest extends SecureClusterTest {
     }
 
     /** The client sends this certificate whichever authorities the server asks for. */
-    private static SSLContext issue(String authority, String usage) {
+    private static SSLContext issue(String authority, String usage, String subject) {
         try {
             Path own = Files.createTempDirectory(directory, "client");
             Tools.run(Map.of(), List.of("""
                 openssl req -config /dev/null -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes
-                -keyout %1$s/key -out %1$s/crt -CA %2$s/tls.crt -CAkey %2$s/tls.key -subj /OU=sales/OU=a,OU=b/CN=ann
-                -addext subjectAltName=email:ann@other.test,email:ann@example.com
-                -addext extendedKeyUsage=%3$s""".formatted(own, directory.resolve(authority), usage)
+                -keyout %1$s/key -out %1$s/crt -CA %2$s/tls.crt -CAkey %2$s/tls.key -subj %4$s
+                -addext subjectAltName=critical,email:ann@other.test,email:ann@example.com
+                -addext extendedKeyUsage=%3$s""".formatted(own, directory.resolve(authority), usage, subject)
                     .split("\\s")));
             AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
             keys.updateIdentityCredentials(
@@ -78,11 +78,22 @@ class ClientCertificateTest extends SecureClusterTest {
         assertThat(get(ANN, "authinfo")).contains("name=ann@example.com,");
     }
 
+    /** Programs in Go put all units into one part of the subject. */
+    @Test
+    void allValuesOfTheSubjectAreReadExactly() throws Exception {
+        putAuthenticator("clientcert", Map.of("username_attribute", "cn", "roles_attribute", "ou"));
+
+        assertThat(get(issue("clients/ca", "clientAuth", "/OU=a+OU=b/CN=\"admin\""), "authinfo"))
+                .contains("name=\\\"admin\\\", backend_roles=[a, b]");
+        assertThat(get(issue("clients/ca", "clientAuth", "/"), "authinfo")).contains("Unauthorized");
+    }
+
     @Test
     void otherCertificatesLetNobodyIn() throws Exception {
         putAuthenticator("clientcert", Map.of());
-        assertThatThrownBy(() -> get(issue("ca", "clientAuth"), "authinfo")).isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> get(issue("clients/ca", "serverAuth"), "authinfo"))
+        assertThatThrownBy(() -> get(issue("ca", "clientAuth", "/CN=ann"), "authinfo"))
+                .isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> get(issue("clients/ca", "serverAuth", "/CN=ann"), "authinfo"))
                 .isInstanceOf(IOException.class);
 
         removeAuthenticator("clientcert");

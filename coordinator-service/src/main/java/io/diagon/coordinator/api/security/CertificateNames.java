@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.security;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.common.collect.Streams;
 import io.diagon.coordinator.core.access.resources.AuthenticationConfig;
 import io.diagon.coordinator.core.access.resources.NamePatterns;
 import io.diagon.coordinator.http.Peer;
@@ -9,6 +10,7 @@ import io.diagon.index.Wildcards;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,8 +20,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the name and the backend roles of a user from a client certificate. Immutable. */
@@ -39,6 +44,9 @@ final class CertificateNames {
             "registeredid",
             8);
 
+    private static final Map<String, String> KEYWORDS =
+            Map.of("1.2.840.113549.1.9.1", "EMAILADDRESS", "2.5.4.5", "SERIALNUMBER");
+
     private final Function<X509Certificate, List<String>> names;
     private final Function<X509Certificate, List<String>> roles;
     private final Predicate<String> isSkipped;
@@ -55,10 +63,10 @@ final class CertificateNames {
     }
 
     String user(X509Certificate certificate) {
-        return names.apply(certificate).stream()
+        return Stream.concat(names.apply(certificate).stream(), Stream.of(subject(certificate)))
                 .filter(name -> !name.isEmpty())
                 .findFirst()
-                .orElseGet(() -> subject(certificate));
+                .orElseThrow(Authenticator::unauthorized);
     }
 
     List<String> backendRoles(X509Certificate certificate) {
@@ -80,9 +88,32 @@ final class CertificateNames {
         return parts(certificate).map(Rdn::toString).collect(Collectors.joining(","));
     }
 
+    /**
+     * The readable form of a subject drops the quotes around a value and the spaces at its end, so two users could get
+     * one name. It is used only for the rare types that the exact form has in hexadecimal.
+     */
     private static Stream<Rdn> parts(X509Certificate certificate) {
+        X500Principal subject = certificate.getSubjectX500Principal();
+        return Streams.zip(
+                parse(subject.getName(X500Principal.RFC2253, KEYWORDS)),
+                parse(subject.toString()),
+                (exact, readable) -> exact.toString().contains("=#") ? readable : exact);
+    }
+
+    private static Stream<String> values(Rdn part, String type) {
+        Attribute attribute = part.toAttributes().get(type);
         try {
-            return new LdapName(certificate.getSubjectX500Principal().toString()).getRdns().reversed().stream();
+            return attribute == null
+                    ? Stream.empty()
+                    : Collections.list(attribute.getAll()).stream().map(Object::toString);
+        } catch (NamingException malformed) {
+            throw Authenticator.unauthorized();
+        }
+    }
+
+    private static Stream<Rdn> parse(String name) {
+        try {
+            return new LdapName(name).getRdns().reversed().stream();
         } catch (InvalidNameException malformed) {
             throw Authenticator.unauthorized();
         }
@@ -92,10 +123,8 @@ final class CertificateNames {
     private static Function<X509Certificate, List<String>> reader(String setting) {
         String attribute = setting.strip().toLowerCase(Locale.ROOT).replaceFirst("^dn:", "");
         if (!attribute.startsWith("san:")) {
-            return certificate -> parts(certificate)
-                    .filter(part -> part.getType().equalsIgnoreCase(attribute))
-                    .map(part -> part.getValue().toString())
-                    .toList();
+            return certificate ->
+                    parts(certificate).flatMap(part -> values(part, attribute)).toList();
         }
         String[] words = attribute.split(":", 3);
         Integer tag = ALTERNATIVE_TYPES.get(words[1]);
