@@ -1,6 +1,6 @@
 package io.diagon.coordinator.api.security;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureLevels;
@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.http.RestCalls;
 import io.diagon.coordinator.http.RestMethod;
+import io.diagon.dsl.json.Json;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,10 +33,10 @@ class ResourceEndpointTest {
             {"dynamic": {"authc": {"old": {"http_authenticator": {"type": "basic"}},
               "new": {"http_authenticator": %s, "authentication_backend": {"type": "noop"}}}}}""";
 
-        assertThatThrownBy(() -> calls.json(
-                        RestMethod.PUT,
-                        "/_plugins/_security/api/securityconfig/config",
-                        config.formatted(authenticator)))
-                .hasMessageContaining("finish the upgrade first: the cluster has the feature level [1]");
+        Json answer = calls.json(
+                RestMethod.PUT, "/_plugins/_security/api/securityconfig/config", config.formatted(authenticator));
+
+        assertThat(answer.at("message").text())
+                .contains("finish the upgrade first: the cluster has the feature level [1]");
     }
 }
