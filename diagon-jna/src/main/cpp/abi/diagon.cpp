@@ -560,9 +560,9 @@ void diagon_search_usage(int64_t* out) noexcept {
 }
 
 int32_t diagon_fetch(diagon_searcher searcher, const uint8_t* spec, int64_t spec_length, const uint32_t* docs,
-                     int64_t doc_count, diagon_buffer* out) noexcept {
+                     int64_t doc_count, diagon_buffer* out, const volatile int32_t* cancelled) noexcept {
   return guarded_read([&] {
-    diagon::fetch(*searchers().get(searcher), view(spec, spec_length), docs, static_cast<size_t>(doc_count),
+    diagon::fetch(*searchers().get(searcher), view(spec, spec_length), docs, static_cast<size_t>(doc_count), cancelled,
                   response_writer(out));
   });
 }

@@ -248,11 +248,12 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
   add_usage(before, thread_usage());
 }
 
-void fetch(const Snapshot& snapshot, std::string_view bytes, const uint32_t* docs, size_t count, const Answer& answer) {
+void fetch(const Snapshot& snapshot, std::string_view bytes, const uint32_t* docs, size_t count,
+           const volatile int32_t* cancelled, const Answer& answer) {
   MessageSpace messages;
   const auto& spec = messages.parse<v1::FetchSpec>(bytes);
   MemoryBudget memory;
-  Deadline deadline;
+  Deadline deadline(0, cancelled);
   const auto view = restrict_snapshot(snapshot, spec.restriction());
   QueryContext context{*view, spec.now_millis(), spec.has_statistics() ? &spec.statistics() : nullptr,
                        0,     &memory,           &deadline};
@@ -293,7 +294,7 @@ std::string search(const Snapshot& snapshot, std::string_view request, uint32_t 
 }
 
 std::string fetch(const Snapshot& snapshot, std::string_view spec, const uint32_t* docs, size_t count) {
-  return bytes_of([&](const Answer& answer) { fetch(snapshot, spec, docs, count, answer); });
+  return bytes_of([&](const Answer& answer) { fetch(snapshot, spec, docs, count, nullptr, answer); });
 }
 
 std::string statistics(const Snapshot& snapshot, std::string_view request) {

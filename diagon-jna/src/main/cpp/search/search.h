@@ -22,7 +22,8 @@ using Answer = std::function<void(const google::protobuf::MessageLite&)>;
 void search(const Snapshot& snapshot, std::string_view request, uint32_t ordinal, int64_t timeout_millis,
             const volatile int32_t* cancelled, const Answer& answer);
 // The fetch phase: FetchSpec -> ShardFetchResponse.
-void fetch(const Snapshot& snapshot, std::string_view spec, const uint32_t* docs, size_t count, const Answer& answer);
+void fetch(const Snapshot& snapshot, std::string_view spec, const uint32_t* docs, size_t count,
+           const volatile int32_t* cancelled, const Answer& answer);
 // The DFS phase: ShardSearchRequest -> TermStatistics of this shard.
 void statistics(const Snapshot& snapshot, std::string_view request, const Answer& answer);
 

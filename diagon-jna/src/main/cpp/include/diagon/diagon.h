@@ -186,7 +186,8 @@ DIAGON_API int32_t diagon_search(diagon_searcher searcher, const uint8_t* reques
 DIAGON_API void diagon_search_usage(int64_t* out) DIAGON_NOEXCEPT;
 /* FetchSpec and document numbers -> ShardFetchResponse */
 DIAGON_API int32_t diagon_fetch(diagon_searcher searcher, const uint8_t* spec, int64_t spec_length,
-                                const uint32_t* docs, int64_t doc_count, diagon_buffer* out) DIAGON_NOEXCEPT;
+                                const uint32_t* docs, int64_t doc_count, diagon_buffer* out,
+                                const volatile int32_t* cancelled) DIAGON_NOEXCEPT;
 /* ShardSearchRequest -> TermStatistics */
 DIAGON_API int32_t diagon_statistics(diagon_searcher searcher, const uint8_t* request, int64_t request_length,
                                      diagon_buffer* out) DIAGON_NOEXCEPT;

@@ -30,7 +30,7 @@ public interface EngineSearcher extends AutoCloseable {
     }
 
     /** Loads documents of this searcher as a {@code FetchSpec} says, and returns a {@code ShardFetchResponse}. */
-    ByteString fetch(ByteString fetchSpec, int[] docs);
+    ByteString fetch(ByteString fetchSpec, int[] docs, Cancellation cancellation);
 
     /** Returns the {@code TermStatistics} of all terms that the query of a {@code ShardSearchRequest} scores. */
     ByteString statistics(ByteString request);

@@ -48,15 +48,17 @@ final class NativeSearcher implements EngineSearcher {
     }
 
     @Override
-    public ByteString fetch(ByteString fetchSpec, int[] docs) {
+    public ByteString fetch(ByteString fetchSpec, int[] docs, Cancellation cancellation) {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument spec = call.argument(fetchSpec);
             NativeCall.Argument numbers = call.argument(docs);
             NativeCall.Result answer = call.answer();
             call.check(NativeTexts.readingPages(() -> DiagonLibrary.diagon_fetch(
-                    searcher, spec.address(), spec.length(), numbers.address(), numbers.length(), answer.address())));
-            return call.takeBytes(answer);
-        }
+                    searcher, spec.address(), spec.length(), numbers.address(), numbers.length(), answer.address(), cancellation.address())));
+return call.takeBytes(answer);
+} finally {
+Reference.reachabilityFence(cancellation);
+}
     }
 
     @Override

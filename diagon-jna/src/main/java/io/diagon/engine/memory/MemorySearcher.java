@@ -106,7 +106,7 @@ record MemorySearcher(Snapshot snapshot) implements EngineSearcher {
     }
 
     @Override
-    public ByteString fetch(ByteString fetchSpec, int[] docs) {
+    public ByteString fetch(ByteString fetchSpec, int[] docs, Cancellation cancellation) {
         FetchSpec spec = parse(FetchSpec.parser(), fetchSpec);
         UnsupportedFeatures.check(spec);
         return fetch(spec, Arrays.stream(docs).boxed().toList()).toByteString();

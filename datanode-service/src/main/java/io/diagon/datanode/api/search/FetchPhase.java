@@ -1,5 +1,6 @@
 package io.diagon.datanode.api.search;
 
+import io.diagon.engine.Cancellation;
 import com.google.protobuf.ByteString;
 import io.diagon.datanode.base.admission.ResponseMemory;
 import io.diagon.datanode.base.admission.ScriptPool;
@@ -59,7 +60,7 @@ public final class FetchPhase {
     }
 
     /** Shards whose turn comes when the portion is full return no documents. */
-    public List<CompletableFuture<ShardResult>> fetch(NodeFetchRequest request, ResponseMemory memory) {
+    public List<CompletableFuture<ShardResult>> fetch(NodeFetchRequest request, Cancellation cancellation, ResponseMemory memory) {
         BooleanSupplier isOverdue = Sandbox.after(Duration.ofMillis(request.getScriptMillis()));
         Trace trace = Trace.current();
         int shape = request.getFetchSpec().hashCode();
@@ -72,7 +73,7 @@ public final class FetchPhase {
                             return ByteString.EMPTY;
                         }
                         long start = System.nanoTime();
-                        ByteString documents = fetch(shard, fetch, request, memory, trace);
+                        ByteString documents = fetch(shard, fetch, request, cancellation, memory, trace);
                         shortTasks.record(kind, System.nanoTime() - start);
                         return documents;
                     };
@@ -127,7 +128,7 @@ public final class FetchPhase {
     }
 
     private ByteString fetch(
-            IndexShard shard, ShardFetch fetch, NodeFetchRequest request, ResponseMemory memory, Trace trace) {
+            IndexShard shard, ShardFetch fetch, NodeFetchRequest request, Cancellation cancellation, ResponseMemory memory, Trace trace) {
         long start = System.nanoTime();
         List<ShardCounters.Operation> counters =
                 shard.counters().ofSearch(request.getStatsGroupsList(), ShardCounters.Group::fetch);
@@ -136,7 +137,7 @@ public final class FetchPhase {
                 readers.existing(shard, fetch.getTarget().getReaderId(), fetch.getReaderGeneration())) {
             int[] docs =
                     fetch.getDocsList().stream().mapToInt(Integer::intValue).toArray();
-            ByteString documents = lease.searcher().fetch(request.getFetchSpec(), docs);
+            ByteString documents = lease.searcher().fetch(request.getFetchSpec(), docs, cancellation);
             memory.addDocuments(documents.size());
             return documents;
         } finally {

@@ -226,8 +226,8 @@ public final class JournaledEngines implements EngineProvider {
             }
 
             @Override
-            public ByteString fetch(ByteString fetchSpec, int[] docs) {
-                return calls.make(Phase.FETCH, fetchSpec::writeTo, () -> searcher.fetch(fetchSpec, docs));
+            public ByteString fetch(ByteString fetchSpec, int[] docs, Cancellation cancellation) {
+                return calls.make(Phase.FETCH, fetchSpec::writeTo, () -> searcher.fetch(fetchSpec, docs, cancellation));
             }
 
             @Override

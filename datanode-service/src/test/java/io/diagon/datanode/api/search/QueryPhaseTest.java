@@ -314,7 +314,7 @@ class QueryPhaseTest {
                                         .setTarget(ShardTarget.newBuilder().setShard(SHARD))
                                         .setReaderGeneration(generation)
                                         .addDocs(0))
-                                .build(),
+                                .build(), new Cancellation(),
                         memory())
                 .getFirst()
                 .join();

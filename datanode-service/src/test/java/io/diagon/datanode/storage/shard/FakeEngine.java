@@ -177,7 +177,7 @@ public final class FakeEngine implements ShardEngine {
         }
 
         @Override
-        public ByteString fetch(ByteString fetchSpec, int[] docs) {
+        public ByteString fetch(ByteString fetchSpec, int[] docs, Cancellation cancellation) {
             return ByteString.EMPTY;
         }
 
