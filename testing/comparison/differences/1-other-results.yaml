@@ -250,18 +250,6 @@ differences:
     why: chance
     no_request: the result of OpenSearch changes from run to run
 
-  fielddata-frequency-filter:
-    case: '`fielddata_frequency_filter`'
-    opensearch: hides terms by their frequency in each segment, so buckets change with merges
-    diagon: stored, but all terms count
-    why: chance
-    index:
-      mapping: {"t": {"type": "text", "fielddata": true, "fielddata_frequency_filter": {"min": 2}}}
-      documents: [{"t": "a"}]
-    request: POST /fielddata-frequency-filter/_search
-    body: {"aggs": {"a": {"terms": {"field": "t"}}}}
-    shows: {at: /aggregations/a/buckets/0/key, opensearch: null, diagon: "a"}
-
   term-vectors-without-source:
     case: Term vectors of a field without `store`, and `more_like_this` with a stored document, if `_source` lacks the values
     opensearch: reads its stored term vectors

@@ -353,6 +353,54 @@ differences:
     body: {"query": {"rank_feature": {"field": "a"}}}
     shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
 
+  versions-without-doc-values:
+    case: '`exists` on a `version` field without doc values'
+    opensearch: matches nothing
+    diagon: matches
+    why: wrong
+    index:
+      mapping: {"v": {"type": "version", "doc_values": false}}
+      documents: [{"v": "1.2.3"}]
+    request: POST /versions-without-doc-values/_search
+    body: {"query": {"exists": {"field": "v"}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  normalized-wildcards:
+    case: '`terms` on a `wildcard` field with a normalizer'
+    opensearch: does not normalize the values, although `term` does
+    diagon: normalizes them
+    why: wrong
+    index:
+      mapping: {"w": {"type": "wildcard", "normalizer": "lowercase"}}
+      documents: [{"w": "Red"}]
+    request: POST /normalized-wildcards/_search
+    body: {"query": {"terms": {"w": ["Red", "x"]}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  percolated-doc-values:
+    case: '`percolate` with a stored `terms` query on a `keyword` that is not indexed'
+    opensearch: matches nothing
+    diagon: matches
+    why: wrong
+    index:
+      mapping: {"q": {"type": "percolator"}, "k": {"type": "keyword", "index": false}}
+      documents: [{"q": {"terms": {"k": ["a", "b"]}}}]
+    request: POST /percolated-doc-values/_search
+    body: {"query": {"percolate": {"field": "q", "document": {"k": "a"}}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  counts-of-filtered-fielddata:
+    case: '`terms` of all documents, on a field with a `fielddata_frequency_filter`'
+    opensearch: may have the counts of other terms, and keeps an old filter in its cache
+    diagon: has the right counts
+    why: wrong
+    index:
+      mapping: {"t": {"type": "text", "fielddata": true, "fielddata_frequency_filter": {"min": 2}}}
+      documents: [{"t": "a b"}, {"t": "b"}]
+    request: POST /counts-of-filtered-fielddata/_search
+    body: {"aggs": {"a": {"terms": {"field": "t"}}}}
+    shows: {at: /aggregations/a/buckets/0/doc_count, opensearch: 1, diagon: 2}
+
   stored-ranges:
     case: '`stored_fields` with a range field or a `geo_shape`'
     opensearch: returns the text of a Java object, or nothing
@@ -438,9 +486,9 @@ differences:
     shows: {at: /hits/hits/0/_score, opensearch: 0.13076457, diagon: 1.0}
 
   scores-of-included-objects:
-    case: Scores and `more_like_this` of a nested field with `include_in_parent` or `include_in_root`
+    case: Scores of a nested field with `include_in_parent` or `include_in_root`
     opensearch: count each value twice
-    diagon: count it once; `more_like_this` takes no terms from it
+    diagon: count it once
     why: wrong
     index:
       mapping: {"o": {"type": "nested", "include_in_parent": true}}

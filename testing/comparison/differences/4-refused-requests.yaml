@@ -133,6 +133,18 @@ differences:
     body: {"query": {"more_like_this": {"fields": ["title"], "like": {"_index": "small", "_id": "0"}}}}
     shows: {at: status, opensearch: 201, diagon: 400}
 
+  ranges-of-unsearchable-dates:
+    case: A range of a date with neither an index nor doc values
+    opensearch: finds nothing, without an error
+    diagon: rejected, as for other types
+    why: wrong
+    index:
+      mapping: {"d": {"type": "date", "index": false, "doc_values": false}}
+      documents: [{"d": "2024-01-05"}]
+    request: POST /ranges-of-unsearchable-dates/_search
+    body: {"query": {"range": {"d": {"gte": "2024-01-01"}}}}
+    shows: {at: status, opensearch: 200, diagon: 400}
+
   derived-field-without-effect:
     case: Sorting by a derived field or reading it from `doc`, a `script` in an aggregation of one, and one without a `script`
     opensearch: all values are missing, the script is ignored, or searches fail

@@ -149,6 +149,25 @@ differences:
       - request: DELETE /_snapshot/exclusions
     shows: {at: status, opensearch: 404, diagon: 200}
 
+  multi-fields-of-versions:
+    case: A `version` field with multi-fields
+    opensearch: its shards fail when the mapping changes, and writes that are repeated then count twice in scores
+    diagon: works
+    why: fails
+    no_request: The shards recover at once, and the scores depend on the moment of the failure.
+
+  fields-of-odd-values:
+    case: '`fields` with several points in each of several objects, or with a malformed value in a disabled object'
+    opensearch: the search fails
+    diagon: returns the valid values
+    why: fails
+    index:
+      mapping: {"o.p": {"type": "geo_point"}}
+      documents: [{"o": [{"p": "1,2"}, {"p": ["1,2", "3,4"]}]}]
+    request: POST /fields-of-odd-values/_search
+    body: {"fields": ["o.p"]}
+    shows: {at: status, opensearch: 400, diagon: 200}
+
   statistics-of-closed-indices:
     case: '`_cat/shards`, `_validate/query?ignore_unavailable` and `_data_stream/NAME/_stats` with a closed index, and the last with `_all`'
     opensearch: fails
@@ -225,7 +244,7 @@ differences:
     shows: {at: status, opensearch: 400, diagon: 201}
 
   percolated-highlights-without-source:
-    case: Highlights of `percolate`, and `fields` of inner hits, in an index without `_source`
+    case: Highlights of `percolate` in an index without `_source`
     opensearch: rejected
     diagon: work
     why: fails
@@ -234,15 +253,4 @@ differences:
       - {request: "PUT /percolated-highlights-without-source/_doc/0?refresh", body: {"q": {"term": {"t": "a"}}}}
     request: POST /percolated-highlights-without-source/_search
     body: {"query": {"percolate": {"field": "q", "document": {"t": "a"}}}, "highlight": {"fields": {"t": {}}}}
-    shows: {at: status, opensearch: 400, diagon: 200}
-
-  sort-by-binary:
-    case: Sorting by a `binary` field with doc values
-    opensearch: rejected
-    diagon: works
-    why: fails
-    index:
-      mapping: {"b": {"type": "binary", "doc_values": true}}
-    request: POST /sort-by-binary/_search
-    body: {"sort": "b"}
     shows: {at: status, opensearch: 400, diagon: 200}

@@ -159,6 +159,18 @@ differences:
     body: {"size": 0, "aggs": {"a": {"filter": {"match_all": {}}, "aggs": {"s": {"bucket_sort": {"size": 1}}}}}}
     shows: {at: status, opensearch: 500, diagon: 400}
 
+  texts-of-unsigned-longs:
+    case: '`min_as_string`, `to_as_string` and similar members for an `unsigned_long`'
+    opensearch: some are numbers
+    diagon: all are strings
+    why: wrong
+    index:
+      mapping: {"n": {"type": "unsigned_long"}}
+      documents: [{"n": 1}]
+    request: POST /texts-of-unsigned-longs/_search
+    body: {"aggs": {"a": {"stats": {"field": "n"}}}}
+    shows: {at: /aggregations/a/min_as_string, opensearch: 1.0, diagon: "1.0"}
+
   hdr-with-negative-values:
     case: '`percentiles` and `percentile_ranks` of negative values with `hdr`'
     opensearch: status 500
@@ -239,24 +251,3 @@ differences:
     request: POST /hidden-multi-fields/_search
     body: {"fields": ["t*"]}
     shows: {at: /hits/hits/0/fields/t._index_phrase/0, opensearch: "a", diagon: null}
-
-  types-of-errors:
-    case: The `type` of the error for a malformed document in `percolate`, and for `fields` without `_source`
-    opensearch: '`mapper_parsing_exception`, and a failure of each shard'
-    diagon: '`query_shard_exception`, and a failure of the request'
-    why: engine
-    request: POST /stored/_search
-    body: {"query": {"percolate": {"field": "query", "document": {"tag": {}}}}}
-    shows: {at: /error/root_cause/0/type, opensearch: "mapper_parsing_exception", diagon: "query_shard_exception"}
-
-  metrics-of-unsigned-longs:
-    case: Metrics of an `unsigned_long` without a `format`
-    opensearch: repeat the value in `value_as_string`
-    diagon: have only `value`
-    why: engine
-    index:
-      mapping: {"n": {"type": "unsigned_long"}}
-      documents: [{"n": 1}]
-    request: POST /metrics-of-unsigned-longs/_search
-    body: {"aggs": {"a": {"max": {"field": "n"}}}}
-    shows: {at: /aggregations/a/value_as_string, opensearch: "1.0", diagon: null}

@@ -4,7 +4,6 @@
 #include "base/error.h"
 #include "base/hash.h"
 #include "mapping/number_encoding.h"
-#include "values/ip.h"
 #include "values/number.h"
 
 namespace diagon {
@@ -15,9 +14,7 @@ std::string number_key(int64_t key) { return std::to_string(key); }
 void add(const v1::Value& value, const ValuesSource& source, std::set<std::string>& keys) {
   const FieldDef* field = source.field();
   if (source.is_string()) {
-    std::string text = text_of(value);
-    if (field != nullptr && field->type == v1::IP) text = ip_of(text);
-    keys.insert(text);
+    keys.insert(field == nullptr ? text_of(value) : field->column_term(text_of(value)));
   } else if (field != nullptr && field->type == v1::DATE) {
     keys.insert(number_key(field->format->parse(text_of(value), ZoneRules(), false).value_or(INT64_MIN)));
   } else if (field != nullptr && field->type == v1::BOOLEAN) {

@@ -11,7 +11,6 @@
 #include "columns/global_ordinals.h"
 #include "columns/zone_map.h"
 #include "values/geo_point.h"
-#include "values/ip.h"
 #include "values/number.h"
 
 namespace diagon {
@@ -65,7 +64,7 @@ class Ordinals {
 
   Ordinals(const ValuesSource& source, const QueryContext& context)
       : ordinals_(source.field() == nullptr ? nullptr : &context.snapshot.ordinals(source.field()->name)),
-        is_ip_(source.field() != nullptr && source.field()->type == v1::IP) {
+        field_(source.field()) {
     if (!source.missing_term()) return;
     missing_ = *source.missing_term();
     missing_code_ = ordinals_ == nullptr ? 0 : ordinals_->terms().lower_bound(missing_);
@@ -87,8 +86,7 @@ class Ordinals {
       const char* type = value.has_bool_value() ? "Boolean" : value.has_double_value() ? "Double" : "Integer";
       throw Error(ErrorCode::kIllegalArgument, std::string("invalid value, expected string, got ") + type);
     }
-    std::string term = value.string_value();
-    if (is_ip_) term = ip_of(term);
+    const std::string term = field_->column_term(value.string_value());
     uint32_t place = ordinals_->terms().lower_bound(term);
     if (place == ordinals_->size()) return {Place::kAboveAll, 0};
     return {ordinals_->terms().term(place) == term ? Place::kAt : Place::kBefore, place};
@@ -103,7 +101,7 @@ class Ordinals {
   uint32_t size() const { return ordinals_ == nullptr ? 0 : ordinals_->size(); }
 
   const GlobalOrdinals* ordinals_;  // null if the field is not mapped
-  bool is_ip_;
+  const FieldDef* field_;
   const uint32_t* map_ = nullptr;
   std::string missing_;
   uint32_t missing_code_ = 0;

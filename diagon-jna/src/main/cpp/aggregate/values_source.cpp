@@ -39,10 +39,11 @@ ValuesSource::ValuesSource(const v1::ValueSource& requested, const QueryContext&
   if (field_ != nullptr && (field_->type == v1::FLAT_OBJECT || !field_->path.empty()))
     reject_field_type(source.field(), "flat_object", aggregation);
   if (field_ != nullptr) {
+    const std::string& name = field_->name;
     if (accepts == Accepts::kTokens && field_->is_text())
       load_fielddata(context, *field_);
     else
-      require_doc_values(context, *field_);
+      field_ = &require_doc_values(context, *field_);
     if (field_->millis != nullptr) field_ = field_->millis;
     kind_ = field_->column_kind();
     bool points = field_->type == v1::GEO_POINT;
@@ -51,7 +52,7 @@ ValuesSource::ValuesSource(const v1::ValueSource& requested, const QueryContext&
         accepts == Accepts::kAll || shapes || (accepts == Accepts::kRanges && field_->is_range()) ||
         (accepts >= Accepts::kPoints ? points : !points && !field_->is_range() && field_->type != v1::GEO_SHAPE);
     if (!accepted || (numbers_only && is_string() && !field_->is_range() && !shapes))
-      reject_field_type(field_->name, field_->type_name(), aggregation);
+      reject_field_type(name, field_->type_name(), aggregation);
     if (field_->is_range() && source.has_missing())
       throw Error(ErrorCode::kIllegalArgument,
                   "Can't apply missing values on a field of type [" + field_->type_name() + "]");
@@ -75,8 +76,8 @@ ValuesSource::ValuesSource(const v1::ValueSource& requested, const QueryContext&
   const v1::Value& missing = source.missing();
   if (is_string()) {
     missing_term_ = text_of(missing);
-    if (type == v1::ValueFormat::IP || (field_ != nullptr && field_->type == v1::IP))
-      missing_term_ = ip_of(*missing_term_);
+    if (field_ != nullptr) missing_term_ = field_->column_term(*missing_term_);
+    if (type == v1::ValueFormat::IP) missing_term_ = ip_of(*missing_term_);
   } else if (type == v1::ValueFormat::DATE || (field_ != nullptr && field_->type == v1::DATE)) {
     const DateFormat format = !source.format().empty() ? DateFormat(source.format())
                               : field_ == nullptr      ? DateFormat(kDefaultDateFormat)

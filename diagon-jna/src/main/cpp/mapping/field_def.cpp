@@ -1,6 +1,8 @@
 #include <algorithm>
+#include <cmath>
 
 #include "mapping/schema.h"
+#include "values/ip.h"
 
 namespace diagon {
 namespace {
@@ -101,8 +103,20 @@ Column::Kind FieldDef::column_kind() const noexcept {
   }
 }
 
+bool FrequencyFilter::accepts(uint64_t doc_freq, uint64_t doc_count) const noexcept {
+  const auto found = static_cast<double>(doc_freq), all = static_cast<double>(doc_count);
+  auto documents = [all](double bound) { return std::trunc(bound > 1 ? bound : bound * all); };
+  return all < min_segment_size || (found >= documents(min) && found <= documents(max));
+}
+
+std::string FieldDef::column_term(std::string key) const {
+  if (type == v1::BINARY) key.append((4 - key.size() % 4) % 4, '=');
+  return type == v1::IP ? ip_of(key) : key;
+}
+
 v1::ValueFormat FieldDef::value_format() const {
   v1::ValueFormat value;
+  value.set_is_base64(type == v1::BINARY);
   switch (type) {
     case v1::BOOLEAN: value.set_kind(v1::ValueFormat::BOOLEAN); break;
     case v1::IP: value.set_kind(v1::ValueFormat::IP); break;

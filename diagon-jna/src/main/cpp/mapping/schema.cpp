@@ -1,6 +1,7 @@
 // Over 400 lines, because the definition of a field and of its hidden multi-fields is built in one pass.
 #include "mapping/schema.h"
 
+#include <simdjson.h>
 #include <xxhash.h>
 
 #include <algorithm>
@@ -220,6 +221,8 @@ FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& 
   } else if (field.is_text()) {
     auto fielddata = mapping.other_parameters().find("fielddata");  // JSON
     field.fielddata = fielddata != mapping.other_parameters().end() && fielddata->second == "true";
+    auto filter = mapping.other_parameters().find("fielddata_frequency_filter");
+    if (field.fielddata && filter != mapping.other_parameters().end()) add_filtered(filter->second, field);
     set_analyzers(mapping, field);
     field.freqs = options != "docs";
     field.positions = options.empty() || options == "positions" || options == "offsets";
@@ -304,6 +307,24 @@ FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& 
     field.multi_fields.push_back(add_field(sub, name + "." + sub.name(), nested));
   if (field.type == v1::TEXT && field.indexed) add_phrases_and_prefixes(mapping, field);
   return &field;
+}
+
+// Segments keep fielddata by name. The name has the filter, because an update of the mapping may change it.
+void Schema::add_filtered(const std::string& filter, FieldDef& text) {
+  simdjson::dom::parser parser;
+  const auto members = parser.parse(filter);
+  // Version 1.0 has stored any JSON.
+  auto number = [&](const char* name, double absent) {
+    const char* quoted = nullptr;
+    if (members[name].get(quoted) == simdjson::SUCCESS) return std::strtod(quoted, nullptr);
+    return members[name].is_number() ? double(members[name]) : absent;
+  };
+  v1::FieldMapping mapping;
+  mapping.set_type(text.type);
+  mapping.set_index(false);
+  FieldDef* hidden = add_field(mapping, text.name + "." + filter + ".", text.nested);
+  hidden->filter = {text.name, number("min", 0), number("max", INT32_MAX), number("min_segment_size", 0)};
+  text.filtered = hidden;
 }
 
 void Schema::add_phrases_and_prefixes(const v1::FieldMapping& mapping, FieldDef& text) {

@@ -55,6 +55,15 @@ struct JoinDef {
   const Relation* of_child(std::string_view kind) const noexcept;
 };
 
+// The fielddata_frequency_filter of a text field: in how many documents of a segment a term must be. A bound up to 1 is
+// a share of the documents that have the field.
+struct FrequencyFilter {
+  std::string field;
+  double min, max, min_segment_size;
+
+  bool accepts(uint64_t doc_freq, uint64_t doc_count) const noexcept;
+};
+
 // A field of the mapping, with the defaults of its type filled in.
 struct FieldDef {
   std::string name;                                 // full path
@@ -116,6 +125,8 @@ struct FieldDef {
   const FieldDef* query_terms = nullptr;  // percolator: hidden fields with the terms
   const FieldDef* term_count = nullptr;   // and the count of NeededTerms
   const FieldDef* millis = nullptr;       // date_nanos: a hidden date field with the same values, for aggregations
+  const FieldDef* filtered = nullptr;     // text: a hidden field whose fielddata has the terms
+  std::optional<FrequencyFilter> filter;  // that this filter of the hidden field accepts
   std::shared_ptr<const FieldDef> bound;  // range types: a field with the type of the bounds
   const JoinDef* join = nullptr;          // join, and its fields for the ids of parents
   std::optional<VectorType> vector;       // knn_vector
@@ -151,6 +162,8 @@ struct FieldDef {
   Column::Kind column_kind() const noexcept;
   std::string type_name() const;
   v1::ValueFormat value_format() const;
+  // The term of the column for a key that a request names, in the form of responses.
+  std::string column_term(std::string key) const;
 };
 
 struct ObjectDef;
@@ -245,6 +258,7 @@ class Schema {
   void set_analyzers(const v1::FieldMapping& mapping, FieldDef& text) const;
   FieldDef* add_field(const v1::FieldMapping& mapping, const std::string& name, const NestedDef* nested);
   void add_phrases_and_prefixes(const v1::FieldMapping& mapping, FieldDef& text);
+  void add_filtered(const std::string& filter, FieldDef& text);
   void find_members();
   void find_stored_paths();
   void add_join(const v1::FieldMapping& mapping, FieldDef& field);

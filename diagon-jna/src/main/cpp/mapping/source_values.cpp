@@ -11,10 +11,11 @@ namespace {
 
 // `paths` are relative to the element. The empty one selects the element itself.
 template <typename Found>
-void collect_at(simdjson::dom::element element, const std::vector<std::string_view>& paths, const Found& found) {
+void collect_at(simdjson::dom::element element, const std::vector<std::string_view>& paths, uint32_t arrays,
+                const Found& found) {
   const DepthGuard guard("the document");
   if (element.is_array()) {
-    for (simdjson::dom::element child : simdjson::dom::array(element)) collect_at(child, paths, found);
+    for (simdjson::dom::element child : simdjson::dom::array(element)) collect_at(child, paths, arrays + 1, found);
   } else if (element.is_object()) {
     for (auto [key, member] : simdjson::dom::object(element)) {
       std::vector<std::string_view> below;
@@ -22,10 +23,10 @@ void collect_at(simdjson::dom::element element, const std::vector<std::string_vi
         if (!path.empty() && path.starts_with(key) && (path.size() == key.size() || path[key.size()] == '.'))
           below.push_back(path.substr(std::min(path.size(), key.size() + 1)));
       }
-      if (!below.empty()) collect_at(member, below, found);
+      if (!below.empty()) collect_at(member, below, arrays, found);
     }
   } else if (std::ranges::count(paths, "") > 0) {
-    found(element);
+    found(element, arrays);
   }
 }
 
@@ -59,11 +60,15 @@ void SourceValues::parse(std::string_view source) {
 }
 
 std::vector<std::string> SourceValues::at(std::span<const std::string> paths,
-                                          const std::optional<v1::Value>& null_value) const {
-  std::vector<std::string> out;
-  collect_at(root_, {paths.begin(), paths.end()}, [&](simdjson::dom::element value) {
-    if (!value.is_null() || null_value) out.push_back(value.is_null() ? text_of(*null_value) : parser_.text(value));
+                                          const std::optional<v1::Value>& null_value, bool by_depth) const {
+  std::vector<std::pair<uint32_t, std::string>> found;
+  collect_at(root_, {paths.begin(), paths.end()}, 0, [&](simdjson::dom::element value, uint32_t arrays) {
+    if (!value.is_null() || null_value)
+      found.emplace_back(arrays, value.is_null() ? text_of(*null_value) : parser_.text(value));
   });
+  if (by_depth) std::ranges::stable_sort(found, {}, [](const auto& each) { return each.first; });
+  std::vector<std::string> out;
+  for (auto& [arrays, text] : found) out.push_back(std::move(text));
   return out;
 }
 

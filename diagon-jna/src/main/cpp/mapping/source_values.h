@@ -24,9 +24,10 @@ class SourceValues {
   // Parses the _source of a document. The bytes are not needed afterwards.
   void parse(std::string_view source);
   // All values at these dotted paths as text, in the order of the document. That includes those in arrays and under
-  // names that contain dots. `null_value` stands for each null.
-  std::vector<std::string> at(std::span<const std::string> paths,
-                              const std::optional<v1::Value>& null_value = {}) const;
+  // names that contain dots. `null_value` stands for each null. by_depth: values in fewer arrays come first, as
+  // OpenSearch reads a source.
+  std::vector<std::string> at(std::span<const std::string> paths, const std::optional<v1::Value>& null_value = {},
+                              bool by_depth = false) const;
 
  private:
   SourceParser parser_;

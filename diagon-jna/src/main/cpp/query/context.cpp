@@ -156,22 +156,23 @@ void load_fielddata(const QueryContext& context, const FieldDef& field) {
   constexpr uint64_t kBytesPerPosting = 24, kBytesPerId = 128;  // while the column is built
   for (size_t i = 0; i < context.snapshot.segment_count(); ++i) {
     const SegmentReader& segment = context.snapshot.segment(i);
-    const InvertedField* inverted = segment.inverted(field.name);
+    const InvertedField* inverted = segment.inverted(field.filter ? field.filter->field : field.name);
     if ((inverted == nullptr && field.is_text()) || segment.column(field.name) != nullptr) continue;
     // The column also has the documents that the user may not see.
     uint64_t bytes = inverted == nullptr ? segment.max_doc() * kBytesPerId
                                          : inverted->sum_doc_freq * kBytesPerPosting * segment.max_doc() /
                                                std::max(segment.counted_docs(), 1u);
     context.memory->reserve(bytes, "fielddata");
-    segment.load_fielddata(field.name);
+    segment.load_fielddata(field);
     context.memory->release(bytes);
   }
 }
 
-void require_doc_values(const QueryContext& context, const FieldDef& field) {
+const FieldDef& require_doc_values(const QueryContext& context, const FieldDef& field) {
   if (field.fielddata) {
-    load_fielddata(context, field);
-    return;
+    const FieldDef& loaded = field.filtered != nullptr ? *field.filtered : field;
+    load_fielddata(context, loaded);
+    return loaded;
   }
   if (field.is_text()) {
     throw Error(ErrorCode::kIllegalArgument,
@@ -193,6 +194,7 @@ void require_doc_values(const QueryContext& context, const FieldDef& field) {
                                                  "] because fielddata is unsupported on fields of type [" +
                                                  field.type_name() + "]. Use doc values instead.");
   }
+  return field;
 }
 
 }  // namespace diagon

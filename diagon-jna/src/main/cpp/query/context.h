@@ -133,8 +133,9 @@ class NestedParents {
 };
 
 // Fails with kIllegalArgument if the field has no doc values, which aggregations, sorts and docvalue_fields read. Loads
-// the fielddata of a text field, which fails with kCircuitBreaking if it is too large.
-void require_doc_values(const QueryContext& context, const FieldDef& field);
+// the fielddata of a text field, which fails with kCircuitBreaking if it is too large. Returns the field whose columns
+// have the values.
+const FieldDef& require_doc_values(const QueryContext& context, const FieldDef& field);
 // Fails with kIllegalArgument if the field is _id, and the rules refuse to read it as a column.
 void check_id_fielddata(const QueryContext& context, std::string_view field);
 // Makes columns of the tokens of a text field. Fails with kCircuitBreaking if they are too large.

@@ -86,7 +86,7 @@ void FieldValueFetcher::add_field(const QueryContext& context, const std::string
   const FieldDef* field = context.field(name);
   if (field == nullptr) return;
   if (field->path.empty()) {
-    require_doc_values(context, *field);
+    field = &require_doc_values(context, *field);
   } else {
     FieldDef paths = *field;
     paths.fielddata = true;  // flat objects have no column, so it is built from their terms
@@ -254,6 +254,10 @@ DocumentFetcher::DocumentFetcher(const QueryContext& context, const v1::FetchSpe
 DocumentFetcher::~DocumentFetcher() = default;
 
 void DocumentFetcher::Parts::add(uint32_t doc, v1::FetchedDocument& out) {
+  const v1::IndexMapping& mapping = context.schema().mapping();
+  if (!spec.fields().empty() && mapping.has_source_enabled() && !mapping.source_enabled())
+    reject_argument("Unable to retrieve the requested [fields] since _source is disabled in the mappings for index [" +
+                    context.snapshot.name().index + "]");
   size_t segment = segment_of(context.snapshot, doc);
   doc -= context.snapshot.base_of(segment);
   const SegmentReader& reader = context.snapshot.segment(segment);

@@ -126,8 +126,9 @@ std::unique_ptr<FieldComparator> make_field_comparator(const v1::SortField& sort
     if (unmapped.is_date()) unmapped.format = std::make_shared<DateFormat>(kDefaultDateFormat);
     field = &unmapped;
   } else {
-    require_doc_values(context, *field);
+    field = &require_doc_values(context, *field);
   }
+  if (field->type == v1::BINARY) reject_argument("can't sort on binary field");
   if (field->is_range())
     throw Error(ErrorCode::kIllegalArgument,
                 "Sorting by range field is not supported [" + field->name + "] of type [" + field->type_name() + "]");

@@ -101,6 +101,7 @@ void SourceFieldFetcher::add_field(const FieldDef& def, const std::string& name,
   }
   if (def.type == v1::BINARY) field.def.doc_values = true;  // so that the parser returns it
   field.format = (def.is_range() ? *def.bound : field.def).value_format();
+  field.format.clear_is_base64();  // only doc values lose their padding
   if (!format.empty()) {
     if (def.is_date() || def.type == v1::DATE_RANGE) {
       DateFormat check(format);

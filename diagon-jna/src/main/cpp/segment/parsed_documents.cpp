@@ -304,8 +304,7 @@ class ParsedDocuments::Builder final : public FieldSink {
         continue;
       }
       if (value.kind == Value::Kind::kVector) add_name(field, value.document);
-      if (value.kind == Value::Kind::kNumber && !has_column) continue;
-      if (value.kind == Value::Kind::kTerm && !has_column) {
+      if ((value.kind == Value::Kind::kNumber || value.kind == Value::Kind::kTerm) && !has_column) {
         if (field.has_terms() ? !field.is_hidden() && !is_metadata : field.stored) add_name(field, value.document);
         if (!field.has_terms()) continue;
       }

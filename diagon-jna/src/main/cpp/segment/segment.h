@@ -88,7 +88,7 @@ class Segment final : public SegmentReader {
   const InvertedField* inverted(std::string_view field) const override { return core_->fields().inverted(field); }
   const Column* column(std::string_view field) const override { return core_->fields().column(field); }
   const VectorField* vectors(std::string_view field) const override { return core_->fields().vectors(field); }
-  void load_fielddata(const std::string& field) const override { core_->fields().load_fielddata(field, *this); }
+  void load_fielddata(const FieldDef& field) const override { core_->fields().load_fielddata(field, *this); }
   std::optional<uint32_t> find_id(std::string_view id) const override;
   std::optional<uint32_t> find_live(const IdKey& id) const;
   std::string id_of(uint32_t doc) const override { return core_->stored().ids().id(doc); }
@@ -115,7 +115,7 @@ class NestedSegment final : public SegmentReader {
   const InvertedField* inverted(std::string_view field) const override { return fields_->inverted(field); }
   const Column* column(std::string_view field) const override { return fields_->column(field); }
   const VectorField* vectors(std::string_view field) const override { return fields_->vectors(field); }
-  void load_fielddata(const std::string& field) const override { fields_->load_fielddata(field, *this); }
+  void load_fielddata(const FieldDef& field) const override { fields_->load_fielddata(field, *this); }
   std::optional<uint32_t> find_id(std::string_view) const override { return std::nullopt; }
   // Of the parent.
   std::string id_of(uint32_t doc) const override { return outer_.id_of(parents()[doc]); }

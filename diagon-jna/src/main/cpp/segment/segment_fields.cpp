@@ -7,18 +7,21 @@
 #include "base/error.h"
 #include "base/memory.h"
 #include "columns/column_writer.h"
+#include "mapping/schema.h"
 #include "segment/segment_reader.h"
 
 namespace diagon {
 namespace {
 
-ColumnInMemory uninvert(const InvertedField& field, uint32_t max_doc) {
+ColumnInMemory uninvert(const InvertedField& field, const std::optional<FrequencyFilter>& filter, uint32_t max_doc) {
   std::vector<std::string> terms;
   std::vector<DocValue> values;
-  for (auto cursor = field.terms(); cursor->next(); terms.emplace_back(cursor->term())) {
+  for (auto cursor = field.terms(); cursor->next();) {
+    if (filter && !filter->accepts(cursor->postings().doc_freq, field.doc_count)) continue;
     auto postings = field.postings(cursor->postings());
     for (uint32_t doc = postings->next(); doc != kNoMoreDocs; doc = postings->next())
       values.push_back({doc, std::ssize(terms)});
+    terms.emplace_back(cursor->term());
   }
   return {Column::Kind::kOrdinal, std::move(values), std::vector<std::string_view>(terms.begin(), terms.end()),
           max_doc};
@@ -51,6 +54,7 @@ std::string prefix_of(size_t number) { return "n/" + std::to_string(number) + "/
 struct SegmentFields::Fielddata {
   std::mutex mutex;
   std::map<std::string, ColumnInMemory, std::less<>> fields;
+  std::map<std::string, uint64_t> bytes;  // by the field of the mapping
   std::atomic<bool> empty{true};
   TrackedMemory held{MemoryCategory::kOrdinals};
 };
@@ -92,22 +96,24 @@ const Column* SegmentFields::column(std::string_view field) const {
   return loaded == fielddata_->fields.end() ? nullptr : loaded->second.column.get();
 }
 
-void SegmentFields::load_fielddata(const std::string& field, const SegmentReader& reader) const {
-  const InvertedField* source = inverted(field);
-  if (fielddata_ == nullptr || (source == nullptr && field != "_id" && field != "_seq_no")) return;
+void SegmentFields::load_fielddata(const FieldDef& field, const SegmentReader& reader) const {
+  const std::string& mapped = field.filter ? field.filter->field : field.name;
+  const InvertedField* source = inverted(mapped);
+  if (fielddata_ == nullptr || (source == nullptr && mapped != "_id" && mapped != "_seq_no")) return;
   std::lock_guard lock(fielddata_->mutex);
-  if (fielddata_->fields.contains(field)) return;
-  ColumnInMemory column = source != nullptr ? uninvert(*source, max_doc_) : metadata_column(field, reader);
-  fielddata_->held.add(fielddata_->fields.emplace(field, std::move(column)).first->second.bytes());
+  if (fielddata_->fields.contains(field.name)) return;
+  ColumnInMemory column =
+      source != nullptr ? uninvert(*source, field.filter, max_doc_) : metadata_column(mapped, reader);
+  const uint64_t bytes = fielddata_->fields.emplace(field.name, std::move(column)).first->second.bytes();
+  fielddata_->held.add(bytes);
+  fielddata_->bytes[mapped] += bytes;
   fielddata_->empty = false;
 }
 
 std::map<std::string, uint64_t> SegmentFields::fielddata_bytes() const {
-  std::map<std::string, uint64_t> bytes;
-  if (fielddata_ == nullptr || fielddata_->empty) return bytes;
+  if (fielddata_ == nullptr || fielddata_->empty) return {};
   std::lock_guard lock(fielddata_->mutex);
-  for (const auto& [field, loaded] : fielddata_->fields) bytes[field] = loaded.bytes();
-  return bytes;
+  return fielddata_->bytes;
 }
 
 void begin_nested_documents(size_t number, const std::string& path, const std::vector<uint32_t>& parents,

@@ -17,6 +17,7 @@
 namespace diagon {
 
 class SegmentReader;
+struct FieldDef;
 
 // The inverted indexes, columns and vectors of documents that are numbered from 0: those of a segment, or the nested
 // documents at one path. Each is opened at its first use, which may throw kCorruptIndex. Thread-safe.
@@ -36,7 +37,7 @@ class SegmentFields {
   const VectorField* vectors(std::string_view field) const;
   // From now on column() has the terms of a text field, from its postings, or the _id or _seq_no of the reader's
   // documents. They stay in memory as long as the segment.
-  void load_fielddata(const std::string& field, const SegmentReader& reader) const;
+  void load_fielddata(const FieldDef& field, const SegmentReader& reader) const;
   // The memory of each text field that was loaded.
   std::map<std::string, uint64_t> fielddata_bytes() const;
   // In ascending order.

@@ -17,7 +17,8 @@ namespace diagon {
 class GlobalOrdinals;
 class StoredFieldsReader;
 class VectorField;  // vectors/vector_field.h
-class Schema;       // mapping/schema.h
+class Schema;
+struct FieldDef;  // mapping/schema.h
 
 // The most documents of a shard, and the most nested ones at a path, as in Lucene.
 inline constexpr uint32_t kMaxDocs = INT32_MAX - 128;
@@ -61,7 +62,7 @@ class SegmentReader {
   virtual const Column* column(std::string_view field) const = 0;
   virtual const VectorField* vectors(std::string_view field) const = 0;
   // From now on column() has the terms of a text field.
-  virtual void load_fielddata(const std::string& field) const = 0;
+  virtual void load_fielddata(const FieldDef& field) const = 0;
 
   // Finds the document with this id, which may be deleted.
   virtual std::optional<uint32_t> find_id(std::string_view id) const = 0;

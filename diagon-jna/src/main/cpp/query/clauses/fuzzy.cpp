@@ -24,10 +24,12 @@ WeightPtr fuzzy_weight(Compiler& compiler, const FieldDef& field, const std::str
     return multi_term_weight(compiler, field, std::string(first_code_points(term, options.prefix_length)), matches,
                              boost);
   }
-  if (options.edits == 0) {
-    return options.rewrite == nullptr ? term_weight(compiler, field, term, boost)
-                                      : rewritten_weight(compiler, field, {{term, 1.0f}}, *options.rewrite, boost);
-  }
+  // Blended frequencies keep a rare misspelling from scoring more than the word itself.
+  v1::Rewrite blended;
+  blended.set_method(v1::Rewrite::TOP_TERMS_BLENDED_FREQS);
+  blended.set_size(options.max_expansions == 0 ? 50 : options.max_expansions);
+  const v1::Rewrite& rewrite = options.rewrite != nullptr ? *options.rewrite : blended;
+  if (options.edits == 0) return rewritten_weight(compiler, field, {{term, 1.0f}}, rewrite, boost);
   size_t length = 0, prefix_end = 0;
   for (size_t at = 0; at < term.size(); ++length) {
     char32_t c;
@@ -48,12 +50,7 @@ WeightPtr fuzzy_weight(Compiler& compiler, const FieldDef& field, const std::str
           found.emplace(candidate, std::max(similarity, 0.0f));
         });
   }
-  // Blended frequencies keep a rare misspelling from scoring more than the word itself.
-  v1::Rewrite blended;
-  blended.set_method(v1::Rewrite::TOP_TERMS_BLENDED_FREQS);
-  blended.set_size(options.max_expansions == 0 ? 50 : options.max_expansions);
-  return rewritten_weight(compiler, field, {found.begin(), found.end()},
-                          options.rewrite != nullptr ? *options.rewrite : blended, boost);
+  return rewritten_weight(compiler, field, {found.begin(), found.end()}, rewrite, boost);
 }
 
 WeightPtr compile_fuzzy(Compiler& compiler, const v1::FuzzyQuery& query, float boost) {

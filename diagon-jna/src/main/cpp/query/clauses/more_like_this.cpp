@@ -77,7 +77,7 @@ class DocumentTerms final : public FieldSink {
 
  private:
   void add(const FieldDef& field, std::string_view value, const Analyzer* analyzer) {
-    if (field.nested != nullptr || !wanted_.contains(&field)) return;
+    if (!wanted_.contains(&field)) return;
     auto chosen = document_.analyzers().find(field.name);
     if (chosen != document_.analyzers().end()) analyzer = schema_.analyzers().analyzer(chosen->second);
     if (analyzer == nullptr)

@@ -210,11 +210,13 @@ std::string normalize_pattern(const Analyzer* normalizer, const std::string& pat
 std::vector<std::string> expand_terms(const Compiler& compiler, const FieldDef& field, std::string_view prefix,
                                       const std::function<bool(std::string_view)>& accept, size_t limit) {
   std::set<std::string, std::less<>> found;
+  uint32_t tested = 0;
   for (size_t i = 0; i < compiler.snapshot().segment_count(); ++i) {
     const InvertedField* inverted = compiler.snapshot().segment(i).inverted(field.name);
     if (inverted == nullptr) continue;
     auto terms = inverted->terms();
     for (bool at = terms->seek_ceil(prefix); at && terms->term().starts_with(prefix); at = terms->next()) {
+      if (++tested % 1024 == 0) compiler.context().deadline->expired();  // fails if the request was cancelled
       // The smallest terms of the shard are kept, so the result does not depend on the order of the segments.
       if (found.size() >= limit && terms->term() > *found.rbegin()) break;
       if (!accept(terms->term())) continue;
@@ -251,6 +253,19 @@ WeightPtr column_terms_weight(Compiler& compiler, const FieldDef& field, const s
   return constant_score_weight(filter_weight(std::move(scorer)), boost);
 }
 
+// A term of a match_only_text scores its boost. Only one that a pattern finds has the BM25 of a single occurrence, as
+// in OpenSearch.
+WeightPtr expanded_term_weight(Compiler& compiler, const FieldDef& field, const std::string& term, float boost,
+                               uint64_t doc_freq) {
+  if (field.type == v1::MATCH_ONLY_TEXT && field.similarity->type() != v1::Similarity::BOOLEAN && compiler.scores()) {
+    const Compiler::FieldStatistics all = compiler.statistics(field);
+    const Bm25 bm25(all.doc_count, all.sum_doc_freq, *field.similarity);
+    boost = Bm25::score(boost * bm25.idf(doc_freq != 0 ? doc_freq : compiler.doc_freq(field, term)), 1,
+                        bm25.norm_inverse[kNoNorm]);
+  }
+  return term_weight(compiler, field, term, boost, doc_freq);
+}
+
 }  // namespace
 
 WeightPtr rewritten_weight(Compiler& compiler, const FieldDef& field, std::vector<std::pair<std::string, float>> terms,
@@ -276,7 +291,7 @@ WeightPtr rewritten_weight(Compiler& compiler, const FieldDef& field, std::vecto
   for (const auto& [term, similarity] : terms) {
     clauses.push_back(rewrite.method() == v1::Rewrite::TOP_TERMS_BOOST
                           ? term_in_set_weight(compiler, field, {term}, boost * similarity)
-                          : term_weight(compiler, field, term, boost * similarity, blended));
+                          : expanded_term_weight(compiler, field, term, boost * similarity, blended));
   }
   return disjunction_weight(compiler, std::move(clauses));
 }

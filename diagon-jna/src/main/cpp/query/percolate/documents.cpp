@@ -22,15 +22,17 @@ void add_properties(const Properties& missing, Properties& into) {
   }
 }
 
-// Adds the document to the buffer. Its unmapped fields matter only if stored queries may use them. Then the schema gets
-// them, as if the document was indexed.
-void add_document(const std::string& source, std::shared_ptr<const Schema>& schema, WriteBuffer& buffer) {
+// Adds the document to the buffer. Its unmapped fields matter only if stored queries may use them, or a dynamic
+// template may copy them. Then the schema gets them, as if the document was indexed.
+void add_document(const std::string& source, size_t max_fields, std::shared_ptr<const Schema>& schema,
+                  WriteBuffer& buffer) {
   constexpr size_t kMaxDepth = 50, kMaxNested = 10'000;
-  ParseOptions options{{SIZE_MAX, kMaxDepth}, kMaxNested};
+  ParseOptions options{{max_fields, kMaxDepth}, kMaxNested};
   for (v1::IndexMapping missing; !buffer.add(*schema, {"_temp_id", "", source, ""}, options, missing);
        missing.Clear()) {
     v1::IndexMapping mapping = schema->mapping();
-    options.leave_unmapped = !mapping.settings().unmapped_percolator_fields_as_text();
+    options.leave_unmapped =
+        !mapping.settings().unmapped_percolator_fields_as_text() && mapping.dynamic_templates().empty();
     if (options.leave_unmapped) continue;
     add_properties(missing.properties(), *mapping.mutable_properties());
     mapping.set_version(mapping.version() + 1);
@@ -54,10 +56,16 @@ class ReservationScope {
 PercolatedDocuments::PercolatedDocuments(const QueryContext& outer,
                                          const google::protobuf::RepeatedPtrField<std::string>& documents) {
   std::shared_ptr<const Schema> schema(std::shared_ptr<const Schema>(), &outer.schema());  // not owned
+  constexpr size_t kMaxNewFields = 5000;  // each one may cost a new schema
   WriteBuffer buffer;
   for (int i = 0; i < documents.size(); ++i) {
-    add_document(documents[i], schema, buffer);
-    if (i % 64 == 0) outer.deadline->expired();  // fails if the request was cancelled
+    try {
+      add_document(documents[i], outer.schema().field_count() + kMaxNewFields, schema, buffer);
+    } catch (const Error& error) {
+      if (error.code() != ErrorCode::kMapperParsing) throw;
+      throw Error(ErrorCode::kQueryShard, "failed to create query: " + std::string(error.what()), error);
+    }
+    outer.deadline->expired();  // fails if the request was cancelled
   }
   outer.memory->reserve(2 * buffer.memory_bytes(), "percolated documents");
   snapshot_ = buffer.snapshot(schema);

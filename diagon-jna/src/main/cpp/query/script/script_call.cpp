@@ -67,7 +67,7 @@ diagon_script_column ScriptCall::read(const std::string& name, uint32_t from, ui
     read_vectors(*field, docs, out);
     return {v1::ValueFormat::DOUBLE, out.offsets.data(), out.values.data()};
   }
-  require_doc_values(context_, *field);
+  field = &require_doc_values(context_, *field);
   if (field->is_range() || field->type == v1::GEO_SHAPE || field->type == v1::FLAT_OBJECT)
     throw Error(ErrorCode::kIllegalArgument, "scripts can not read fields of type [" + field->type_name() + "]");
   Values& out = columns_.emplace_back();

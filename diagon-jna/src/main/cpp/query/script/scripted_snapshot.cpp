@@ -111,7 +111,7 @@ class ScriptedSnapshot::Reader final : public SegmentReader {
   const BitSet* live_docs() const override { return plain_.live_docs(); }
   const InvertedField* inverted(std::string_view field) const override { return plain_.inverted(field); }
   const VectorField* vectors(std::string_view field) const override { return plain_.vectors(field); }
-  void load_fielddata(const std::string& field) const override { plain_.load_fielddata(field); }
+  void load_fielddata(const FieldDef& field) const override { plain_.load_fielddata(field); }
   std::optional<uint32_t> find_id(std::string_view id) const override { return plain_.find_id(id); }
   std::string id_of(uint32_t doc) const override { return plain_.id_of(doc); }
   int64_t seq_no_of(uint32_t doc) const override { return plain_.seq_no_of(doc); }

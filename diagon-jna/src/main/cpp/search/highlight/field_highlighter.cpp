@@ -30,8 +30,9 @@ void drop_must_not(v1::Query& query) {
 class HighlightTermCollector final : public QueryVisitor {
  public:
   // only: empty for all fields.
-  HighlightTermCollector(std::vector<const FieldDef*> only, bool numbers_terms, HighlightTerms& out)
-      : only_(std::move(only)), numbers_terms_(numbers_terms), out_(out) {}
+  HighlightTermCollector(std::vector<const FieldDef*> only, bool numbers_terms, const Deadline& deadline,
+                         HighlightTerms& out)
+      : only_(std::move(only)), numbers_terms_(numbers_terms), deadline_(deadline), out_(out) {}
 
   void visit_term(const FieldDef& field, const std::string& term) override {
     add_number(field, term);
@@ -56,10 +57,10 @@ class HighlightTermCollector final : public QueryVisitor {
   void visit_pattern(const FieldDef& field, const TermFilter& matches,
                      const std::function<std::vector<std::string>()>& expand) override {
     if (accepts(field) || numbers_terms_) visit_expansion(field, expand());
-    if (accepts(field)) out_.expansions.back().matches = matches;
+    if (accepts(field)) out_.expansions.back().matches = cancellable(matches);
   }
   void visit_range(const FieldDef& field, const TermFilter& matches, const std::string& name) override {
-    if (accepts(field)) out_.expansions.push_back({field.name, {name}, matches});
+    if (accepts(field)) out_.expansions.push_back({field.name, {name}, cancellable(matches)});
   }
   void visit_spans(const FieldDef& field, const std::vector<std::string>& terms,
                    const std::shared_ptr<const PositionsQuery>& query, uint32_t root) override {
@@ -107,6 +108,13 @@ class HighlightTermCollector final : public QueryVisitor {
   using Key = std::pair<const FieldDef*, Terms>;
 
   bool accepts(const FieldDef& field) const { return only_.empty() || std::ranges::count(only_, &field) != 0; }
+  // A thousand patterns take seconds for the tokens of a long text.
+  TermFilter cancellable(const TermFilter& matches) const {
+    return [matches, &deadline = deadline_](std::string_view token) {
+      deadline.expired();  // fails if the request was cancelled
+      return matches(token);
+    };
+  }
   void add_number(const FieldDef& field, const std::string& term) {
     const uint32_t number = numbers_.try_emplace({&field, {{term}}}, numbers_.size()).first->second;
     if (accepts(field)) out_.numbers[term] = number;
@@ -114,6 +122,7 @@ class HighlightTermCollector final : public QueryVisitor {
 
   std::vector<const FieldDef*> only_;
   bool numbers_terms_;  // for the tags of fvh, which count the terms of all fields
+  const Deadline& deadline_;
   HighlightTerms& out_;
   std::map<Key, uint32_t> numbers_;
   std::map<uint32_t, uint32_t> slops_;  // of the phrases, by number
@@ -232,7 +241,8 @@ void FieldHighlighter::add_field(const QueryContext& context, const v1::Highligh
       // unified looks for the terms of all these fields among the tokens of each of them.
       std::vector<const FieldDef*> searched;
       if (asked.require_field_match()) searched = added.highlight == highlight_unified ? matched : std::vector{source};
-      HighlightTermCollector collector(std::move(searched), added.highlight == highlight_fvh, terms.terms);
+      HighlightTermCollector collector(std::move(searched), added.highlight == highlight_fvh, *context.deadline,
+                                       terms.terms);
       if (query != nullptr) Compiler(context, false, &collector).compile(positive_query, 1);
       if (added.highlight == highlight_fvh) collector.join_overlapping_phrases();
     }
@@ -257,7 +267,9 @@ void FieldHighlighter::add(const StoredDocument& document, v1::FetchedDocument& 
     source_values_.parse(json);
     for (size_t i = 0; i < fields_.size(); ++i) {
       bool is_outside = fields_[i].field->stored && !document.stored_fields.empty();
-      if (is_outside == outside) all_values[i] = source_values_.at(fields_[i].paths, fields_[i].field->null_value);
+      if (is_outside == outside)
+        all_values[i] = source_values_.at(fields_[i].paths, fields_[i].field->null_value,
+                                          !(reads_stored_ && fields_[i].field->stored));
     }
   }
   for (size_t i = 0; i < fields_.size(); ++i) {

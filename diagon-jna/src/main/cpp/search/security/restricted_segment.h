@@ -31,7 +31,7 @@ class RestrictedSegment final : public SegmentReader {
   const VectorField* vectors(std::string_view field) const override {
     return is_hidden(field) || is_masked(field) ? nullptr : all_.vectors(field);
   }
-  void load_fielddata(const std::string& field) const override { all_.load_fielddata(field); }
+  void load_fielddata(const FieldDef& field) const override { all_.load_fielddata(field); }
   std::optional<uint32_t> find_id(std::string_view id) const override;
   std::string id_of(uint32_t doc) const override { return visible_.get(doc) ? all_.id_of(doc) : ""; }
   int64_t seq_no_of(uint32_t doc) const override { return all_.seq_no_of(doc); }

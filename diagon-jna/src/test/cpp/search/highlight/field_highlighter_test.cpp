@@ -50,6 +50,16 @@ TEST_F(FieldHighlighterTest, HighlightsTheQueryTermsOfTheField) {
   EXPECT_EQ(fragments(), (Texts{"body: The <em>quick</em> <em>fox</em>", "body: a lazy dog and a <em>fox</em>"}));
 }
 
+TEST_F(FieldHighlighterTest, ACancelledFetchStopsAtAPattern) {
+  spec_.mutable_query()->mutable_prefix()->set_field("body");
+  const uint32_t doc = 0;
+  int32_t cancelled = 0;
+  auto run = [&] { fetch(*fixture_.shard().snapshot(), spec_.SerializeAsString(), &doc, 1, &cancelled, [](auto&) {}); };
+  run();
+  cancelled = 1;
+  EXPECT_THROW(run(), Error);
+}
+
 TEST_F(FieldHighlighterTest, HighlightsPrefixesAndPhrases) {
   auto* prefix = spec_.mutable_query()->mutable_prefix();
   prefix->set_field("body");

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.http;
 
+import io.diagon.protocol.common.Failure;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.dsl.json.JsonMembers;
@@ -44,7 +45,13 @@ public final class ShardFailureWriter {
         json.writeEndObject();
     }
 
-    private static void writeReason(ShardFailure failure, JsonGenerator json) {
+    /** As in OpenSearch, a malformed document in a query is the root cause of the query's failure. */
+private static ShardFailure rootCause(ShardFailure failure) {
+Failure cause = failure.failure().getCausedBy();
+return cause.getCode() == ErrorCode.MAPPER_PARSING.number() ? new ShardFailure(failure.shard(), failure.nodeId(), cause) : failure;
+}
+
+private static void writeReason(ShardFailure failure, JsonGenerator json) {
         RestErrors.writeFailure(
                 failure.failure().toBuilder()
                         .setIndexName(failure.shard().getIndexName())
@@ -75,7 +82,7 @@ public final class ShardFailureWriter {
         List<ShardFailure> failures = distinct(exception.failures());
         json.writeStartObject();
         json.writeObjectPropertyStart("error");
-        JsonMembers.writeObjects(json, "root_cause", failures, failure -> writeReason(failure, json));
+        JsonMembers.writeObjects(json, "root_cause", failures, failure -> writeReason(rootCause(failure), json));
         json.writeStringProperty("type", "search_phase_execution_exception");
         json.writeStringProperty("reason", String.valueOf(exception.getMessage()));
         json.writeStringProperty("phase", exception.phase());

@@ -58,6 +58,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             // An older coordinator ignores them.
             Map.entry("diagon.v1.ShardsResponse.ShardResult.in_sync", 1),
             Map.entry("diagon.v1.ShardRecovery.restored_from", 1),
+Map.entry("diagon.v1.ValueFormat.is_base64", 1),
             Map.entry("diagon.v1.SearchBody.phase_took", 1),
             Map.entry("diagon.v1.ExplainAllocationResponse.rebalancing_refused", 1),
             Map.entry("diagon.v1.ExplainAllocationResponse.weight_ranking", 1),

@@ -93,13 +93,7 @@ class MappingComparisonTest {
         }
         for (int i = 0; i < SEARCHES; i++) {
             BothServers.Answers answers = servers.send("POST", INDEX + "/_search", searches.next());
-            boolean areRefused =
-                    answers.theirs().status() == 400 && answers.ours().status() == 400;
-            boolean hasOtherType = answers.request().contains("percolate")
-                    || answers.ours().text().contains("_source is disabled");
-            if (!(areRefused && hasOtherType && isAvoided("types-of-errors"))) {
-                add(ANSWERS.difference(answers.theirs(), answers.ours()), answers);
-            }
+            add(ANSWERS.difference(answers.theirs(), answers.ours()), answers);
         }
         if (searches.hasTermVectors()) {
             agree(

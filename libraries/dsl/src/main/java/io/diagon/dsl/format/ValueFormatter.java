@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** Formats the values of one field as text. Not thread-safe. */
 public final class ValueFormatter {
     private final ValueFormat.Kind kind;
-    private final ZoneId zone;
+    private final boolean isBase64;
+private final ZoneId zone;
     private final @Nullable DateFormat date;
     private final @Nullable DecimalFormat decimal;
 
@@ -29,7 +30,8 @@ public final class ValueFormatter {
      */
     public ValueFormatter(ValueFormat format, String pattern, ZoneId zone) {
         this.kind = format.getKind();
-        this.zone = zone;
+        this.isBase64 = format.getIsBase64();
+this.zone = zone;
         String chosen = pattern.isEmpty() ? format.getPattern() : pattern;
         boolean isDate = kind == ValueFormat.Kind.DATE || kind == ValueFormat.Kind.DATE_NANOS;
         String usable = isUsable(chosen, isDate) ? chosen : "";
@@ -71,7 +73,7 @@ public final class ValueFormatter {
 
     /** Returns whether responses contain the formatted value, such as {@code key_as_string}, besides the number. */
     public boolean hasStringForm() {
-        return decimal != null || date != null || kind == ValueFormat.Kind.BOOLEAN;
+        return decimal != null || date != null || kind == ValueFormat.Kind.BOOLEAN || kind == ValueFormat.Kind.UNSIGNED_LONG;
     }
 
     /** Applies the decimal pattern if there is one. Otherwise a date or a boolean is truncated to a long. */
@@ -110,7 +112,8 @@ public final class ValueFormatter {
     /** Formats a string value, or the 4 or 16 bytes of an IP address. */
     public String text(byte[] value) {
         if (kind != ValueFormat.Kind.IP || (value.length != 4 && value.length != 16)) {
-            return new String(value, StandardCharsets.UTF_8);
+            String text = new String(value, StandardCharsets.UTF_8);
+return isBase64 ? text.replace("=", "") : text;
         }
         try {
             // The JDK converts IPv4-mapped IPv6 addresses to IPv4.

@@ -236,7 +236,8 @@ final class FieldParser {
             case MODEL_ID, DIMENSION, DATA_TYPE, SPACE_TYPE, METHOD, MODE, COMPRESSION_LEVEL -> {} // VectorParameters
             case SEARCH_MODEL_ID, CHUNKING, RAW_FIELD_TYPE -> {} // SemanticParameters
             case FIELDDATA -> field.putOtherParameters("fielddata", ByteString.copyFromUtf8("" + value.asBoolean()));
-            case LOCALE -> {
+            case FIELDDATA_FREQUENCY_FILTER -> field.putOtherParameters(parameter.key(), frequencyFilter(value));
+case LOCALE -> {
                 checkLocale(field.getName(), value.asText());
                 field.putOtherParameters("locale", value.toBytes());
             }
@@ -244,7 +245,18 @@ final class FieldParser {
         }
     }
 
-    private static PrefixLengths prefixLengths(Json value) {
+    private static ByteString frequencyFilter(Json value) {
+value.allowOnly("fielddata_frequency_filter", "min", "max", "min_segment_size");
+double min = value.find("min").map(Json::asDouble).orElse(0.0);
+double max = value.find("max").map(Json::asDouble).orElse((double) Integer.MAX_VALUE);
+int size = value.find("min_segment_size").map(Json::asInt).orElse(0);
+if (!Double.isFinite(min) || !Double.isFinite(max)) {
+throw failure("[min] and [max] of [fielddata_frequency_filter] must be finite");
+}
+return ByteString.copyFromUtf8("{\"min\":%s,\"max\":%s,\"min_segment_size\":%s}".formatted(min, max, size));
+}
+
+private static PrefixLengths prefixLengths(Json value) {
         value.allowOnly("index_prefixes", "min_chars", "max_chars");
         int min = value.find("min_chars").map(Json::asInt).orElse(2);
         int max = value.find("max_chars").map(Json::asInt).orElse(5);

@@ -82,7 +82,7 @@ final class CompositeKeys {
         } else if (formatter.kind() == ValueFormat.Kind.BOOLEAN) {
             json.writeBoolean(value.getLongValue() != 0);
         } else if (value.hasStringValue()
-                || formatter.hasStringForm()
+                || (formatter.hasStringForm() && formatter.kind() != ValueFormat.Kind.UNSIGNED_LONG)
                 || sources.get(source).hasGrid()) {
             json.writeString(text(source, value));
         } else if (value.hasDoubleValue()) {

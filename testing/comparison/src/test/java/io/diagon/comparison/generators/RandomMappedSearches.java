@@ -14,7 +14,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** Searches for an index of {@link RandomMappings}. Each one queries, sorts, aggregates or returns one field. */
 public final class RandomMappedSearches extends RandomParts {
     private static final String INCLUDED = " included";
-    private static final String MARKED = " highlighted";
+    private static final String DISABLED = " disabled";
+private static final String MARKED = " highlighted";
     private static final String PERCOLATED = MARKED + " in a percolated document";
     private static final Map<String, Object> ALL = Map.of("match_all", Map.of());
 
@@ -40,8 +41,7 @@ public final class RandomMappedSearches extends RandomParts {
             new Difference("count-of-texts-without-words", "exists", "\"analyzer\":\"english"),
             new Difference(
                     "scores-of-included-objects", "term\"|match(?!_all)|query_string|fuzzy|like", "^o\\..*" + INCLUDED),
-            new Difference("sort-by-binary", "sort", "binary"),
-            new Difference("metrics-of-unsigned-longs", "max", "unsigned_long"),
+            
             new Difference("highlights-of-indexed-prefixes", "term\"|match|query_string", "index\":false.*" + MARKED),
             new Difference("prefix-of-split-keywords", "match(?!_all)|query_string", "normalizer.*split_queries"),
             new Difference("text-queries-on-keywords", "phrase", "docs|freqs|split_queries"),
@@ -49,7 +49,12 @@ public final class RandomMappedSearches extends RandomParts {
             new Difference("text-queries-on-keywords", "phrase_prefix|fuzzy", "wildcard"),
             new Difference(
                     "missing-without-doc-values", "missing", "text|_type|rank_|binary|completion|values\":false"),
-            new Difference("rank-feature-by-alias", "rank_feature", "^alias"),
+            new Difference("versions-without-doc-values", "exists", "version.*values\":false"),
+new Difference("normalized-wildcards", "terms", "wildcard.*normalizer"),
+new Difference("percolated-doc-values", "terms", "index\":false.*" + PERCOLATED),
+new Difference("ranges-of-unsearchable-dates", "range", "date.*index\":false.*values\":false"),
+new Difference("fields-of-odd-values", "\"fields", "^o\\..*(geo_point|" + DISABLED + ")"),
+new Difference("rank-feature-by-alias", "rank_feature", "^alias"),
             new Difference("internal-errors", "\"fields", "^alias.*ignore_malformed"),
             new Difference(
                     "highlights-of-indexed-prefixes", "prefix|phrase", "(index_p|as_you_type|match_only).*" + MARKED),
@@ -105,7 +110,8 @@ public final class RandomMappedSearches extends RandomParts {
         String definition = field.name
                 + ((ObjectNode) field.definition.deepCopy()).without("fields")
                 + (contains(mapping.toString(), "include_in") ? INCLUDED : "")
-                + use;
+                + (mapping.at("/properties/o/enabled").asBoolean(true) ? "" : DISABLED)
++ use;
         return DIFFERENCES.stream()
                 .anyMatch(known -> contains(request, known.request)
                         && contains(definition, known.field)
@@ -157,7 +163,7 @@ public final class RandomMappedSearches extends RandomParts {
         }
         boolean isNested = field.name.startsWith("o.")
                 && mapping.at("/properties/o/type").asString("").equals("nested")
-                && (hasSource() || !search.containsKey("fields"))
+                
                 && (mapping.at("/properties/o/enabled").asBoolean(true)
                         || !random.avoids("failure-of-shard-without-matches"));
         if (isNested && !search.containsKey("aggs") && !query.containsKey("percolate") && random.nextBoolean()) {
@@ -215,7 +221,10 @@ public final class RandomMappedSearches extends RandomParts {
                             p("offset", () -> one(List.of("6h", "-6h"))),
                             p("extended_bounds", () -> Map.of("min", "2024-01-03", "max", "2024-01-09"))));
         }
-        return Map.of(one(List.of("terms", "terms", "cardinality", "value_count", "missing", "max")), source);
+        if (field.definition.has("fielddata_frequency_filter") && random.avoids("counts-of-filtered-fielddata")) {
+return Map.of("terms", Map.of("field", field.name, "execution_hint", "map"));
+}
+return Map.of(one(List.of("terms", "terms", "cardinality", "value_count", "missing", "max")), source);
     }
 
     private Map<String, ?> query(Field field) {

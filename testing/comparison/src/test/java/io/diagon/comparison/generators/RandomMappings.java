@@ -173,7 +173,10 @@ public final class RandomMappings extends RandomParts {
         if (type.matches("scaled_float|unsigned_long|geo_point") && random.avoids("unlisted-malformed-values")) {
             field.remove("ignore_malformed");
         }
-        if (type.equals("binary") && random.avoids("copies-of-binaries")) {
+        if (type.equals("version") && random.avoids("multi-fields-of-versions")) {
+field.remove("fields");
+}
+if (type.equals("binary") && random.avoids("copies-of-binaries")) {
             field.remove(List.of("copy_to", "fields"));
         }
         if (type.equals("nested") && random.avoids("nested-without-objects")) {
@@ -201,7 +204,7 @@ public final class RandomMappings extends RandomParts {
             case IGNORE_ABOVE -> List.of(3, 8);
             case FORMAT -> List.of("yyyy-MM-dd||strict_date_time", "date_optional_time||epoch_second");
             case FIELDDATA_FREQUENCY_FILTER ->
-                List.of(Map.of("min", random.avoids("fielddata-frequency-filter") ? 0.001 : 2));
+                List.of(Map.of("min", 2), Map.of("max", 0.5), Map.of("min", 0.4, "min_segment_size", 5));
             case CONTEXTS -> List.of(List.of(Map.of("name", "kind", "type", "category", "path", "all")));
             default -> parameter.examples().stream().map(RandomMappings::parse).toList();
         };

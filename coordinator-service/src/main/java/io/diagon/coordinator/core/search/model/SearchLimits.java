@@ -25,8 +25,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks whether an index allows a search: by limits in its settings, such as {@code index.max_result_window}, and by
- * its mapping.
+ * Checks whether the settings of an index, such as {@code index.max_result_window}, allow a search.
  */
 public final class SearchLimits {
     /** The path of a nested query and two tags with their lengths. */
@@ -44,13 +43,6 @@ public final class SearchLimits {
 
     /** @throws SearchException ILLEGAL_ARGUMENT if it does not */
     public void check(IndexMetadata index) {
-        boolean hasSource =
-                !index.getMapping().hasSourceEnabled() || index.getMapping().getSourceEnabled();
-        if (body.getFetch().getFieldsCount() > 0 && !hasSource) {
-            throw invalid(
-                    "Unable to retrieve the requested [fields] since _source is disabled in the mappings for index ["
-                            + index.getName() + "]");
-        }
         Map<String, String> settings = index.getSettingsMap();
         DerivedFields derived = body.getShard().getDerived();
         if (derived.getByNameCount() > 0 && (derived.getAreDisabled() || !IndexSettings.DERIVED_FIELDS.in(settings))) {
