@@ -249,25 +249,3 @@ differences:
     diagon: fits it by a search that always has the same result
     why: chance
     no_request: the result of OpenSearch changes from run to run
-
-  term-vectors-without-source:
-    case: Term vectors of a field without `store`, and `more_like_this` with a stored document, if `_source` lacks the values
-    opensearch: reads its stored term vectors
-    diagon: finds no terms
-    why: missing
-    before:
-      - {request: PUT /term-vectors-without-source, body: {"mappings": {"_source": {"enabled": false}, "properties": {"t": {"type": "text", "term_vector": "yes"}}}}}
-      - {request: PUT /term-vectors-without-source/_doc/0, body: {"t": "a"}}
-    request: GET /term-vectors-without-source/_termvectors/0
-    shows: {at: /term_vectors/t/terms/a/term_freq, opensearch: 1, diagon: null}
-
-  fields-of-rejected-documents:
-    case: A document that is rejected for one of its values
-    opensearch: adds no fields, but may count in scores until a merge
-    diagon: may add its new fields to the mapping
-    why: engine
-    before:
-      - {request: PUT /fields-of-rejected-documents, body: {"mappings": {"dynamic_templates": [{"t": {"match": "n", "mapping": {"type": "long"}}}]}}}
-      - {request: POST /fields-of-rejected-documents/_bulk, body: "{\"index\": {}}\n{\"n\": \"x\"}\n"}
-    request: GET /fields-of-rejected-documents/_mapping
-    shows: {at: /fields-of-rejected-documents/mappings/properties/n/type, opensearch: null, diagon: "long"}

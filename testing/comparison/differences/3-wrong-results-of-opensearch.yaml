@@ -341,6 +341,28 @@ differences:
     body: {"query": {"percolate": {"field": "q", "document": {"t": "a"}}}}
     shows: {at: /hits/hits/0/_score, opensearch: 0.13076457, diagon: 1.0}
 
+  positions-of-term-vectors:
+    case: Positions in the term vectors of a field without `term_vector`, after a value that ends with stop words
+    opensearch: skip these words, unlike the index
+    diagon: are those of the index
+    why: wrong
+    index:
+      mapping: {"t": {"type": "text", "analyzer": "english"}}
+      documents: [{"t": ["red the", "fox"]}]
+    request: GET /positions-of-term-vectors/_termvectors/0?fields=t
+    shows: {at: /term_vectors/t/terms/fox/tokens/0/position, opensearch: 101, diagon: 102}
+
+  traces-of-rejected-documents:
+    case: A document that only Lucene rejects, such as one without the contexts of its completion
+    opensearch: adds its new fields, and counts in scores until a merge
+    diagon: leaves no trace
+    why: wrong
+    before:
+      - {request: PUT /traces-of-rejected-documents, body: {"mappings": {"properties": {"c": {"type": "completion", "contexts": [{"name": "k", "type": "category"}]}}}}}
+      - {request: POST /traces-of-rejected-documents/_bulk, body: "{\"index\": {}}\n{\"n\": 1, \"c\": \"x\"}\n"}
+    request: GET /traces-of-rejected-documents/_mapping
+    shows: {at: /traces-of-rejected-documents/mappings/properties/n/type, opensearch: "long", diagon: null}
+
   rank-feature-by-alias:
     case: A `rank_feature` query on a field alias
     opensearch: matches nothing

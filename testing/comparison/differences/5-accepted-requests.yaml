@@ -233,7 +233,7 @@ differences:
     shows: {at: status, opensearch: 400, diagon: 200}
 
   odd-values-in-documents:
-    case: 'A `null` for a new field by `copy_to` or under `strict_allow_templates`; several values of a range with `include_in_parent`, under `disable_objects`, or of a `completion` that other fields copy; base64 without padding; `index_prefixes` in an included nested object; `search_as_you_type` or `term_vector` with `index: false`; a bound in quotes for a range with `coerce: false`'
+    case: 'A `null` for a new field by `copy_to` or under `strict_allow_templates`; several values of a range with `include_in_parent`, under `disable_objects`, or of a `completion` that other fields copy; base64 without padding; `index_prefixes` in an included nested object; `search_as_you_type` or `term_vector` with `index: false`'
     opensearch: rejects the document
     diagon: indexes it
     why: fails

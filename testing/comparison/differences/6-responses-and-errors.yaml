@@ -230,16 +230,6 @@ differences:
     request: GET /status-of-a-refused-expression,none*/_search?expand_wildcards=none
     shows: {at: status, opensearch: 400, diagon: 404}
 
-  defaults-in-mappings:
-    case: The parameters that a mapping returns
-    opensearch: 'adds or drops some that change nothing, such as `"analyzer": "default"` beside a `search_analyzer`'
-    diagon: mostly as they were sent
-    why: engine
-    index:
-      mapping: {"t": {"type": "text", "search_analyzer": "english"}}
-    request: GET /defaults-in-mappings/_mapping
-    shows: {at: /defaults-in-mappings/mappings/properties/t/analyzer, opensearch: "default", diagon: null}
-
   hidden-multi-fields:
     case: Patterns in `fields`, and term vectors, with `index_phrases`, `index_prefixes` or `search_as_you_type`
     opensearch: also return fields such as `_index_phrase`

@@ -26,6 +26,7 @@
 #include "query/script/script.h"
 #include "query/script/script_call.h"
 #include "search/fetcher.h"
+#include "search/get_fields.h"
 #include "search/search.h"
 #include "search/security/restricted_snapshot.h"
 #include "search/slices.h"
@@ -430,7 +431,9 @@ int32_t diagon_shard_get(diagon_shard shard, const uint8_t* request, int64_t req
     const auto open = shards().get(shard);
     const auto get = decode<GetRequest>(request, request_length);
     const diagon::AllocationGuard guard;
-    write_response(get.restriction().empty() ? open->get(get) : diagon::get_restricted(*open, get), out);
+    auto response = get.restriction().empty() ? open->get(get) : diagon::get_restricted(*open, get);
+    diagon::add_stored_fields(*open, get, response);
+    write_response(response, out);
   });
 }
 

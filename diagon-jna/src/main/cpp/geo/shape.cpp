@@ -16,6 +16,9 @@ LineString vertices_of(const Geometry& shape) {
   LineString vertices;
   for (int i = 0; i + 1 < shape.coordinates_size(); i += 2)
     vertices.push_back({shape.coordinates(i), shape.coordinates(i + 1)});
+  for (double degrees : shape.coordinates()) {
+    if (!std::isfinite(degrees)) reject_argument("invalid coordinate [" + format_degrees(degrees) + "]");
+  }
   return vertices;
 }
 

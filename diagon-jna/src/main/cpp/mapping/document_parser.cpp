@@ -9,6 +9,7 @@
 
 #include "base/depth_guard.h"
 #include "base/error.h"
+#include "base/feature_level.h"
 #include "mapping/field_names.h"
 #include "mapping/join.h"
 #include "mapping/value_parser.h"
@@ -28,7 +29,7 @@ class DocumentWalker {
         id_(id),
         options_(options),
         sink_(sink),
-        values_(source, sink),
+        values_(source, sink, options.acknowledged),
         missing_(schema, options.limits, missing) {}
 
   // Called after the last value.
@@ -213,7 +214,7 @@ class DocumentWalker {
       ~Scope() { sink.end_nested(); }
     } scope{sink_};
     sink_.begin_nested(*known.nested);
-    add_constants(known.nested);
+    if (FeatureLevelScope::allows_version_1_1()) add_constants(known.nested);
     object(value.get_object().value_unsafe(), path, depth + 1, &known);
   }
 

@@ -74,7 +74,7 @@ const v1::DynamicTemplate* find_template(const v1::IndexMapping& mapping, const 
   return nullptr;
 }
 
-void set_default_type(v1::FieldMapping& field, const std::string& type, const std::string& date_format) {
+void set_default_type(v1::FieldMapping& field, const std::string& type) {
   if (type == "boolean")
     field.set_type(v1::BOOLEAN);
   else if (type == "long")
@@ -83,11 +83,20 @@ void set_default_type(v1::FieldMapping& field, const std::string& type, const st
     field.set_type(v1::FLOAT);
   else if (type == "object")
     field.set_type(v1::OBJECT);
-  else if (type == "date") {
+  else if (type == "date")
     field.set_type(v1::DATE);
-    if (!date_format.empty()) field.set_format(date_format);
-  } else
+  else
     field.set_type(v1::TEXT);
+}
+
+// The detected format is the default for the formats of a template.
+void set_date_format(v1::FieldMapping& field, const std::string& detected) {
+  if (detected.empty() || (field.type() != v1::DATE && field.type() != v1::DATE_NANOS)) return;
+  if (field.format().empty()) field.set_format(detected);
+  const std::string first = detected.substr(0, detected.find("||"));
+  // The parameter is JSON, which the schema reads without escapes.
+  if (std::ranges::none_of(first, [](unsigned char c) { return c < ' ' || c == '"' || c == '\\'; }))
+    field.mutable_other_parameters()->insert({"print_format", '"' + first + '"'});
 }
 
 void add_keyword(v1::FieldMapping& field) {
@@ -127,7 +136,27 @@ bool is_plain_object(const v1::FieldMapping& field) {
               "can't merge a non object mapping [" + std::string(path) + "] with an object mapping");
 }
 
+using Properties = google::protobuf::RepeatedPtrField<v1::FieldMapping>;
+
+void add_properties(const Properties& missing, Properties& into) {
+  std::unordered_map<std::string_view, v1::FieldMapping*> known;
+  for (auto& field : into) known.emplace(field.name(), &field);
+  for (const auto& field : missing) {
+    if (auto found = known.find(field.name()); found != known.end())
+      add_properties(field.properties(), *found->second->mutable_properties());
+    else
+      *into.Add() = field;
+  }
+}
+
 }  // namespace
+
+std::shared_ptr<const Schema> with_fields(const Schema& schema, const v1::IndexMapping& missing) {
+  v1::IndexMapping mapping = schema.mapping();
+  add_properties(missing.properties(), *mapping.mutable_properties());
+  mapping.set_version(mapping.version() + 1);
+  return std::make_shared<const Schema>(std::move(mapping), schema.shared_analyzers());
+}
 
 MissingFields::MissingFields(const Schema& schema, MappingLimits limits, v1::IndexMapping& missing)
     : schema_(schema), limits_(limits), missing_(missing), fields_(schema.field_count()) {}
@@ -200,11 +229,12 @@ bool MissingFields::infer(const std::string& path, const element& value) {
     field = chosen->mapping();
     substitute(field, name, type);
     field.set_name(name);
-    if (chosen->type_from_value()) set_default_type(field, type, date_format);
+    if (chosen->type_from_value()) set_default_type(field, type);
   } else {
-    set_default_type(field, type, date_format);
+    set_default_type(field, type);
     if (type == "string") add_keyword(field);
   }
+  set_date_format(field, date_format);
   count(static_cast<size_t>(field.fields_size()));
   return type == "object" && is_plain_object(field);
 }

@@ -2,6 +2,7 @@
 
 #include <simdjson.h>
 
+#include <memory>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -45,5 +46,8 @@ class MissingFields {
   size_t path_bytes_ = 0;                                      // of the keys of places_
   std::unordered_map<std::string, v1::FieldMapping*> places_;  // mappings in missing_ by path
 };
+
+// Returns the schema with the fields that MissingFields has collected. No master has checked them.
+std::shared_ptr<const Schema> with_fields(const Schema& schema, const v1::IndexMapping& missing);
 
 }  // namespace diagon

@@ -87,6 +87,10 @@ Schema::Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry>
   for (const auto& [name, field] : fields_) {
     by_name_[name] = &field;
     for (const FieldDef* sub : field.multi_fields) fields_.at(sub->name).parent = &field;
+    for (std::string_view target : std::set<std::string_view>(field.copy_to.begin(), field.copy_to.end())) {
+      if (auto found = fields_.find(target); found != fields_.end() && target != name)
+        found->second.copied_from.push_back(&field);
+    }
     field_count_ += field.is_hidden() ? 0 : 1;
     has_library_analyzers_ |= field.library_analyzer() != nullptr;
   }
@@ -116,7 +120,7 @@ void Schema::find_stored_paths() {
   if (is_complete) return;
   std::set<std::string_view> stored;
   for (const auto& [path, field] : fields_) {
-    if (field.stored) stored.insert(field.outermost().name);
+    if (field.stored || field.keeps_terms) stored.insert(field.outermost().name);
   }
   auto is_stored = [&](std::string_view path) { return stored.contains(path); };
   for (const auto& [path, field] : fields_) {

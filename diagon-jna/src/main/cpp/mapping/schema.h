@@ -106,6 +106,7 @@ struct FieldDef {
   double scaling_factor = 1;
   std::optional<v1::Value> null_value;
   std::vector<std::string> copy_to;
+  std::vector<const FieldDef*> copied_from;   // the other fields that name this one in copy_to
   const Analyzer* analyzer = nullptr;         // text, completion
   const Analyzer* search_analyzer = nullptr;  // text, completion
   const Analyzer* quote_analyzer = nullptr;   // text: for phrase queries
@@ -236,8 +237,8 @@ class Schema {
   // Null if the mapping has no join field.
   const JoinDef* join() const noexcept { return join_.get(); }
   const v1::IndexMapping& mapping() const noexcept { return mapping_; }
-  // The paths of documents that are stored outside of the source, because fields are mapped with "store" and the
-  // mapping disables or filters the source.
+  // The paths of documents that are stored outside of the source, because fields have "store" or "term_vector" and
+  // the mapping disables or filters the source.
   const std::optional<v1::SourceFilter>& stored_paths() const noexcept { return stored_paths_; }
   const v1::SchemaSettings& settings() const noexcept { return mapping_.settings(); }
   // An empty name stands for the default of the index. Throws kMapperParsing if there is no such similarity.

@@ -13,18 +13,46 @@ namespace {
 
 using simdjson::dom::element;
 
+// The includes or excludes of a filter. The stored fields of a mapping make thousands of names, so these are sorted.
+class PathPatterns {
+ public:
+  explicit PathPatterns(const google::protobuf::RepeatedPtrField<std::string>& patterns) {
+    for (const std::string& each : patterns) {
+      if (each.find('*') == std::string::npos)
+        names_.push_back(each);
+      else
+        wildcards_.insert(wildcards_.end(), {each, each + ".*"});
+    }
+    std::ranges::sort(names_);
+  }
+
+  bool empty() const noexcept { return names_.empty() && wildcards_.empty(); }
+  // Whether a pattern matches the path, or its part before a dot.
+  bool matches(std::string_view path) const {
+    for (size_t dot = path.find('.'); !names_.empty(); dot = path.find('.', dot + 1)) {
+      if (std::ranges::binary_search(names_, path.substr(0, dot))) return true;
+      if (dot == std::string_view::npos) break;
+    }
+    return std::ranges::any_of(wildcards_, [path](const std::string& each) { return matches_wildcard(each, path); });
+  }
+
+ private:
+  std::vector<std::string_view> names_;
+  std::vector<std::string> wildcards_;
+};
+
 class Filter {
  public:
   Filter(const SourceParser& source, const v1::SourceFilter& filter, bool keeps_places)
-      : source_(source), filter_(filter), keeps_places_(keeps_places) {}
+      : source_(source), includes_(filter.includes()), excludes_(filter.excludes()), keeps_places_(keeps_places) {}
 
   // Appends the part of the object at the path that is kept; empty: the document.
   void part(const simdjson::dom::object& members, const std::string& path, std::string& out) const {
-    if (!path.empty() && matches(filter_.excludes(), path)) {
+    if (!path.empty() && excludes_.matches(path)) {
       out = "{}";
       return;
     }
-    const bool included = filter_.includes().empty() || (!path.empty() && matches(filter_.includes(), path));
+    const bool included = includes_.empty() || (!path.empty() && includes_.matches(path));
     object(members, path, included, out);
   }
 
@@ -35,9 +63,9 @@ class Filter {
     const size_t begin = out.size();
     for (auto [name, value] : members) {
       std::string full = path.empty() ? std::string(name) : path + "." + std::string(name);
-      if (matches(filter_.excludes(), full)) continue;
+      if (excludes_.matches(full)) continue;
       std::string kept;
-      if (!add(value, full, included || matches(filter_.includes(), full), kept)) continue;
+      if (!add(value, full, included || includes_.matches(full), kept)) continue;
       if (out.size() > begin) out += ',';
       append_member_name(name, out);
       out += kept;
@@ -46,17 +74,6 @@ class Filter {
   }
 
  private:
-  using Patterns = google::protobuf::RepeatedPtrField<std::string>;
-
-  // Whether a pattern matches the path, or its part before a dot.
-  static bool matches(const Patterns& patterns, std::string_view path) {
-    return std::ranges::any_of(patterns, [path](const std::string& pattern) {
-      if (pattern.find('*') == std::string::npos)
-        return path.starts_with(pattern) && (path.size() == pattern.size() || path[pattern.size()] == '.');
-      return matches_wildcard(pattern, path) || matches_wildcard(pattern + ".*", path);
-    });
-  }
-
   // Returns whether anything is kept.
   bool add(const element& value, const std::string& path, bool included, std::string& out) const {
     const DepthGuard guard("the document");
@@ -83,7 +100,7 @@ class Filter {
   }
 
   const SourceParser& source_;
-  const v1::SourceFilter& filter_;
+  const PathPatterns includes_, excludes_;
   const bool keeps_places_;
 };
 

@@ -45,11 +45,11 @@ std::string source_path(const FieldDef& field) { return field.parent == nullptr 
 std::vector<std::string> stored_value_paths(const Schema& schema, const FieldDef& field, const NestedDef* level) {
   std::vector<std::string> paths;
   if (!is_included(field.nested, level)) return paths;
-  const FieldDef& target = field.outermost();
-  for (const auto& [path, other] : schema.fields()) {
-    const bool gives_values = &other == &target || std::ranges::count(other.copy_to, target.name) > 0;
-    if (gives_values && schema.object(schema.owner(path))->enabled) paths.push_back(path);
-  }
+  auto add = [&](const FieldDef* origin) {
+    if (schema.object(schema.owner(origin->name))->enabled) paths.push_back(origin->name);
+  };
+  add(&field.outermost());
+  std::ranges::for_each(field.outermost().copied_from, add);
   return paths;
 }
 

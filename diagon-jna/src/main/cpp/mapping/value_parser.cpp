@@ -6,6 +6,7 @@
 
 #include "base/depth_guard.h"
 #include "base/error.h"
+#include "base/feature_level.h"
 #include "base/hash.h"
 #include "base/utf8.h"
 #include "geo/stored_shape.h"
@@ -183,7 +184,10 @@ void ValueParser::add(const FieldDef& field, const element& value) {
   } else if (field.is_hash) {
     sink_.number(field, static_cast<int64_t>(murmur3_64(source_.text(value))));
   } else if (field.is_numeric()) {
-    number(field, value);
+    if (const auto encoded = number(field, value))
+      sink_.number(field, *encoded);
+    else if (field.null_value)
+      add_null(field);
   } else if (field.type == v1::BOOLEAN) {
     boolean(field, parse_boolean(value));
   } else if (field.type == v1::GEO_POINT) {
@@ -232,6 +236,19 @@ void ValueParser::add_null(const FieldDef& field) {
     string(field, text_of(value));
 }
 
+// A numeric bound follows the rules for a value of its type. Version 1.0 has read it like the bound of a query.
+v1::Value ValueParser::range_bound(const FieldDef& bound, const element& value) const {
+  v1::Value typed = to_value(value);
+  if (!bound.is_numeric() || !FeatureLevelScope::allows_version_1_1()) return typed;
+  try {
+    const auto encoded = number(bound, value);
+    if (encoded && (bound.type == v1::INTEGER || bound.type == v1::LONG)) typed.set_long_value(*encoded);
+  } catch (const Error&) {
+    if (!acknowledged_) throw;
+  }
+  return typed;
+}
+
 // {"gte": …, "lt": …}, or for addresses also a network such as "10.0.0.0/8".
 void ValueParser::range(const FieldDef& field, const element& value) {
   if (field.type == v1::IP_RANGE && value.is_string()) {
@@ -253,7 +270,7 @@ void ValueParser::range(const FieldDef& field, const element& value) {
       throw Error(ErrorCode::kMapperParsing,
                   "error parsing field [" + field.name + "], with unknown parameter [" + std::string(name) + "]");
     if (bound.is_null()) continue;
-    *(from ? bounds.mutable_from() : bounds.mutable_to()) = to_value(bound);
+    *(from ? bounds.mutable_from() : bounds.mutable_to()) = range_bound(*field.bound, bound);
     if (name == "gt") bounds.set_include_from(false);
     if (name == "lt") bounds.set_include_to(false);
   }
@@ -340,7 +357,7 @@ void ValueParser::geo_shape(const FieldDef& field, const element& value) {
   if (!parts.empty()) sink_.term(field, encode_shape(parts));
 }
 
-void ValueParser::number(const FieldDef& field, const element& value) {
+std::optional<int64_t> ValueParser::number(const FieldDef& field, const element& value) const {
   Number parsed;
   switch (value.type()) {
     case element_type::INT64: parsed.integer = value.get_int64().value_unsafe(); break;
@@ -356,10 +373,7 @@ void ValueParser::number(const FieldDef& field, const element& value) {
     case element_type::STRING: {
       if (!field.coerce) throw Error(ErrorCode::kIllegalArgument, std::string("value passed as String"));
       std::string_view digits = value.get_string().value_unsafe();
-      if (digits.empty()) {
-        if (field.null_value) add_null(field);
-        return;
-      }
+      if (digits.empty()) return std::nullopt;
       auto read = number_in_text(field, digits);
       if (!read)
         throw Error(ErrorCode::kNumberFormat,
@@ -369,7 +383,7 @@ void ValueParser::number(const FieldDef& field, const element& value) {
     }
     default: throw Error(ErrorCode::kIllegalArgument, "a number was expected");
   }
-  sink_.number(field, encode_number(field, parsed));
+  return encode_number(field, parsed);
 }
 
 void ValueParser::boolean(const FieldDef& field, bool value) {

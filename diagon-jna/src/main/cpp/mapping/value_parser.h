@@ -17,8 +17,9 @@ class ValueParser {
  public:
   using Json = simdjson::dom::element;
 
-  // source: has parsed the values.
-  ValueParser(const SourceParser& source, FieldSink& sink) : source_(source), sink_(sink) {}
+  // source: has parsed the values. acknowledged: see ParseOptions.
+  ValueParser(const SourceParser& source, FieldSink& sink, bool acknowledged = false)
+      : source_(source), sink_(sink), acknowledged_(acknowledged) {}
 
   // Throws if the field cannot have the value.
   void add(const FieldDef& field, const Json& value);
@@ -41,7 +42,9 @@ class ValueParser {
  private:
   static std::optional<Number> number_in_text(const FieldDef& field, std::string_view text);
   static int64_t count_tokens(const FieldDef& field, std::string_view value);
-  void number(const FieldDef& field, const Json& value);
+  // The value for the column. An empty string has none.
+  std::optional<int64_t> number(const FieldDef& field, const Json& value) const;
+  v1::Value range_bound(const FieldDef& bound, const Json& value) const;
   void boolean(const FieldDef& field, bool value);
   void date(const FieldDef& field, const std::string& value);
   void string(const FieldDef& field, std::string_view value);
@@ -56,6 +59,7 @@ class ValueParser {
 
   const SourceParser& source_;
   FieldSink& sink_;
+  const bool acknowledged_;
 };
 
 }  // namespace diagon

@@ -53,13 +53,9 @@ FieldValueFetcher::FieldValueFetcher(const QueryContext& context, const v1::Fetc
 }
 
 // The stored fields are read from documents, so this makes a request for `fields` of them.
-v1::FetchSpec stored_in_documents(const Schema& schema, const v1::FetchSpec& spec) {
+v1::FetchSpec stored_in_documents(const v1::FetchSpec& spec) {
   v1::FetchSpec stored;
-  for (const auto& pattern : spec.stored_fields()) {
-    if (schema.object(pattern) != nullptr)
-      throw Error(ErrorCode::kIllegalArgument, "field [" + pattern + "] isn't a leaf field");
-    stored.add_fields()->set_field(pattern);
-  }
+  for (const auto& pattern : spec.stored_fields()) stored.add_fields()->set_field(pattern);
   return stored;
 }
 
@@ -127,13 +123,7 @@ void FieldValueFetcher::add(const SegmentReader& reader, uint32_t doc, v1::Fetch
     values.mutable_format()->set_kind(v1::ValueFormat::LONG);
     values.add_values()->set_long_value(reader.seq_no_of(doc));
   }
-  const InvertedField* ignored = reader.inverted("_ignored");
-  if (ignored == nullptr) return;
-  auto terms = ignored->terms();
-  for (bool at = terms->next(); at; at = terms->next()) {
-    auto cursor = ignored->postings(terms->postings());
-    if (cursor->advance(doc) == doc) out.add_ignored_fields(std::string(terms->term()));
-  }
+  for (std::string& name : reader.ignored_fields(doc)) out.add_ignored_fields(std::move(name));
 }
 
 // Finds the named queries (_name) that a hit matches.
@@ -202,7 +192,7 @@ struct DocumentFetcher::Parts {
         spec(fetch_spec),
         fields(context, spec),
         source_fields(context, spec),
-        stored_fields(context, stored_in_documents(context.schema(), spec), true),
+        stored_fields(context, stored_in_documents(spec), true),
         highlights(context, spec),
         named(context, spec),
         explainer(context, spec),

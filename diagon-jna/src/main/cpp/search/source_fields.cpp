@@ -65,6 +65,8 @@ SourceFieldFetcher::SourceFieldFetcher(const QueryContext& context, const v1::Fe
   if (spec.fields().empty()) return;
   const Schema& schema = context.schema();
   for (const auto& each : spec.fields()) {
+    if (reads_stored && schema.object(each.field()) != nullptr)
+      reject_argument("field [" + each.field() + "] isn't a leaf field");
     auto add = [&](const std::string& name) {
       const FieldDef* def = schema.find(name);
       if (def == nullptr || (reads_stored && !def->stored)) return;

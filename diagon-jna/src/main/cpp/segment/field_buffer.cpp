@@ -4,6 +4,7 @@
 #include <array>
 #include <numeric>
 
+#include "base/feature_level.h"
 #include "postings/norm.h"
 #include "vectors/vector_field.h"
 
@@ -28,7 +29,7 @@ FieldBuffer::FieldBuffer(const FieldDef& field)
       has_terms_(field.has_terms()),
       has_column_(field.has_column()),
       has_norms_(field.norms),
-      ignores_repeats_(field.ignores_repeats),
+      ignores_repeats_(field.ignores_repeats && FeatureLevelScope::allows_version_1_1()),
       kind_(field.column_kind()),
       vector_type_(field.vector) {}
 

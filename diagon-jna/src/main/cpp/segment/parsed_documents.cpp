@@ -80,6 +80,7 @@ class ParsedDocuments::Builder final : public FieldSink {
     texts_.clear();
     completions_.clear();
     features_.clear();
+    ignored_.clear();
     parser_.parse(schema, document.id, document.source, options, *this, missing);
     if (missing.properties_size() > 0) return false;
     add_completions();
@@ -110,6 +111,7 @@ class ParsedDocuments::Builder final : public FieldSink {
                                range(first_nested_, out_.nested_.size()), shape, keep(record_)});
     if (filtered) document.source = std::move(*filtered);
     document.stored_fields = std::move(stored_fields);
+    for (std::string_view name : ignored_) document.ignored_fields.emplace_back(name);
   }
 
   void text(const FieldDef& field, std::string_view value) override {
@@ -143,7 +145,10 @@ class ParsedDocuments::Builder final : public FieldSink {
       completions_.push_back({&field, document, contexts, std::string(term)});
     });
   }
-  void ignored(const FieldDef& field) override { add_term(metadata_fields().ignored, 0, field.name); }
+  void ignored(const FieldDef& field) override {
+    add_term(metadata_fields().ignored, 0, field.name);
+    ignored_.insert(field.name);
+  }
   void begin_nested(const NestedDef& nested) override {
     out_.nested_.push_back({&nested, current_});
     current_ = static_cast<uint32_t>(out_.nested_.size() - first_nested_);
@@ -229,7 +234,8 @@ class ParsedDocuments::Builder final : public FieldSink {
   void add_contexts(const v1::CompletionContext& context, char first, uint32_t document,
                     std::vector<std::string>& contexts) const {
     auto is_source = [&](const auto& value) {
-      return value.document == document && value.field->name == context.path();
+      const bool is_kept = !value.field->is_text() || value.field->indexed || value.field->stored || acknowledged_;
+      return value.document == document && value.field->name == context.path() && is_kept;
     };
     for (const Value& value : own_values()) {
       if (!is_source(value)) continue;
@@ -346,6 +352,7 @@ class ParsedDocuments::Builder final : public FieldSink {
   std::vector<Text> texts_;
   std::vector<Completed> completions_;
   std::set<std::tuple<const FieldDef*, uint32_t, std::string>> features_;
+  std::set<std::string_view> ignored_;
   std::vector<ColumnValue> column_values_;
   std::vector<uint32_t> counts_;  // by number of the field
   std::string shape_, record_;

@@ -60,6 +60,22 @@ std::optional<uint32_t> Segment::find_live(const IdKey& id) const {
   return doc;
 }
 
+std::vector<std::string> SegmentReader::ignored_fields(uint32_t doc) const {
+  std::vector<std::string> names;
+  const InvertedField* ignored = inverted("_ignored");
+  if (ignored == nullptr) return names;
+  for (auto terms = ignored->terms(); terms->next();) {
+    if (ignored->postings(terms->postings())->advance(doc) == doc) names.emplace_back(terms->term());
+  }
+  return names;
+}
+
+StoredDocument SegmentReader::document_for_get(uint32_t doc, bool with_source) const {
+  StoredDocument found = document(doc, with_source);
+  found.ignored_fields = ignored_fields(doc);
+  return found;
+}
+
 StoredDocument Segment::document(uint32_t doc, bool with_source) const {
   const StoredFieldsReader& stored = core_->stored();
   const auto [seq_no, version, primary_term] = stored.numbers(doc);

@@ -32,6 +32,7 @@ struct StoredDocument {
   int64_t version = 0;
   int64_t seq_no = 0;
   int64_t primary_term = 0;
+  std::vector<std::string> ignored_fields{};  // only in a write buffer, and from document_for_get
 };
 
 // One immutable segment as of one point in time: its mapped file, and the deletions until then. Thread-safe.
@@ -69,6 +70,9 @@ class SegmentReader {
   virtual std::string id_of(uint32_t doc) const = 0;
   virtual int64_t seq_no_of(uint32_t doc) const = 0;
   virtual StoredDocument document(uint32_t doc, bool with_source) const = 0;
+  StoredDocument document_for_get(uint32_t doc, bool with_source) const;
+  // The fields with malformed values, in ascending order.
+  std::vector<std::string> ignored_fields(uint32_t doc) const;
   // For checks of many sources. It applies no rule of a user, so a response must not show its contents. May be null.
   virtual const StoredFieldsReader* stored_fields() const { return nullptr; }
   // Only nested documents: the parent of each, ascending. See NestedDocuments.

@@ -75,6 +75,7 @@ void WriteBuffer::store(StoredDocument document) {
   newest_[number] = doc_count();
   memory_ += sizeof(StoredDocument) + document.id.size() * 2 + document.routing.size() + document.source.size() +
              document.stored_fields.size() + kIdEntryBytes;
+  for (const std::string& name : document.ignored_fields) memory_ += sizeof(name) + name.size();
   documents_.push_back(std::move(document));
 }
 

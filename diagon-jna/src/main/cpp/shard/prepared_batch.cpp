@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/error.h"
+#include "base/feature_level.h"
 
 namespace diagon {
 namespace {
@@ -69,6 +70,7 @@ std::unique_ptr<const PreparedTokens> prepare_tokens(const Schema& schema, const
 
 PreparedBatch::PreparedBatch(std::shared_ptr<const Schema> schema, v1::WriteBatch batch, QueryIndexer index_query)
     : schema_(std::move(schema)), tokens_(prepare_tokens(*schema_, batch)) {
+  const FeatureLevelScope level(batch.feature_level());
   const AnalysisScope scope(tokens_.get(), batch.origin() != v1::PRIMARY);
   v1::IndexMapping missing;
   size_t source_bytes = 0;

@@ -2,6 +2,7 @@
 #include <ranges>
 
 #include "base/error.h"
+#include "base/feature_level.h"
 #include "base/utf8.h"
 #include "shard/shard.h"
 #include "store/cached_file.h"
@@ -65,6 +66,17 @@ void check_version(const v1::WriteOperation& operation, bool exists, bool known,
   }
 }
 
+// Throws if the document is invalid once the schema has its new fields, so that a rejected document adds none.
+void check_with_new_fields(std::shared_ptr<const Schema> schema, StoredDocument document, ParseOptions options,
+                           v1::IndexMapping missing) {
+  options.index_query = nullptr;  // the coordinator parses the queries of a percolator field only once it is mapped
+  // A template may add an object or a copy_to, which shows more new fields to the next round.
+  for (size_t round = 0; round < options.limits.depth; ++round) {
+    schema = with_fields(*schema, std::exchange(missing, {}));
+    if (ParsedDocuments().add(*schema, document, options, missing)) return;
+  }
+}
+
 template <typename Messages>
 std::vector<IdKey> ids_of(const Messages& messages) {
   std::vector<IdKey> ids;
@@ -87,6 +99,7 @@ std::shared_ptr<PreparedBatch> Shard::prepare(v1::WriteBatch batch, QueryIndexer
 }
 
 v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query, PreparedBatch* prepared) {
+  const FeatureLevelScope level(batch.feature_level());
   const auto tokens = prepared == nullptr ? prepare_tokens(*schema(), batch) : nullptr;
   const AnalysisScope scope(prepared == nullptr ? tokens.get() : prepared->tokens(), batch.origin() != v1::PRIMARY);
   // The next prepare() writes a full buffer beside other writes. Until then the buffer may grow.
@@ -149,6 +162,7 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
     if (own_schema != nullptr) {
       const ParseOptions options = parse_options(batch, operation, parsing.index_query);
       is_mapped = parsing.own.add(*own_schema, document, options, missing);
+      if (!is_mapped && primary) check_with_new_fields(own_schema, document, options, missing);
       if (!is_mapped && replayed_.schema) {  // a damaged log has lost the definition of this document
         replayed_ = {};
         missing.Clear();
@@ -275,6 +289,7 @@ void answer_get(const v1::GetRequest::Document& wanted, StoredDocument found, v1
   answer.set_found(true);
   answer.set_routing(found.routing);
   answer.set_version(found.version);
+  answer.mutable_ignored_fields()->Add(found.ignored_fields.begin(), found.ignored_fields.end());
   if (!wanted.source()) return;
   answer.set_source(std::move(found.source));
   answer.set_stored_fields(found.stored_fields);
@@ -286,7 +301,7 @@ void Shard::answer(const v1::GetRequest::Document& wanted, bool realtime, v1::Ge
     const auto searchable = snapshot();
     for (const Segment& segment : searchable->segments() | std::views::reverse) {
       if (const auto doc = segment.find_live(id))
-        return answer_get(wanted, segment.document(*doc, wanted.source()), answer);
+        return answer_get(wanted, segment.document_for_get(*doc, wanted.source()), answer);
     }
   }
   std::unique_lock lock(state_mutex_);
@@ -295,7 +310,7 @@ void Shard::answer(const v1::GetRequest::Document& wanted, bool realtime, v1::Ge
   if (const auto found = realtime ? find_in_segments_locked(id) : std::nullopt) {
     const Segment segment(segments_[found->segment].core(), nullptr);
     lock.unlock();  // the core is immutable
-    auto read = [&] { answer_get(wanted, segment.document(found->doc, wanted.source()), answer); };
+    auto read = [&] { answer_get(wanted, segment.document_for_get(found->doc, wanted.source()), answer); };
     if (segment.is_remote() && run_if_cached(std::chrono::seconds(1), read)) return;
     if (segment.is_remote())
       load_in_rounds(StoredFieldsReader::kParts,

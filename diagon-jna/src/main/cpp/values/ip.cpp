@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/error.h"
+#include "base/feature_level.h"
 
 namespace diagon {
 
@@ -17,7 +18,8 @@ std::optional<std::string> parse_ip(std::string_view text) {
     return bytes;
   }
   // A zone, as in fe80::1%eth0, names an interface of the sender and is no part of the address.
-  if (const size_t zone = copy.find('%'); zone != std::string::npos && zone + 1 < copy.size()) copy.resize(zone);
+  const size_t zone = copy.find('%');
+  if (zone != std::string::npos && zone + 1 < copy.size() && FeatureLevelScope::allows_version_1_1()) copy.resize(zone);
   if (inet_pton(AF_INET6, copy.c_str(), bytes.data()) == 1) return bytes;
   return std::nullopt;
 }
@@ -28,7 +30,11 @@ std::string ip_of(std::string_view text) {
   return std::move(*address);
 }
 
-void reject_ip(std::string_view text) { reject_argument("'" + std::string(text) + "' is not an IP string literal."); }
+void reject_ip(std::string_view text) {
+  const bool is_early = text.find('%') != std::string_view::npos && !FeatureLevelScope::allows_version_1_1();
+  reject_argument("'" + std::string(text) + "' is not an IP string literal." +
+                  (is_early ? " For an address with a zone, finish the upgrade first." : ""));
+}
 
 std::optional<IpRange> parse_cidr(std::string_view text) {
   size_t slash = text.find('/');

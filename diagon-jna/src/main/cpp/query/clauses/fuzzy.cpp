@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/feature_level.h"
 #include "base/utf8.h"
 #include "query/automata/fuzzy_terms_enum.h"
 #include "query/clauses/clauses.h"
@@ -61,7 +62,8 @@ WeightPtr compile_fuzzy(Compiler& compiler, const v1::FuzzyQuery& query, float b
     throw Error(ErrorCode::kIllegalArgument, "Can only use fuzzy queries on keyword and text fields - not on [" +
                                                  field->name + "] which is of type [" + field->type_name() + "]");
   }
-  if (!field->has_terms() && !field->has_column()) fail_not_indexed(*field);
+  if (!field->has_terms() && !(field->has_column() && FeatureLevelScope::allows_version_1_1()))
+    fail_not_indexed(*field);
   std::string term = term_of(*field, query.value());
   FuzzyOptions options;
   // A term of a flat_object begins with its path. The path must match exactly and does not count for AUTO.

@@ -49,18 +49,20 @@ class DocumentTerms final : public FieldSink {
                     : document.is_indexed() && !query.fields().empty() ? like_fields(schema, query.fields())
                                                                        : like_fields(schema, kAll);
     wanted_.insert(fields.begin(), fields.end());
-    std::set<std::string_view> targets;
-    for (const auto& [name, field] : schema.fields()) targets.insert(field.copy_to.begin(), field.copy_to.end());
     // OpenSearch has the copied values of an indexed document only as stored values or term vectors.
     std::erase_if(wanted_, [&](const FieldDef* field) {
-      return document.is_indexed() && !field->stored && !field->keeps_terms &&
-             targets.contains(field->outermost().name);
+      return document.is_indexed() && !field->stored && !field->keeps_terms && !field->outermost().copied_from.empty();
     });
     constexpr size_t kMaxDepth = 50;
     ParseOptions options{{SIZE_MAX, kMaxDepth}};
     options.acknowledged = options.leave_unmapped = true;
     v1::IndexMapping missing;
     DocumentParser().parse(schema, "", document.source(), options, *this, missing);
+    if (document.stored_fields().empty()) return;
+    FieldFrequencies in_source = std::exchange(found_, {});
+    std::erase_if(wanted_, [](const FieldDef* field) { return !field->stored && !field->keeps_terms; });
+    DocumentParser().parse(schema, "", document.stored_fields(), options, *this, missing);
+    found_.merge(in_source);
   }
 
   const FieldFrequencies& found() const noexcept { return found_; }

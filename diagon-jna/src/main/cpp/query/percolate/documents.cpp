@@ -10,18 +10,6 @@
 namespace diagon {
 namespace {
 
-using Properties = google::protobuf::RepeatedPtrField<v1::FieldMapping>;
-
-void add_properties(const Properties& missing, Properties& into) {
-  for (const auto& field : missing) {
-    auto known = std::find_if(into.begin(), into.end(), [&](const auto& one) { return one.name() == field.name(); });
-    if (known == into.end())
-      *into.Add() = field;
-    else
-      add_properties(field.properties(), *known->mutable_properties());
-  }
-}
-
 // Adds the document to the buffer. Its unmapped fields matter only if stored queries may use them, or a dynamic
 // template may copy them. Then the schema gets them, as if the document was indexed.
 void add_document(const std::string& source, size_t max_fields, std::shared_ptr<const Schema>& schema,
@@ -30,13 +18,9 @@ void add_document(const std::string& source, size_t max_fields, std::shared_ptr<
   ParseOptions options{{max_fields, kMaxDepth}, kMaxNested};
   for (v1::IndexMapping missing; !buffer.add(*schema, {"_temp_id", "", source, ""}, options, missing);
        missing.Clear()) {
-    v1::IndexMapping mapping = schema->mapping();
     options.leave_unmapped =
-        !mapping.settings().unmapped_percolator_fields_as_text() && mapping.dynamic_templates().empty();
-    if (options.leave_unmapped) continue;
-    add_properties(missing.properties(), *mapping.mutable_properties());
-    mapping.set_version(mapping.version() + 1);
-    schema = std::make_shared<const Schema>(std::move(mapping), schema->shared_analyzers());
+        !schema->settings().unmapped_percolator_fields_as_text() && schema->mapping().dynamic_templates().empty();
+    if (!options.leave_unmapped) schema = with_fields(*schema, missing);
   }
 }
 

@@ -98,7 +98,7 @@ std::optional<StoredDocument> find_document(const Snapshot& view, const v1::GetR
   for (size_t i = 0; i < view.segment_count(); ++i) {
     const SegmentReader& segment = view.segment(i);
     auto doc = segment.find_id(wanted.id());
-    if (doc && segment.is_live(*doc)) return segment.document(*doc, wanted.source());
+    if (doc && segment.is_live(*doc)) return segment.document_for_get(*doc, wanted.source());
   }
   return std::nullopt;
 }

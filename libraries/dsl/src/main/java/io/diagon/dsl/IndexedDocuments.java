@@ -1,5 +1,6 @@
 package io.diagon.dsl;
 
+import java.util.Objects;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
@@ -43,9 +44,20 @@ public interface IndexedDocuments {
     @Nullable
     ByteString read(Reference document);
 
-    /** Like {@link #read}, but the result has the fields with {@code store}, even if the source lacks them. */
-    default @Nullable ByteString readStored(Reference document) {
-        return read(document);
+    /**
+     * @param storedFields JSON with the fields that have {@code store} or {@code term_vector}; empty if the source has
+     *     them all
+     */
+    record Stored(ByteString source, ByteString storedFields) {
+        /** The one of both that has the fields with {@code store}. */
+        public ByteString withStoredFields() {
+            return storedFields.isEmpty() ? source : storedFields;
+        }
+    }
+
+    /** Like {@link #read}, but with the fields outside of the source. Both are empty if there is no such document. */
+    default Stored readStored(Reference document) {
+        return new Stored(Objects.requireNonNullElse(read(document), ByteString.EMPTY), ByteString.EMPTY);
     }
 
     /** Returns the {@code _source} of all documents that match. Fails if they are too many. Blocks. */

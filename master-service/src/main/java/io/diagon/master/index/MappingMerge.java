@@ -1,5 +1,6 @@
 package io.diagon.master.index;
 
+import io.diagon.index.CanonicalFields;
 import static io.diagon.error.SearchException.invalid;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -154,8 +155,14 @@ public final class MappingMerge {
                     + name(update.getType()) + "]");
         }
         merged.clearFields().addAllFields(mergeFields(known.getFieldsList(), update.getFieldsList(), path + "."));
-        for (FieldDescriptor parameter : FieldMapping.getDescriptor().getFields()) {
-            if (!parameter.hasPresence() || update.hasField(parameter) || !UPDATABLE.contains(parameter.getName())) {
+        // Clients send the mapping back in the form that the API has returned.
+FieldMapping before = CanonicalFields.parametersOf(known, path.equals(known.getName())).build();
+FieldMapping after = CanonicalFields.parametersOf(update, path.equals(known.getName())).build();
+for (FieldDescriptor parameter : FieldMapping.getDescriptor().getFields()) {
+            if (!UPDATABLE.contains(parameter.getName()) && withDefault(before, parameter).getField(parameter).equals(withDefault(after, parameter).getField(parameter))) {
+continue;
+}
+if (!parameter.hasPresence() || update.hasField(parameter) || !UPDATABLE.contains(parameter.getName())) {
                 mergeParameter(withDefault(known, parameter), withDefault(update, parameter), parameter, merged, path);
             }
         }
@@ -189,7 +196,7 @@ public final class MappingMerge {
             String path) {
         String name = parameter.getName();
         if (Set.of("name", "type", "properties", "fields").contains(name)
-                || (!UPDATABLE.contains(name) && known.getField(parameter).equals(update.getField(parameter)))
+                
                 || (name.equals("index_options")
                         && FieldTypes.ownIndexOptions(known).equals(FieldTypes.ownIndexOptions(update)))) {
             return;

@@ -43,7 +43,9 @@ class MappingComparisonTest {
             "TokenStream contract",
             "odd-values-in-documents",
             "DocValuesField",
-            "fields-of-rejected-documents");
+"traces-of-rejected-documents",
+"Contexts are mandatory",
+"traces-of-rejected-documents");
 
     private final DifferenceReport report = new DifferenceReport();
     private String definition = "";
@@ -80,10 +82,7 @@ class MappingComparisonTest {
             return false;
         }
         BothServers.Answers mapped = servers.send("GET", INDEX + "/_mapping", "");
-        boolean mayHaveMore = isAvoided("fields-of-rejected-documents")
-                && servers.diagon().get(INDEX + "/_count").path("count").asInt() < DOCUMENTS;
-        if ((mayHaveMore && !fields(mapped.theirs()).equals(fields(mapped.ours())))
-                || !agree(mapped, MappingComparisonTest::fields)) {
+        if (!agree(mapped, Response::json)) {
             return false;
         }
         JsonNode mapping = mapped.ours().json().at(INDEX + "/mappings");
@@ -95,19 +94,9 @@ class MappingComparisonTest {
             BothServers.Answers answers = servers.send("POST", INDEX + "/_search", searches.next());
             add(ANSWERS.difference(answers.theirs(), answers.ours()), answers);
         }
-        if (searches.hasTermVectors()) {
-            agree(
-                    servers.send("POST", INDEX + "/_termvectors/0", searches.termVectors()),
-                    response -> response.json().path("term_vectors"));
-        }
+        agree(servers.send("POST", INDEX + "/_termvectors/0", searches.termVectors()), response -> response.json().path("term_vectors"));
+agree(servers.send("GET", INDEX + "/_doc/1?stored_fields=" + searches.storedFields(), ""), response -> response.json().path("fields"));
         return true;
-    }
-
-    private static Object fields(Response mapping) {
-        JsonNode properties = mapping.json().at(INDEX + "/mappings/properties");
-        return isAvoided("defaults-in-mappings")
-                ? List.of(List.copyOf(properties.propertyNames()), properties.findValues("type"))
-                : properties;
     }
 
     private boolean write(BothServers servers, int firstId, Supplier<String> documents) {

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.cluster;
 
+import io.diagon.index.CanonicalFields;
 import static io.diagon.dsl.json.JsonMembers.writeByKey;
 import static io.diagon.dsl.json.JsonMembers.writeObject;
 import static io.diagon.dsl.json.JsonMembers.writeObjects;
@@ -261,7 +262,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeStringProperty("state", index.getState() == IndexMetadata.State.OPEN ? "open" : "close");
         json.writeName("settings");
         SettingsWriter.write(SettingsWriter.of(index), flat, json);
-        writeObject(json, "mappings", () -> MappingWriter.write(index.getMapping(), json.writeName("_doc")));
+        writeObject(json, "mappings", () -> MappingWriter.write(CanonicalFields.mappingOf(index), json.writeName("_doc")));
         writeTexts(json, "aliases", new TreeSet<>(index.getAliasesMap().keySet()));
         json.writeObjectPropertyStart("primary_terms");
         for (int shard = 0; shard < index.getPrimaryTermsCount(); shard++) {

@@ -17,13 +17,13 @@ import java.util.Set;
  *
  * @param path of its own values. A multi-field has that of its parent
  * @param paths that one, and those of the fields that name it in {@code copy_to}
- * @param isNested whether only nested documents index it
+ * @param isOutside whether only nested documents index it, or none at all
  */
-record DocumentField(FieldMapping mapping, String path, Set<String> paths, boolean isNested) {
+record DocumentField(FieldMapping mapping, String path, Set<String> paths, boolean isOutside) {
     /** Returns the fields by their full names. */
     static Map<String, DocumentField> of(IndexMapping mapping) {
         Collector collector = new Collector();
-        collector.addProperties("", mapping.getPropertiesList(), false);
+        collector.addProperties("", mapping.getPropertiesList(), false, true);
         return collector.fields;
     }
 
@@ -31,23 +31,25 @@ record DocumentField(FieldMapping mapping, String path, Set<String> paths, boole
         private final Map<String, DocumentField> fields = new HashMap<>();
         private final Map<String, Set<String>> pathsByTarget = new HashMap<>();
 
-        private void addProperties(String prefix, List<FieldMapping> properties, boolean isNested) {
+        private void addProperties(String prefix, List<FieldMapping> properties, boolean isNested, boolean isEnabled) {
             for (FieldMapping field : properties) {
                 String path = prefix + field.getName();
                 if (!FieldTypes.isObject(field.getType())) {
-                    addField(path, field, path, isNested);
-                    field.getCopyToList().forEach(target -> pathsOf(target).add(path));
-                } else if (!field.hasEnabled() || field.getEnabled()) {
+                    addField(path, field, path, isNested || !isEnabled);
+if (isEnabled) {
+field.getCopyToList().forEach(target -> pathsOf(target).add(path));
+}
+} else {
                     boolean isApart = field.getType() == FieldType.NESTED && !field.getIncludeInParent();
                     addProperties(
-                            path + '.', field.getPropertiesList(), (isNested || isApart) && !field.getIncludeInRoot());
+                            path + '.', field.getPropertiesList(), (isNested || isApart) && !field.getIncludeInRoot(), isEnabled && (!field.hasEnabled() || field.getEnabled()));
                 }
             }
         }
 
-        private void addField(String name, FieldMapping field, String path, boolean isNested) {
-            fields.put(name, new DocumentField(field, path, pathsOf(path), isNested));
-            field.getFieldsList().forEach(sub -> addField(name + '.' + sub.getName(), sub, path, isNested));
+        private void addField(String name, FieldMapping field, String path, boolean isOutside) {
+fields.put(name, new DocumentField(field, path, pathsOf(path), isOutside));
+field.getFieldsList().forEach(sub -> addField(name + '.' + sub.getName(), sub, path, isOutside));
         }
 
         private Set<String> pathsOf(String target) {
@@ -58,7 +60,7 @@ record DocumentField(FieldMapping mapping, String path, Set<String> paths, boole
     /** The values that the field indexes for the document itself, in the order of the document. */
     List<Json> indexedValues(Json document) {
         List<Json> values = new ArrayList<>();
-        if (!isNested) {
+        if (!isOutside) {
             collect(document, "", values);
         }
         return values;

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.document;
 
+import java.util.function.UnaryOperator;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Action;
@@ -63,7 +64,7 @@ final class GetEndpoint implements RestEndpoint {
 
     private RestResponse get(RestRequest request) {
         SourceParameters source = SourceParameters.read(request);
-        return read(request, source.needsSource(), result -> {
+        return read(request, source::addTo, result -> {
             GetResponse.Document document = result.orThrow();
             return RestResponse.object(
                     document.getFound() ? 200 : 404,
@@ -73,19 +74,18 @@ final class GetEndpoint implements RestEndpoint {
 
     private RestResponse exists(RestRequest request) {
         return read(
-                request, false, result -> RestResponse.exists(result.orThrow().getFound()));
+                request, document -> document, result -> RestResponse.exists(result.orThrow().getFound()));
     }
 
     private RestResponse hasSource(RestRequest request) {
         return read(
-                request,
-                true,
+                request, document -> document.setSource(true),
                 result -> RestResponse.exists(!result.orThrow().getSource().isEmpty()));
     }
 
     private RestResponse source(RestRequest request) {
         SourceParameters source = SourceParameters.read(request);
-        return read(request, true, result -> {
+        return read(request, document -> document.setSource(true), result -> {
             GetResponse.Document document = result.orThrow();
             if (!document.getFound()) {
                 throw notFound("Document", result);
@@ -111,9 +111,9 @@ final class GetEndpoint implements RestEndpoint {
         return document;
     }
 
-    private RestResponse read(RestRequest request, boolean includeSource, Function<GetResult, RestResponse> answer) {
+    private RestResponse read(RestRequest request, UnaryOperator<GetRequest.Document.Builder> parts, Function<GetResult, RestResponse> answer) {
         GetRequest.Document.Builder document =
-                document(request.variable("id"), request).setSource(includeSource);
+                parts.apply(document(request.variable("id"), request));
         GetItem item =
                 new GetItem(request.variable("index"), request.get(WriteParameters.ROUTING, ""), document.build());
         return new RestResponse.PendingResponse(
@@ -142,16 +142,21 @@ final class GetEndpoint implements RestEndpoint {
         json.writeNumberProperty("_seq_no", document.getSeqNo());
         json.writeNumberProperty("_primary_term", document.getPrimaryTerm());
         JsonMembers.writeIfAny(json, "_routing", document.getRouting());
-        json.writeBooleanProperty("found", true);
+        if (document.getIgnoredFieldsCount() > 0) {
+JsonMembers.writeTexts(json, "_ignored", document.getIgnoredFieldsList());
+}
+json.writeBooleanProperty("found", true);
         if (source.isRequested() && !document.getSource().isEmpty()) {
             json.writeName("_source");
             source.write(document.getSource(), json);
         }
         IndexMetadata index = state.indices().get(result.index());
         ByteString stored = document.getStoredFields().isEmpty() ? document.getSource() : document.getStoredFields();
-        if (index != null && !source.storedFields().isEmpty() && !stored.isEmpty()) {
+        if (document.hasFetchedFields()) {
+StoredFields.write(document.getFetchedFields(), json);
+} else if (index != null && !source.storedFields().isEmpty() && !stored.isEmpty()) {
             try (RequestMemory tree = memory.part()) {
-                StoredFields.write(source.storedFields(), index.getMapping(), stored, tree, json);
+                StoredFields.writeAsSent(source.storedFields(), index.getMapping(), stored, tree, json);
             }
         }
     }

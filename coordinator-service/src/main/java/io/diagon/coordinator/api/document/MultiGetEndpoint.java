@@ -37,7 +37,15 @@ final class MultiGetEndpoint implements RestEndpoint {
         this.watcher = watcher;
     }
 
-    private record Item(GetItem item, SourceParameters source) {}
+    private record Item(GetItem item, SourceParameters source) {
+/** A name is in the list of each document, and in the encoded request. */
+private static final int NAME_BYTES = 16;
+
+static Item of(String index, String routing, GetRequest.Document.Builder document, SourceParameters source, RequestMemory memory) {
+source.storedFields().forEach(name -> memory.add(NAME_BYTES + name.length(), "<stored_fields>"));
+return new Item(new GetItem(index, routing, source.addTo(document).build()), source);
+}
+}
 
     @Override
     public void register(RestRoutes routes) {
@@ -114,7 +122,7 @@ final class MultiGetEndpoint implements RestEndpoint {
                 case "docs" -> value.asList().forEach(document -> items.add(item(document, request, source)));
                 case "ids" -> {
                     for (Json id : value.asList()) {
-                        items.add(new Item(GetItem.of(index, routing, id.asText(), source.needsSource()), source));
+                        items.add(Item.of(index, routing, GetRequest.Document.newBuilder().setId(id.asText()), source, request.memory()));
                     }
                 }
                 default ->
@@ -152,9 +160,6 @@ final class MultiGetEndpoint implements RestEndpoint {
         }
         SourceParameters source =
                 filter == null && stored == null ? otherwise : SourceParameters.read(request, filter, stored);
-        return new Item(
-                new GetItem(
-                        index, routing, document.setSource(source.needsSource()).build()),
-                source);
+        return Item.of(index, routing, document, source, request.memory());
     }
 }

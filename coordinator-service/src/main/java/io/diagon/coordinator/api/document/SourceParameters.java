@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.document;
 
+import io.diagon.protocol.write.GetRequest;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.search.SourceFiltering;
 import io.diagon.coordinator.http.Parameter;
@@ -64,12 +65,9 @@ record SourceParameters(@Nullable SourceFilter filter, List<String> storedFields
         return filter != null;
     }
 
-    /**
-     * Whether the data node has to send the source. Stored fields are read from it, because a new document has no other
-     * copy of them.
-     */
-    boolean needsSource() {
-        return isRequested() || !storedFields.isEmpty();
+    /** Asks the data node for the source and the stored fields. It reads the latter from the source. */
+    GetRequest.Document.Builder addTo(GetRequest.Document.Builder document) {
+        return document.setSource(isRequested() || !storedFields.isEmpty()).addAllStoredFields(storedFields);
     }
 
     void write(ByteString source, JsonGenerator json) {

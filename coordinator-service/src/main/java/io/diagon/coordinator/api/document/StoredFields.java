@@ -1,5 +1,9 @@
 package io.diagon.coordinator.api.document;
 
+import java.io.UncheckedIOException;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.diagon.protocol.search.FetchedDocument;
+import io.diagon.dsl.format.FieldValueWriter;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
@@ -11,11 +15,21 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 
-/** Writes the values of fields with {@code store: true}, which a get reads from the source. */
+/** Writes the values of fields with {@code store: true} for a get. */
 final class StoredFields {
     private StoredFields() {}
 
-    static void write(
+    /** @param fetched an encoded {@link FetchedDocument} */
+static void write(ByteString fetched, JsonGenerator json) {
+try {
+new FieldValueWriter(json).write(FetchedDocument.parseFrom(fetched).getFieldsList());
+} catch (InvalidProtocolBufferException malformed) {
+throw new UncheckedIOException(malformed);
+}
+}
+
+/** For a data node of version 1.0, which sends only the source. */
+static void writeAsSent(
             List<String> names, IndexMapping mapping, ByteString source, MemoryAccount memory, JsonGenerator json) {
         Map<String, List<Json>> fields = new LinkedHashMap<>();
         Json document = Json.parse(source, memory);

@@ -142,7 +142,7 @@ final class TermVectors {
      * Returns the terms by field.
      *
      * @param routing of the document; empty: any shard
-     * @param stored has the values of the stored fields
+     * @param stored has the values of the fields with {@code store} or {@code term_vector}
      * @param isGiven whether the request contains the document. Then all its fields are read unless the request names
      *     some.
      */
@@ -166,10 +166,11 @@ final class TermVectors {
             String vector = termVector(field.mapping());
             boolean isMapped =
                     !vector.equals("no") && !isGiven && !options.analyzers().containsKey(name);
-            boolean isStored = field.mapping().getStore() && !field.isNested();
-            List<Json> values = isMapped || isStored || isGiven
-                    ? field.indexedValues(isStored ? stored : document)
-                    : document.valuesAt(field.path());
+            List<Json> values = isMapped || isGiven || field.mapping().getStore() ? field.indexedValues(stored) : List.of();
+            if (values.isEmpty() && !isGiven) {
+                // Version 1.0 has kept no values for term vectors outside of the source.
+                values = isMapped ? field.indexedValues(document) : document.valuesAt(field.path());
+            }
             SortedMap<String, List<AnalyzeResponse.Token>> tokens =
                     values.isEmpty() ? new TreeMap<>() : analyze(state, index, name, values, options, rest.memory());
             if (!tokens.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.document;
 
+import java.util.HashSet;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.SourceFilters;
@@ -44,8 +45,12 @@ public final class UpdateParser {
                         ErrorCode.PARSING,
                         "Failed to parse update: expected START_OBJECT but found [" + parser.currentToken() + "]");
             }
-            while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
-                String name = parser.currentName();
+            Set<String> seen = new HashSet<>();
+while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
+String name = parser.currentName();
+if (!seen.add(name)) {
+throw new SearchException(ErrorCode.JSON_PARSE, "Duplicate field '" + name + "'");
+}
                 parser.nextToken();
                 readMember(name, parser, body, update, memory);
             }

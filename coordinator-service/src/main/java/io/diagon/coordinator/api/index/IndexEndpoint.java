@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.index;
 
+import io.diagon.index.CanonicalFields;
 import static io.diagon.error.SearchException.invalid;
 
 import com.google.common.collect.Lists;
@@ -225,7 +226,7 @@ final class IndexEndpoint implements RestEndpoint {
     private static void index(IndexMetadata index, RestRequest request, JsonGenerator json) {
         json.writeObjectPropertyStart(index.getName());
         AliasJson.writeAll(index.getAliasesMap(), json);
-        MappingWriter.write(index.getMapping(), json.writeName("mappings"));
+        MappingWriter.write(CanonicalFields.mappingOf(index), json.writeName("mappings"));
         json.writeName("settings");
         SortedMap<String, List<String>> settings = SettingsEndpoint.settings(index, request);
         boolean flat = request.get(FLAT_SETTINGS, false);

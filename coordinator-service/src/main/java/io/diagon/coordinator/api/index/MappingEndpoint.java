@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.index;
 
+import io.diagon.index.CanonicalFields;
 import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.cluster.ClusterState;
@@ -80,7 +81,7 @@ final class MappingEndpoint implements RestEndpoint {
         List<IndexMetadata> indices = resolve(request);
         return RestResponse.object(json -> indices.forEach(index -> {
             json.writeObjectPropertyStart(index.getName());
-            MappingWriter.write(index.getMapping(), json.writeName("mappings"));
+            MappingWriter.write(CanonicalFields.mappingOf(index), json.writeName("mappings"));
             json.writeEndObject();
         }));
     }
@@ -139,7 +140,7 @@ final class MappingEndpoint implements RestEndpoint {
                     json.writeObjectPropertyStart(index.getName());
                     json.writeObjectPropertyStart("mappings");
                     SortedMap<String, Runnable> writers = new TreeMap<>();
-                    FieldCatalog.forEachField(index.getMapping(), (name, field) -> {
+                    FieldCatalog.forEachField(CanonicalFields.mappingOf(index), (name, field) -> {
                         if (field.getPropertiesCount() == 0) {
                             writers.put(
                                     name,

@@ -45,9 +45,9 @@ record Lookups(
     }
 
     @Override
-    public ByteString readStored(Reference wanted) {
+    public Stored readStored(Reference wanted) {
         GetResponse.Document found = get(wanted);
-        return found.getStoredFields().isEmpty() ? found.getSource() : found.getStoredFields();
+        return new Stored(found.getSource(), found.getStoredFields());
     }
 
     private GetResponse.Document get(Reference wanted) {

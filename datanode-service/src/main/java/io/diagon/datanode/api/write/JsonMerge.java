@@ -1,5 +1,6 @@
 package io.diagon.datanode.api.write;
 
+import tools.jackson.core.StreamReadFeature;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -32,18 +33,21 @@ final class JsonMerge {
                     .build())
             .build();
 
-    /** The merged document, or null if the partial one changes nothing. */
+    /** The engine sees only the merged document, so it cannot reject the duplicate names of a partial one. */
+private final JsonFactory strict = factory.rebuild().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+
+/** The merged document, or null if the partial one changes nothing. */
     @Nullable
     ByteString merge(ByteString document, ByteString partial, MemoryAccount memory) {
         memory.add(heapBytes(document) + heapBytes(partial), "<update>");
         try {
-            Map<String, @Nullable Object> target = object(document);
-            if (!merge(target, object(partial))) {
+            Map<String, @Nullable Object> target = object(document, factory);
+            if (!merge(target, object(partial, strict))) {
                 return null;
             }
             return JsonMaps.write(target, document.size() + partial.size());
         } catch (JacksonException e) {
-            throw new SearchException(ErrorCode.MAPPER_PARSING, "failed to parse: " + e.getOriginalMessage(), e);
+            throw new SearchException(ErrorCode.X_CONTENT_PARSE, "failed to parse: " + e.getOriginalMessage(), e);
         }
     }
 
@@ -65,7 +69,7 @@ final class JsonMerge {
         return new JsonMaps.SpelledNumber(json.getString());
     }
 
-    private Map<String, @Nullable Object> object(ByteString json) {
+    private static Map<String, @Nullable Object> object(ByteString json, JsonFactory factory) {
         try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), json.newInput())) {
             if (parser.nextToken() != null
                     && JsonMaps.readStored(parser, JsonMerge::exactNumber) instanceof Map<?, ?> object

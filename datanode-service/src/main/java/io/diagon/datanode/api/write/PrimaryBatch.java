@@ -320,7 +320,8 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                 .setMaxDepth(shard.settings().maxDepth())
                 .setMaxNestedObjects(shard.settings().maxNestedObjects())
                 .setGcDeletesMillis(shard.settings().gcDeletesMillis())
-                .setReturnsDefinitions(FileFormat.logsDefinitions())
+                .setFeatureLevel(FileFormat.featureLevel())
+.setReturnsDefinitions(FileFormat.logsDefinitions())
                 .build();
     }
 

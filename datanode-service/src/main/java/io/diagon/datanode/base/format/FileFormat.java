@@ -30,6 +30,11 @@ public enum FileFormat {
         featureLevel = Math.max(level, FeatureLevels.OLDEST);
     }
 
+    /** The level that new files and records have. */
+    public static int featureLevel() {
+        return featureLevel;
+    }
+
     /** Whether new records of translogs have {@code WriteOperation.definition}. */
     public static boolean logsDefinitions() {
         return featureLevel >= 2;

@@ -105,7 +105,8 @@ public final class DynamicMappingWriter {
                 .setOrigin(WriteOrigin.HISTORY)
                 .setPrimaryTerm(shard.assignment().primaryTerm())
                 .setGcDeletesMillis(shard.settings().gcDeletesMillis())
-                .setReturnsDefinitions(FileFormat.logsDefinitions())
+                .setFeatureLevel(FileFormat.featureLevel())
+.setReturnsDefinitions(FileFormat.logsDefinitions())
                 .setNowMillis(System.currentTimeMillis())
                 .build();
         List<WriteOperation> logged = new ArrayList<>(operations.size());

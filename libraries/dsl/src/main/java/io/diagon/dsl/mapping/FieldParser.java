@@ -178,7 +178,8 @@ final class FieldParser {
         }
 
         switch (parameter) {
-            case TYPE, DISABLE_OBJECTS -> {}
+            case TYPE -> {}
+case DISABLE_OBJECTS -> field.putOtherParameters(parameter.key(), value.toBytes()); // false is returned too
             case PROPERTIES -> field.addAllProperties(parseProperties(value, depth + 1, field.getDisableObjects()));
             case BOOST -> field.setBoost(value.asFloat());
             case USE_SIMILARITY -> field.setUseSimilarity(value.asBoolean());
@@ -206,7 +207,12 @@ final class FieldParser {
             case IGNORE_MALFORMED -> field.setIgnoreMalformed(value.asBoolean());
             case EAGER_GLOBAL_ORDINALS -> field.setEagerGlobalOrdinals(value.asBoolean());
             case SPLIT_QUERIES_ON_WHITESPACE -> field.setSplitQueriesOnWhitespace(value.asBoolean());
-            case IGNORE_ABOVE -> field.setIgnoreAbove(nonNegative(field, parameter.key(), value));
+            case IGNORE_ABOVE -> {
+if (value.asInt() == 0) { // the message reads it as no limit
+throw failure("[ignore_above] of 0 is not supported, on field [" + field.getName() + "]");
+}
+field.setIgnoreAbove(nonNegative(field, parameter.key(), value));
+}
             case PRESERVE_SEPARATORS -> field.setPreserveSeparators(value.asBoolean());
             case MAX_INPUT_LENGTH -> field.setMaxInputLength(nonNegative(field, parameter.key(), value));
             case CONTEXTS -> field.addAllContexts(CompletionContexts.parse(value));

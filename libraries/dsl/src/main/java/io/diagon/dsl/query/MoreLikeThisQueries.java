@@ -191,13 +191,10 @@ final class MoreLikeThisQueries {
             }
             List<String> indices = index.isEmpty() ? context.documents().searchedIndices() : List.of(index);
             for (String name : indices) {
-                ByteString source;
+                IndexedDocuments.Stored found;
                 try {
                     IndexedDocuments.Reference liked = new IndexedDocuments.Reference(name, id, routing, "", version);
-                    source = context.documents().read(liked);
-                    if (source != null && source.isEmpty()) { // the mapping disables it
-                        source = context.documents().readStored(liked);
-                    }
+                    found = context.documents().readStored(liked);
                 } catch (SearchException failure) {
                     if (failure.code().status() >= 429
                             || failure.code() == ErrorCode.ROUTING_MISSING
@@ -206,8 +203,9 @@ final class MoreLikeThisQueries {
                     }
                     continue;
                 }
-                if (source != null && !source.isEmpty()) {
-                    documents.accept(options.setSource(source)
+                if (!found.withStoredFields().isEmpty()) {
+documents.accept(options.setSource(found.source().isEmpty() ? Json.EMPTY_OBJECT.toBytes() : found.source())
+.setStoredFields(found.storedFields())
                             .setIsIndexed(true)
                             .setOnlyIndex(index.isEmpty() ? name : "")
                             .build());

@@ -1,5 +1,6 @@
 package io.diagon.comparison.generators;
 
+import java.util.stream.Collectors;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -126,16 +127,17 @@ new Difference("rank-feature-by-alias", "rank_feature", "^alias"),
         return contains(mapping.toString(), "index_p|as_you_type") && random.avoids("hidden-multi-fields");
     }
 
-    /** Whether the terms of stored documents can be compared. */
-    public boolean hasTermVectors() {
-        return !mapping.has("_source") || !random.avoids("term-vectors-without-source");
-    }
+    /** The names for the parameter {@code stored_fields} of a get. */
+public String storedFields() {
+return fields.stream().filter(field -> !differs("stored_fields", field, "")).map(Field::name).collect(Collectors.joining(","));
+}
 
     /** The body of a request for term vectors. */
     public String termVectors() {
+boolean hasGaps = mapping.toString().contains("\"analyzer\":\"english") && random.avoids("positions-of-term-vectors");
         return json(some(
                 hasHiddenFields() ? 1 : 2,
-                Map.of("field_statistics", false),
+                Map.of("field_statistics", false, "positions", !hasGaps),
                 p("fields", () -> List.of(stringField().name))));
     }
 
@@ -238,7 +240,7 @@ return Map.of(one(List.of("terms", "terms", "cardinality", "value_count", "missi
         if (field.is("rank_.*")) {
             return Map.of("rank_feature", Map.of("field", field.is("rank_feature") ? name : name + ".k"));
         }
-        if (field.is("text|keyword") && hasTermVectors() && random.nextInt(4) == 0) {
+        if (field.is("text|keyword")  && random.nextInt(4) == 0) {
             Map<String, Object> like = Map.of("_id", Integer.toString(random.nextInt(4)));
             return Map.of(
                     "more_like_this",

@@ -1,5 +1,6 @@
 package io.diagon.comparison.generators;
 
+import com.google.common.base.Preconditions;
 import io.diagon.index.FieldDeclaration;
 import io.diagon.index.FieldDeclarations;
 import io.diagon.index.FieldParameter;
@@ -167,9 +168,7 @@ public final class RandomMappings extends RandomParts {
         if (field.has("index") && random.avoids("odd-values-in-documents")) {
             field.remove("term_vector");
         }
-        if (type.matches("(long|integer)_range") && random.avoids("odd-values-in-documents")) {
-            field.remove("coerce");
-        }
+        
         if (type.matches("scaled_float|unsigned_long|geo_point") && random.avoids("unlisted-malformed-values")) {
             field.remove("ignore_malformed");
         }
@@ -198,7 +197,7 @@ if (type.equals("binary") && random.avoids("copies-of-binaries")) {
             case TERM_VECTOR -> List.of("yes", "with_positions", "with_offsets", "with_positions_offsets");
             case INDEX_OPTIONS ->
                 type.equals("keyword") ? List.of("docs", "freqs") : List.of("docs", "freqs", "positions", "offsets");
-            case NORMS, COERCE -> List.of(true, false);
+            case NORMS, COERCE, SKIP_LIST, ENABLE_POSITION_INCREMENTS -> List.of(true, false);
             case DISABLE_OBJECTS, INCLUDE_IN_PARENT, INCLUDE_IN_ROOT -> List.of(takesAnyParameter());
             case INDEX -> List.of(type.equals("search_as_you_type") && random.avoids("odd-values-in-documents"));
             case IGNORE_ABOVE -> List.of(3, 8);
@@ -206,7 +205,17 @@ if (type.equals("binary") && random.avoids("copies-of-binaries")) {
             case FIELDDATA_FREQUENCY_FILTER ->
                 List.of(Map.of("min", 2), Map.of("max", 0.5), Map.of("min", 0.4, "min_segment_size", 5));
             case CONTEXTS -> List.of(List.of(Map.of("name", "kind", "type", "category", "path", "all")));
-            default -> parameter.examples().stream().map(RandomMappings::parse).toList();
+            case TYPE, VALUE -> List.of(); // each field has them already
+case TREE -> List.of("geohash", "quadtree");
+case PRECISION -> List.of("50km");
+case TREE_LEVELS -> List.of(4);
+case DISTANCE_ERROR_PCT -> List.of(0.1);
+case STRATEGY -> List.of("recursive");
+case POINTS_ONLY -> List.of(true, false);
+default -> {
+Preconditions.checkState(!parameter.examples().isEmpty(), "no values to draw for %s", parameter);
+yield parameter.examples().stream().map(RandomMappings::parse).toList();
+}
         };
     }
 
