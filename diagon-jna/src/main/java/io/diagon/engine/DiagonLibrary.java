@@ -130,7 +130,8 @@ final class DiagonLibrary {
             long cancelled,
             long outBuffer);
 
-    static native int diagon_fetch(long searcher, long spec, long specLength, long docs, long docCount, long outBuffer, long cancelled);
+    static native int diagon_fetch(
+            long searcher, long spec, long specLength, long docs, long docCount, long outBuffer, long cancelled);
 
     static native int diagon_searcher_segments(long searcher, long outBuffer);
 

@@ -54,11 +54,17 @@ final class NativeSearcher implements EngineSearcher {
             NativeCall.Argument numbers = call.argument(docs);
             NativeCall.Result answer = call.answer();
             call.check(NativeTexts.readingPages(() -> DiagonLibrary.diagon_fetch(
-                    searcher, spec.address(), spec.length(), numbers.address(), numbers.length(), answer.address(), cancellation.address())));
-return call.takeBytes(answer);
-} finally {
-Reference.reachabilityFence(cancellation);
-}
+                    searcher,
+                    spec.address(),
+                    spec.length(),
+                    numbers.address(),
+                    numbers.length(),
+                    answer.address(),
+                    cancellation.address())));
+            return call.takeBytes(answer);
+        } finally {
+            Reference.reachabilityFence(cancellation);
+        }
     }
 
     @Override

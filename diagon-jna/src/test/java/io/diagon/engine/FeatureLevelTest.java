@@ -53,10 +53,16 @@ class FeatureLevelTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"term {field: 'ip' value {string_value: '::1%2'}}", "fuzzy {field: 'column' value {string_value: 'a'}}"})
+    @ValueSource(
+            strings = {
+                "term {field: 'ip' value {string_value: '::1%2'}}",
+                "fuzzy {field: 'column' value {string_value: 'a'}}"
+            })
     void soDoesAStoredQueryThatTheOldVersionCannotRun(String query) throws IOException {
         WriteOperation.Builder stored = document("{'query': {}}");
-        stored.addPercolatorQueriesBuilder().setField("query").setQuery(TextFormat.parse(query, Query.class).toByteString());
+        stored.addPercolatorQueriesBuilder()
+                .setField("query")
+                .setQuery(TextFormat.parse(query, Query.class).toByteString());
         assertThat(failure(1, stored)).isNotEmpty();
         assertThat(failure(2, stored)).isEmpty();
     }
@@ -65,25 +71,37 @@ class FeatureLevelTest {
     @ValueSource(ints = {1, 2})
     void nestedObjectsGetTheirConstantsAfterTheUpgrade(int level) throws IOException {
         assertThat(failure(level, document("{'o': {}}"))).isEmpty();
-        assertThat(matches("nested {path: 'o' query {term {field: 'o.kind' value {string_value: 'a'}}}}")).isEqualTo(level == 2);
+        assertThat(matches("nested {path: 'o' query {term {field: 'o.kind' value {string_value: 'a'}}}}"))
+                .isEqualTo(level == 2);
     }
 
     @Test
     void aReplayKeepsABoundThatOnlyTheOldVersionAccepts() throws IOException {
         WriteOperation.Builder quoted = document("{'range': {'gte': '7'}}");
-        engine.write(WriteBatch.newBuilder().addOperations(quoted).setOrigin(WriteOrigin.HISTORY).setFeatureLevel(2).build());
+        engine.write(WriteBatch.newBuilder()
+                .addOperations(quoted)
+                .setOrigin(WriteOrigin.HISTORY)
+                .setFeatureLevel(2)
+                .build());
         assertThat(matches("term {field: 'range' value {long_value: 8}}")).isTrue();
         assertThat(failure(1, quoted)).isEmpty();
         assertThat(failure(2, quoted)).contains("passed as String");
     }
 
     private static WriteOperation.Builder document(String source) {
-        return WriteOperation.newBuilder().setId("id").setVersion(1).setPrimaryTerm(1).setSource(ByteString.copyFromUtf8(source.replace('\'', '"')));
+        return WriteOperation.newBuilder()
+                .setId("id")
+                .setVersion(1)
+                .setPrimaryTerm(1)
+                .setSource(ByteString.copyFromUtf8(source.replace('\'', '"')));
     }
 
     /** Writes as a bulk does. A document that fails in its preparation is parsed again, like a single one. */
     private String failure(int level, WriteOperation.Builder operation) {
-        WriteBatch.Builder batch = WriteBatch.newBuilder().addOperations(operation).setPrimaryTerm(1).setFeatureLevel(level);
+        WriteBatch.Builder batch = WriteBatch.newBuilder()
+                .addOperations(operation)
+                .setPrimaryTerm(1)
+                .setFeatureLevel(level);
         try (PreparedBatch prepared = engine.prepare(batch.build())) {
             batch.setPrepared(prepared.handle()).getOperationsBuilder(0).setPrepared(1);
             return engine.write(batch.build()).getResults(0).getFailure().toString();
@@ -92,9 +110,13 @@ class FeatureLevelTest {
 
     private boolean matches(String query) throws IOException {
         engine.refresh();
-        ByteString request = TextFormat.parse("size: 1 query {" + query + "}", ShardSearchRequest.class).toByteString();
+        ByteString request = TextFormat.parse("size: 1 query {" + query + "}", ShardSearchRequest.class)
+                .toByteString();
         try (EngineSearcher searcher = engine.acquireSearcher()) {
-            return ShardSearchResponse.parseFrom(searcher.search(request, 0, 0, new Cancellation())).getTopHits().getDocsCount() > 0;
+            return ShardSearchResponse.parseFrom(searcher.search(request, 0, 0, new Cancellation()))
+                            .getTopHits()
+                            .getDocsCount()
+                    > 0;
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.diagon.coordinator.http;
 
-import io.diagon.protocol.common.Failure;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.common.ShardId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -46,12 +46,14 @@ public final class ShardFailureWriter {
     }
 
     /** As in OpenSearch, a malformed document in a query is the root cause of the query's failure. */
-private static ShardFailure rootCause(ShardFailure failure) {
-Failure cause = failure.failure().getCausedBy();
-return cause.getCode() == ErrorCode.MAPPER_PARSING.number() ? new ShardFailure(failure.shard(), failure.nodeId(), cause) : failure;
-}
+    private static ShardFailure rootCause(ShardFailure failure) {
+        Failure cause = failure.failure().getCausedBy();
+        return cause.getCode() == ErrorCode.MAPPER_PARSING.number()
+                ? new ShardFailure(failure.shard(), failure.nodeId(), cause)
+                : failure;
+    }
 
-private static void writeReason(ShardFailure failure, JsonGenerator json) {
+    private static void writeReason(ShardFailure failure, JsonGenerator json) {
         RestErrors.writeFailure(
                 failure.failure().toBuilder()
                         .setIndexName(failure.shard().getIndexName())

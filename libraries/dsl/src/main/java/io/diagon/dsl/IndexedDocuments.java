@@ -1,10 +1,10 @@
 package io.diagon.dsl;
 
-import java.util.Objects;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the documents of indices that queries name. */

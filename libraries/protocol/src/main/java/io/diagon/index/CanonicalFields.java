@@ -49,7 +49,10 @@ public final class CanonicalFields {
     public static IndexMapping mappingOf(IndexMetadata index) {
         List<FieldMapping> fields = new CanonicalFields(index.getSettingsMap())
                 .convert(index.getMapping().getPropertiesList(), true);
-        return index.getMapping().toBuilder().clearProperties().addAllProperties(fields).build();
+        return index.getMapping().toBuilder()
+                .clearProperties()
+                .addAllProperties(fields)
+                .build();
     }
 
     private List<FieldMapping> convert(List<FieldMapping> fields, boolean isInRoot) {
@@ -92,7 +95,8 @@ public final class CanonicalFields {
             } else if (FLAGS.contains(name) && unquoted(json).matches("true|false")) {
                 field.putOtherParameters(name, ByteString.copyFromUtf8(unquoted(json)));
             } else if (name.equals("locale")) {
-                field.putOtherParameters(name, ByteString.copyFromUtf8(json.toStringUtf8().replace('-', '_')));
+                field.putOtherParameters(
+                        name, ByteString.copyFromUtf8(json.toStringUtf8().replace('-', '_')));
             }
         });
         return field;

@@ -1,11 +1,11 @@
 package io.diagon.master.index;
 
-import io.diagon.index.CanonicalFields;
 import static io.diagon.error.SearchException.invalid;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.diagon.error.SearchException;
+import io.diagon.index.CanonicalFields;
 import io.diagon.index.FieldTypes;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
@@ -156,13 +156,18 @@ public final class MappingMerge {
         }
         merged.clearFields().addAllFields(mergeFields(known.getFieldsList(), update.getFieldsList(), path + "."));
         // Clients send the mapping back in the form that the API has returned.
-FieldMapping before = CanonicalFields.parametersOf(known, path.equals(known.getName())).build();
-FieldMapping after = CanonicalFields.parametersOf(update, path.equals(known.getName())).build();
-for (FieldDescriptor parameter : FieldMapping.getDescriptor().getFields()) {
-            if (!UPDATABLE.contains(parameter.getName()) && withDefault(before, parameter).getField(parameter).equals(withDefault(after, parameter).getField(parameter))) {
-continue;
-}
-if (!parameter.hasPresence() || update.hasField(parameter) || !UPDATABLE.contains(parameter.getName())) {
+        FieldMapping before = CanonicalFields.parametersOf(known, path.equals(known.getName()))
+                .build();
+        FieldMapping after = CanonicalFields.parametersOf(update, path.equals(known.getName()))
+                .build();
+        for (FieldDescriptor parameter : FieldMapping.getDescriptor().getFields()) {
+            if (!UPDATABLE.contains(parameter.getName())
+                    && withDefault(before, parameter)
+                            .getField(parameter)
+                            .equals(withDefault(after, parameter).getField(parameter))) {
+                continue;
+            }
+            if (!parameter.hasPresence() || update.hasField(parameter) || !UPDATABLE.contains(parameter.getName())) {
                 mergeParameter(withDefault(known, parameter), withDefault(update, parameter), parameter, merged, path);
             }
         }
@@ -196,7 +201,6 @@ if (!parameter.hasPresence() || update.hasField(parameter) || !UPDATABLE.contain
             String path) {
         String name = parameter.getName();
         if (Set.of("name", "type", "properties", "fields").contains(name)
-                
                 || (name.equals("index_options")
                         && FieldTypes.ownIndexOptions(known).equals(FieldTypes.ownIndexOptions(update)))) {
             return;

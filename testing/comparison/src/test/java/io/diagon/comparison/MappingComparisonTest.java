@@ -9,7 +9,6 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient.Response;
 import io.diagon.testing.Suite;
 import io.diagon.testing.UsesCluster;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
@@ -43,9 +42,9 @@ class MappingComparisonTest {
             "TokenStream contract",
             "odd-values-in-documents",
             "DocValuesField",
-"traces-of-rejected-documents",
-"Contexts are mandatory",
-"traces-of-rejected-documents");
+            "traces-of-rejected-documents",
+            "Contexts are mandatory",
+            "traces-of-rejected-documents");
 
     private final DifferenceReport report = new DifferenceReport();
     private String definition = "";
@@ -94,8 +93,12 @@ class MappingComparisonTest {
             BothServers.Answers answers = servers.send("POST", INDEX + "/_search", searches.next());
             add(ANSWERS.difference(answers.theirs(), answers.ours()), answers);
         }
-        agree(servers.send("POST", INDEX + "/_termvectors/0", searches.termVectors()), response -> response.json().path("term_vectors"));
-agree(servers.send("GET", INDEX + "/_doc/1?stored_fields=" + searches.storedFields(), ""), response -> response.json().path("fields"));
+        agree(
+                servers.send("POST", INDEX + "/_termvectors/0", searches.termVectors()),
+                response -> response.json().path("term_vectors"));
+        agree(
+                servers.send("GET", INDEX + "/_doc/1?stored_fields=" + searches.storedFields(), ""),
+                response -> response.json().path("fields"));
         return true;
     }
 

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.cluster;
 
-import io.diagon.index.CanonicalFields;
 import static io.diagon.dsl.json.JsonMembers.writeByKey;
 import static io.diagon.dsl.json.JsonMembers.writeObject;
 import static io.diagon.dsl.json.JsonMembers.writeObjects;
@@ -26,6 +25,7 @@ import io.diagon.coordinator.http.UnrecognizedNames;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.mapping.MappingWriter;
 import io.diagon.error.SearchException;
+import io.diagon.index.CanonicalFields;
 import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
@@ -262,7 +262,8 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeStringProperty("state", index.getState() == IndexMetadata.State.OPEN ? "open" : "close");
         json.writeName("settings");
         SettingsWriter.write(SettingsWriter.of(index), flat, json);
-        writeObject(json, "mappings", () -> MappingWriter.write(CanonicalFields.mappingOf(index), json.writeName("_doc")));
+        writeObject(
+                json, "mappings", () -> MappingWriter.write(CanonicalFields.mappingOf(index), json.writeName("_doc")));
         writeTexts(json, "aliases", new TreeSet<>(index.getAliasesMap().keySet()));
         json.writeObjectPropertyStart("primary_terms");
         for (int shard = 0; shard < index.getPrimaryTermsCount(); shard++) {

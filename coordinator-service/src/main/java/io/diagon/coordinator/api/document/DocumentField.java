@@ -36,20 +36,23 @@ record DocumentField(FieldMapping mapping, String path, Set<String> paths, boole
                 String path = prefix + field.getName();
                 if (!FieldTypes.isObject(field.getType())) {
                     addField(path, field, path, isNested || !isEnabled);
-if (isEnabled) {
-field.getCopyToList().forEach(target -> pathsOf(target).add(path));
-}
-} else {
+                    if (isEnabled) {
+                        field.getCopyToList().forEach(target -> pathsOf(target).add(path));
+                    }
+                } else {
                     boolean isApart = field.getType() == FieldType.NESTED && !field.getIncludeInParent();
                     addProperties(
-                            path + '.', field.getPropertiesList(), (isNested || isApart) && !field.getIncludeInRoot(), isEnabled && (!field.hasEnabled() || field.getEnabled()));
+                            path + '.',
+                            field.getPropertiesList(),
+                            (isNested || isApart) && !field.getIncludeInRoot(),
+                            isEnabled && (!field.hasEnabled() || field.getEnabled()));
                 }
             }
         }
 
         private void addField(String name, FieldMapping field, String path, boolean isOutside) {
-fields.put(name, new DocumentField(field, path, pathsOf(path), isOutside));
-field.getFieldsList().forEach(sub -> addField(name + '.' + sub.getName(), sub, path, isOutside));
+            fields.put(name, new DocumentField(field, path, pathsOf(path), isOutside));
+            field.getFieldsList().forEach(sub -> addField(name + '.' + sub.getName(), sub, path, isOutside));
         }
 
         private Set<String> pathsOf(String target) {

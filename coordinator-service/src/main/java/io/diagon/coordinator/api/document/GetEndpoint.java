@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.document;
 
-import java.util.function.UnaryOperator;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Action;
@@ -24,6 +23,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -74,12 +74,15 @@ final class GetEndpoint implements RestEndpoint {
 
     private RestResponse exists(RestRequest request) {
         return read(
-                request, document -> document, result -> RestResponse.exists(result.orThrow().getFound()));
+                request,
+                document -> document,
+                result -> RestResponse.exists(result.orThrow().getFound()));
     }
 
     private RestResponse hasSource(RestRequest request) {
         return read(
-                request, document -> document.setSource(true),
+                request,
+                document -> document.setSource(true),
                 result -> RestResponse.exists(!result.orThrow().getSource().isEmpty()));
     }
 
@@ -111,9 +114,11 @@ final class GetEndpoint implements RestEndpoint {
         return document;
     }
 
-    private RestResponse read(RestRequest request, UnaryOperator<GetRequest.Document.Builder> parts, Function<GetResult, RestResponse> answer) {
-        GetRequest.Document.Builder document =
-                parts.apply(document(request.variable("id"), request));
+    private RestResponse read(
+            RestRequest request,
+            UnaryOperator<GetRequest.Document.Builder> parts,
+            Function<GetResult, RestResponse> answer) {
+        GetRequest.Document.Builder document = parts.apply(document(request.variable("id"), request));
         GetItem item =
                 new GetItem(request.variable("index"), request.get(WriteParameters.ROUTING, ""), document.build());
         return new RestResponse.PendingResponse(
@@ -143,9 +148,9 @@ final class GetEndpoint implements RestEndpoint {
         json.writeNumberProperty("_primary_term", document.getPrimaryTerm());
         JsonMembers.writeIfAny(json, "_routing", document.getRouting());
         if (document.getIgnoredFieldsCount() > 0) {
-JsonMembers.writeTexts(json, "_ignored", document.getIgnoredFieldsList());
-}
-json.writeBooleanProperty("found", true);
+            JsonMembers.writeTexts(json, "_ignored", document.getIgnoredFieldsList());
+        }
+        json.writeBooleanProperty("found", true);
         if (source.isRequested() && !document.getSource().isEmpty()) {
             json.writeName("_source");
             source.write(document.getSource(), json);
@@ -153,8 +158,8 @@ json.writeBooleanProperty("found", true);
         IndexMetadata index = state.indices().get(result.index());
         ByteString stored = document.getStoredFields().isEmpty() ? document.getSource() : document.getStoredFields();
         if (document.hasFetchedFields()) {
-StoredFields.write(document.getFetchedFields(), json);
-} else if (index != null && !source.storedFields().isEmpty() && !stored.isEmpty()) {
+            StoredFields.write(document.getFetchedFields(), json);
+        } else if (index != null && !source.storedFields().isEmpty() && !stored.isEmpty()) {
             try (RequestMemory tree = memory.part()) {
                 StoredFields.writeAsSent(source.storedFields(), index.getMapping(), stored, tree, json);
             }

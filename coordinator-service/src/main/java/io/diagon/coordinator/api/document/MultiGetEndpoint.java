@@ -38,14 +38,19 @@ final class MultiGetEndpoint implements RestEndpoint {
     }
 
     private record Item(GetItem item, SourceParameters source) {
-/** A name is in the list of each document, and in the encoded request. */
-private static final int NAME_BYTES = 16;
+        /** A name is in the list of each document, and in the encoded request. */
+        private static final int NAME_BYTES = 16;
 
-static Item of(String index, String routing, GetRequest.Document.Builder document, SourceParameters source, RequestMemory memory) {
-source.storedFields().forEach(name -> memory.add(NAME_BYTES + name.length(), "<stored_fields>"));
-return new Item(new GetItem(index, routing, source.addTo(document).build()), source);
-}
-}
+        static Item of(
+                String index,
+                String routing,
+                GetRequest.Document.Builder document,
+                SourceParameters source,
+                RequestMemory memory) {
+            source.storedFields().forEach(name -> memory.add(NAME_BYTES + name.length(), "<stored_fields>"));
+            return new Item(new GetItem(index, routing, source.addTo(document).build()), source);
+        }
+    }
 
     @Override
     public void register(RestRoutes routes) {
@@ -122,7 +127,12 @@ return new Item(new GetItem(index, routing, source.addTo(document).build()), sou
                 case "docs" -> value.asList().forEach(document -> items.add(item(document, request, source)));
                 case "ids" -> {
                     for (Json id : value.asList()) {
-                        items.add(Item.of(index, routing, GetRequest.Document.newBuilder().setId(id.asText()), source, request.memory()));
+                        items.add(Item.of(
+                                index,
+                                routing,
+                                GetRequest.Document.newBuilder().setId(id.asText()),
+                                source,
+                                request.memory()));
                     }
                 }
                 default ->

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.document;
 
-import io.diagon.protocol.write.GetRequest;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.search.SourceFiltering;
 import io.diagon.coordinator.http.Parameter;
@@ -10,6 +9,7 @@ import io.diagon.dsl.SourceFilters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.protocol.common.SourceFilter;
+import io.diagon.protocol.write.GetRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;

@@ -1,15 +1,15 @@
 package io.diagon.coordinator.api.document;
 
-import java.io.UncheckedIOException;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.diagon.protocol.search.FetchedDocument;
-import io.diagon.dsl.format.FieldValueWriter;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.diagon.dsl.format.FieldValueWriter;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.search.FetchedDocument;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,16 +20,16 @@ final class StoredFields {
     private StoredFields() {}
 
     /** @param fetched an encoded {@link FetchedDocument} */
-static void write(ByteString fetched, JsonGenerator json) {
-try {
-new FieldValueWriter(json).write(FetchedDocument.parseFrom(fetched).getFieldsList());
-} catch (InvalidProtocolBufferException malformed) {
-throw new UncheckedIOException(malformed);
-}
-}
+    static void write(ByteString fetched, JsonGenerator json) {
+        try {
+            new FieldValueWriter(json).write(FetchedDocument.parseFrom(fetched).getFieldsList());
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new UncheckedIOException(malformed);
+        }
+    }
 
-/** For a data node of version 1.0, which sends only the source. */
-static void writeAsSent(
+    /** For a data node of version 1.0, which sends only the source. */
+    static void writeAsSent(
             List<String> names, IndexMapping mapping, ByteString source, MemoryAccount memory, JsonGenerator json) {
         Map<String, List<Json>> fields = new LinkedHashMap<>();
         Json document = Json.parse(source, memory);

@@ -142,7 +142,7 @@ final class TermVectors {
      * Returns the terms by field.
      *
      * @param routing of the document; empty: any shard
-     * @param stored has the values of the fields with {@code store} or {@code term_vector}
+     * @param stored has the values of the fields that are stored or have term vectors
      * @param isGiven whether the request contains the document. Then all its fields are read unless the request names
      *     some.
      */
@@ -166,7 +166,8 @@ final class TermVectors {
             String vector = termVector(field.mapping());
             boolean isMapped =
                     !vector.equals("no") && !isGiven && !options.analyzers().containsKey(name);
-            List<Json> values = isMapped || isGiven || field.mapping().getStore() ? field.indexedValues(stored) : List.of();
+            List<Json> values =
+                    isMapped || isGiven || field.mapping().getStore() ? field.indexedValues(stored) : List.of();
             if (values.isEmpty() && !isGiven) {
                 // Version 1.0 has kept no values for term vectors outside of the source.
                 values = isMapped ? field.indexedValues(document) : document.valuesAt(field.path());

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.document;
 
-import java.util.HashSet;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.SourceFilters;
@@ -12,6 +11,7 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.write.Update;
+import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -46,11 +46,11 @@ public final class UpdateParser {
                         "Failed to parse update: expected START_OBJECT but found [" + parser.currentToken() + "]");
             }
             Set<String> seen = new HashSet<>();
-while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
-String name = parser.currentName();
-if (!seen.add(name)) {
-throw new SearchException(ErrorCode.JSON_PARSE, "Duplicate field '" + name + "'");
-}
+            while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
+                String name = parser.currentName();
+                if (!seen.add(name)) {
+                    throw new SearchException(ErrorCode.JSON_PARSE, "Duplicate field '" + name + "'");
+                }
                 parser.nextToken();
                 readMember(name, parser, body, update, memory);
             }

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.index;
 
-import io.diagon.index.CanonicalFields;
 import static io.diagon.error.SearchException.invalid;
 
 import com.google.common.collect.Lists;
@@ -28,6 +27,7 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.mapping.MappingWriter;
+import io.diagon.index.CanonicalFields;
 import io.diagon.index.IndexNames;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;

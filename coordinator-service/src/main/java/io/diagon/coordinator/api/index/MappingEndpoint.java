@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.index;
 
-import io.diagon.index.CanonicalFields;
 import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.cluster.ClusterState;
@@ -25,6 +24,7 @@ import io.diagon.dsl.mapping.DerivedFieldJson;
 import io.diagon.dsl.mapping.MappingParser;
 import io.diagon.dsl.mapping.MappingWriter;
 import io.diagon.error.SearchException;
+import io.diagon.index.CanonicalFields;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;

@@ -68,7 +68,12 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
 
     @Override
     public void fetch(NodeFetchRequest request, StreamObserver<NodeResponse> observer) {
-        Calls.answerShards(observer, breaker, request, request.getUser(), memory -> fetch.fetch(request, Calls.cancellation(), memory));
+        Calls.answerShards(
+                observer,
+                breaker,
+                request,
+                request.getUser(),
+                memory -> fetch.fetch(request, Calls.cancellation(), memory));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.diagon.datanode.api.search;
 
-import io.diagon.engine.Cancellation;
 import com.google.protobuf.ByteString;
 import io.diagon.datanode.base.admission.ResponseMemory;
 import io.diagon.datanode.base.admission.ScriptPool;
@@ -12,6 +11,7 @@ import io.diagon.datanode.storage.shard.ShardMaintenance;
 import io.diagon.datanode.storage.shard.ShardObserver;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.datanode.storage.shard.SlowLog;
+import io.diagon.engine.Cancellation;
 import io.diagon.error.Attempt;
 import io.diagon.error.Attempt.Threads;
 import io.diagon.error.GrpcFailures;
@@ -60,7 +60,8 @@ public final class FetchPhase {
     }
 
     /** Shards whose turn comes when the portion is full return no documents. */
-    public List<CompletableFuture<ShardResult>> fetch(NodeFetchRequest request, Cancellation cancellation, ResponseMemory memory) {
+    public List<CompletableFuture<ShardResult>> fetch(
+            NodeFetchRequest request, Cancellation cancellation, ResponseMemory memory) {
         BooleanSupplier isOverdue = Sandbox.after(Duration.ofMillis(request.getScriptMillis()));
         Trace trace = Trace.current();
         int shape = request.getFetchSpec().hashCode();
@@ -128,7 +129,12 @@ public final class FetchPhase {
     }
 
     private ByteString fetch(
-            IndexShard shard, ShardFetch fetch, NodeFetchRequest request, Cancellation cancellation, ResponseMemory memory, Trace trace) {
+            IndexShard shard,
+            ShardFetch fetch,
+            NodeFetchRequest request,
+            Cancellation cancellation,
+            ResponseMemory memory,
+            Trace trace) {
         long start = System.nanoTime();
         List<ShardCounters.Operation> counters =
                 shard.counters().ofSearch(request.getStatsGroupsList(), ShardCounters.Group::fetch);

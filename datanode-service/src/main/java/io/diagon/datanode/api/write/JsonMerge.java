@@ -1,6 +1,5 @@
 package io.diagon.datanode.api.write;
 
-import tools.jackson.core.StreamReadFeature;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -13,6 +12,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 
@@ -34,9 +34,11 @@ final class JsonMerge {
             .build();
 
     /** The engine sees only the merged document, so it cannot reject the duplicate names of a partial one. */
-private final JsonFactory strict = factory.rebuild().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+    private final JsonFactory strict = factory.rebuild()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
 
-/** The merged document, or null if the partial one changes nothing. */
+    /** The merged document, or null if the partial one changes nothing. */
     @Nullable
     ByteString merge(ByteString document, ByteString partial, MemoryAccount memory) {
         memory.add(heapBytes(document) + heapBytes(partial), "<update>");

@@ -321,7 +321,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                 .setMaxNestedObjects(shard.settings().maxNestedObjects())
                 .setGcDeletesMillis(shard.settings().gcDeletesMillis())
                 .setFeatureLevel(FileFormat.featureLevel())
-.setReturnsDefinitions(FileFormat.logsDefinitions())
+                .setReturnsDefinitions(FileFormat.logsDefinitions())
                 .build();
     }
 

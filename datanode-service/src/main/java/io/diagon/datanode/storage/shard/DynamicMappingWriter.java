@@ -106,7 +106,7 @@ public final class DynamicMappingWriter {
                 .setPrimaryTerm(shard.assignment().primaryTerm())
                 .setGcDeletesMillis(shard.settings().gcDeletesMillis())
                 .setFeatureLevel(FileFormat.featureLevel())
-.setReturnsDefinitions(FileFormat.logsDefinitions())
+                .setReturnsDefinitions(FileFormat.logsDefinitions())
                 .setNowMillis(System.currentTimeMillis())
                 .build();
         List<WriteOperation> logged = new ArrayList<>(operations.size());

@@ -314,7 +314,8 @@ class QueryPhaseTest {
                                         .setTarget(ShardTarget.newBuilder().setShard(SHARD))
                                         .setReaderGeneration(generation)
                                         .addDocs(0))
-                                .build(), new Cancellation(),
+                                .build(),
+                        new Cancellation(),
                         memory())
                 .getFirst()
                 .join();

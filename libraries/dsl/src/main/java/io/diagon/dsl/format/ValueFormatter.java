@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class ValueFormatter {
     private final ValueFormat.Kind kind;
     private final boolean isBase64;
-private final ZoneId zone;
+    private final ZoneId zone;
     private final @Nullable DateFormat date;
     private final @Nullable DecimalFormat decimal;
 
@@ -31,7 +31,7 @@ private final ZoneId zone;
     public ValueFormatter(ValueFormat format, String pattern, ZoneId zone) {
         this.kind = format.getKind();
         this.isBase64 = format.getIsBase64();
-this.zone = zone;
+        this.zone = zone;
         String chosen = pattern.isEmpty() ? format.getPattern() : pattern;
         boolean isDate = kind == ValueFormat.Kind.DATE || kind == ValueFormat.Kind.DATE_NANOS;
         String usable = isUsable(chosen, isDate) ? chosen : "";
@@ -73,7 +73,10 @@ this.zone = zone;
 
     /** Returns whether responses contain the formatted value, such as {@code key_as_string}, besides the number. */
     public boolean hasStringForm() {
-        return decimal != null || date != null || kind == ValueFormat.Kind.BOOLEAN || kind == ValueFormat.Kind.UNSIGNED_LONG;
+        return decimal != null
+                || date != null
+                || kind == ValueFormat.Kind.BOOLEAN
+                || kind == ValueFormat.Kind.UNSIGNED_LONG;
     }
 
     /** Applies the decimal pattern if there is one. Otherwise a date or a boolean is truncated to a long. */
@@ -113,7 +116,7 @@ this.zone = zone;
     public String text(byte[] value) {
         if (kind != ValueFormat.Kind.IP || (value.length != 4 && value.length != 16)) {
             String text = new String(value, StandardCharsets.UTF_8);
-return isBase64 ? text.replace("=", "") : text;
+            return isBase64 ? text.replace("=", "") : text;
         }
         try {
             // The JDK converts IPv4-mapped IPv6 addresses to IPv4.

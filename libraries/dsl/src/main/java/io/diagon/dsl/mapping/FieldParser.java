@@ -179,7 +179,7 @@ final class FieldParser {
 
         switch (parameter) {
             case TYPE -> {}
-case DISABLE_OBJECTS -> field.putOtherParameters(parameter.key(), value.toBytes()); // false is returned too
+            case DISABLE_OBJECTS -> field.putOtherParameters(parameter.key(), value.toBytes()); // false is returned too
             case PROPERTIES -> field.addAllProperties(parseProperties(value, depth + 1, field.getDisableObjects()));
             case BOOST -> field.setBoost(value.asFloat());
             case USE_SIMILARITY -> field.setUseSimilarity(value.asBoolean());
@@ -208,11 +208,11 @@ case DISABLE_OBJECTS -> field.putOtherParameters(parameter.key(), value.toBytes(
             case EAGER_GLOBAL_ORDINALS -> field.setEagerGlobalOrdinals(value.asBoolean());
             case SPLIT_QUERIES_ON_WHITESPACE -> field.setSplitQueriesOnWhitespace(value.asBoolean());
             case IGNORE_ABOVE -> {
-if (value.asInt() == 0) { // the message reads it as no limit
-throw failure("[ignore_above] of 0 is not supported, on field [" + field.getName() + "]");
-}
-field.setIgnoreAbove(nonNegative(field, parameter.key(), value));
-}
+                if (value.asInt() == 0) { // the message reads it as no limit
+                    throw failure("[ignore_above] of 0 is not supported, on field [" + field.getName() + "]");
+                }
+                field.setIgnoreAbove(nonNegative(field, parameter.key(), value));
+            }
             case PRESERVE_SEPARATORS -> field.setPreserveSeparators(value.asBoolean());
             case MAX_INPUT_LENGTH -> field.setMaxInputLength(nonNegative(field, parameter.key(), value));
             case CONTEXTS -> field.addAllContexts(CompletionContexts.parse(value));
@@ -243,7 +243,7 @@ field.setIgnoreAbove(nonNegative(field, parameter.key(), value));
             case SEARCH_MODEL_ID, CHUNKING, RAW_FIELD_TYPE -> {} // SemanticParameters
             case FIELDDATA -> field.putOtherParameters("fielddata", ByteString.copyFromUtf8("" + value.asBoolean()));
             case FIELDDATA_FREQUENCY_FILTER -> field.putOtherParameters(parameter.key(), frequencyFilter(value));
-case LOCALE -> {
+            case LOCALE -> {
                 checkLocale(field.getName(), value.asText());
                 field.putOtherParameters("locale", value.toBytes());
             }
@@ -252,17 +252,17 @@ case LOCALE -> {
     }
 
     private static ByteString frequencyFilter(Json value) {
-value.allowOnly("fielddata_frequency_filter", "min", "max", "min_segment_size");
-double min = value.find("min").map(Json::asDouble).orElse(0.0);
-double max = value.find("max").map(Json::asDouble).orElse((double) Integer.MAX_VALUE);
-int size = value.find("min_segment_size").map(Json::asInt).orElse(0);
-if (!Double.isFinite(min) || !Double.isFinite(max)) {
-throw failure("[min] and [max] of [fielddata_frequency_filter] must be finite");
-}
-return ByteString.copyFromUtf8("{\"min\":%s,\"max\":%s,\"min_segment_size\":%s}".formatted(min, max, size));
-}
+        value.allowOnly("fielddata_frequency_filter", "min", "max", "min_segment_size");
+        double min = value.find("min").map(Json::asDouble).orElse(0.0);
+        double max = value.find("max").map(Json::asDouble).orElse((double) Integer.MAX_VALUE);
+        int size = value.find("min_segment_size").map(Json::asInt).orElse(0);
+        if (!Double.isFinite(min) || !Double.isFinite(max)) {
+            throw failure("[min] and [max] of [fielddata_frequency_filter] must be finite");
+        }
+        return ByteString.copyFromUtf8("{\"min\":%s,\"max\":%s,\"min_segment_size\":%s}".formatted(min, max, size));
+    }
 
-private static PrefixLengths prefixLengths(Json value) {
+    private static PrefixLengths prefixLengths(Json value) {
         value.allowOnly("index_prefixes", "min_chars", "max_chars");
         int min = value.find("min_chars").map(Json::asInt).orElse(2);
         int max = value.find("max_chars").map(Json::asInt).orElse(5);

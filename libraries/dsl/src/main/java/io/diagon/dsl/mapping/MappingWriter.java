@@ -106,7 +106,10 @@ public final class MappingWriter {
             flag("include_in_parent", field.getIncludeInParent(), true);
             flag("include_in_root", field.getIncludeInRoot(), true);
             dynamic(field.getDynamic());
-            flag("disable_objects", field.getDisableObjects() || field.containsOtherParameters("disable_objects"), field.getDisableObjects());
+            flag(
+                    "disable_objects",
+                    field.getDisableObjects() || field.containsOtherParameters("disable_objects"),
+                    field.getDisableObjects());
             flag("enabled", field.hasEnabled() && !field.getEnabled(), false);
             children("properties", field.getPropertiesList());
         } else {

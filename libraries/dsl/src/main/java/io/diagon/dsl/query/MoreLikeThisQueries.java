@@ -10,7 +10,6 @@ import static io.diagon.error.ErrorCode.ILLEGAL_ARGUMENT;
 import static io.diagon.error.ErrorCode.PARSING;
 import static io.diagon.error.SearchException.invalid;
 
-import com.google.protobuf.ByteString;
 import io.diagon.dsl.IndexedDocuments;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.declaration.MemberType;
@@ -204,11 +203,12 @@ final class MoreLikeThisQueries {
                     continue;
                 }
                 if (!found.withStoredFields().isEmpty()) {
-documents.accept(options.setSource(found.source().isEmpty() ? Json.EMPTY_OBJECT.toBytes() : found.source())
-.setStoredFields(found.storedFields())
-                            .setIsIndexed(true)
-                            .setOnlyIndex(index.isEmpty() ? name : "")
-                            .build());
+                    documents.accept(
+                            options.setSource(found.source().isEmpty() ? Json.EMPTY_OBJECT.toBytes() : found.source())
+                                    .setStoredFields(found.storedFields())
+                                    .setIsIndexed(true)
+                                    .setOnlyIndex(index.isEmpty() ? name : "")
+                                    .build());
                 }
             }
         }

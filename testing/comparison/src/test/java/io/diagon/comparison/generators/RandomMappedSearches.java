@@ -1,12 +1,12 @@
 package io.diagon.comparison.generators;
 
-import java.util.stream.Collectors;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class RandomMappedSearches extends RandomParts {
     private static final String INCLUDED = " included";
     private static final String DISABLED = " disabled";
-private static final String MARKED = " highlighted";
+    private static final String MARKED = " highlighted";
     private static final String PERCOLATED = MARKED + " in a percolated document";
     private static final Map<String, Object> ALL = Map.of("match_all", Map.of());
 
@@ -42,7 +42,6 @@ private static final String MARKED = " highlighted";
             new Difference("count-of-texts-without-words", "exists", "\"analyzer\":\"english"),
             new Difference(
                     "scores-of-included-objects", "term\"|match(?!_all)|query_string|fuzzy|like", "^o\\..*" + INCLUDED),
-            
             new Difference("highlights-of-indexed-prefixes", "term\"|match|query_string", "index\":false.*" + MARKED),
             new Difference("prefix-of-split-keywords", "match(?!_all)|query_string", "normalizer.*split_queries"),
             new Difference("text-queries-on-keywords", "phrase", "docs|freqs|split_queries"),
@@ -51,11 +50,11 @@ private static final String MARKED = " highlighted";
             new Difference(
                     "missing-without-doc-values", "missing", "text|_type|rank_|binary|completion|values\":false"),
             new Difference("versions-without-doc-values", "exists", "version.*values\":false"),
-new Difference("normalized-wildcards", "terms", "wildcard.*normalizer"),
-new Difference("percolated-doc-values", "terms", "index\":false.*" + PERCOLATED),
-new Difference("ranges-of-unsearchable-dates", "range", "date.*index\":false.*values\":false"),
-new Difference("fields-of-odd-values", "\"fields", "^o\\..*(geo_point|" + DISABLED + ")"),
-new Difference("rank-feature-by-alias", "rank_feature", "^alias"),
+            new Difference("normalized-wildcards", "terms", "wildcard.*normalizer"),
+            new Difference("percolated-doc-values", "terms", "index\":false.*" + PERCOLATED),
+            new Difference("ranges-of-unsearchable-dates", "range", "date.*index\":false.*values\":false"),
+            new Difference("fields-of-odd-values", "\"fields", "^o\\..*(geo_point|" + DISABLED + ")"),
+            new Difference("rank-feature-by-alias", "rank_feature", "^alias"),
             new Difference("internal-errors", "\"fields", "^alias.*ignore_malformed"),
             new Difference(
                     "highlights-of-indexed-prefixes", "prefix|phrase", "(index_p|as_you_type|match_only).*" + MARKED),
@@ -112,7 +111,7 @@ new Difference("rank-feature-by-alias", "rank_feature", "^alias"),
                 + ((ObjectNode) field.definition.deepCopy()).without("fields")
                 + (contains(mapping.toString(), "include_in") ? INCLUDED : "")
                 + (mapping.at("/properties/o/enabled").asBoolean(true) ? "" : DISABLED)
-+ use;
+                + use;
         return DIFFERENCES.stream()
                 .anyMatch(known -> contains(request, known.request)
                         && contains(definition, known.field)
@@ -128,13 +127,17 @@ new Difference("rank-feature-by-alias", "rank_feature", "^alias"),
     }
 
     /** The names for the parameter {@code stored_fields} of a get. */
-public String storedFields() {
-return fields.stream().filter(field -> !differs("stored_fields", field, "")).map(Field::name).collect(Collectors.joining(","));
-}
+    public String storedFields() {
+        return fields.stream()
+                .filter(field -> !differs("stored_fields", field, ""))
+                .map(Field::name)
+                .collect(Collectors.joining(","));
+    }
 
     /** The body of a request for term vectors. */
     public String termVectors() {
-boolean hasGaps = mapping.toString().contains("\"analyzer\":\"english") && random.avoids("positions-of-term-vectors");
+        boolean hasGaps =
+                mapping.toString().contains("\"analyzer\":\"english") && random.avoids("positions-of-term-vectors");
         return json(some(
                 hasHiddenFields() ? 1 : 2,
                 Map.of("field_statistics", false, "positions", !hasGaps),
@@ -165,7 +168,6 @@ boolean hasGaps = mapping.toString().contains("\"analyzer\":\"english") && rando
         }
         boolean isNested = field.name.startsWith("o.")
                 && mapping.at("/properties/o/type").asString("").equals("nested")
-                
                 && (mapping.at("/properties/o/enabled").asBoolean(true)
                         || !random.avoids("failure-of-shard-without-matches"));
         if (isNested && !search.containsKey("aggs") && !query.containsKey("percolate") && random.nextBoolean()) {
@@ -224,9 +226,9 @@ boolean hasGaps = mapping.toString().contains("\"analyzer\":\"english") && rando
                             p("extended_bounds", () -> Map.of("min", "2024-01-03", "max", "2024-01-09"))));
         }
         if (field.definition.has("fielddata_frequency_filter") && random.avoids("counts-of-filtered-fielddata")) {
-return Map.of("terms", Map.of("field", field.name, "execution_hint", "map"));
-}
-return Map.of(one(List.of("terms", "terms", "cardinality", "value_count", "missing", "max")), source);
+            return Map.of("terms", Map.of("field", field.name, "execution_hint", "map"));
+        }
+        return Map.of(one(List.of("terms", "terms", "cardinality", "value_count", "missing", "max")), source);
     }
 
     private Map<String, ?> query(Field field) {
@@ -240,7 +242,7 @@ return Map.of(one(List.of("terms", "terms", "cardinality", "value_count", "missi
         if (field.is("rank_.*")) {
             return Map.of("rank_feature", Map.of("field", field.is("rank_feature") ? name : name + ".k"));
         }
-        if (field.is("text|keyword")  && random.nextInt(4) == 0) {
+        if (field.is("text|keyword") && random.nextInt(4) == 0) {
             Map<String, Object> like = Map.of("_id", Integer.toString(random.nextInt(4)));
             return Map.of(
                     "more_like_this",

@@ -168,14 +168,14 @@ public final class RandomMappings extends RandomParts {
         if (field.has("index") && random.avoids("odd-values-in-documents")) {
             field.remove("term_vector");
         }
-        
+
         if (type.matches("scaled_float|unsigned_long|geo_point") && random.avoids("unlisted-malformed-values")) {
             field.remove("ignore_malformed");
         }
         if (type.equals("version") && random.avoids("multi-fields-of-versions")) {
-field.remove("fields");
-}
-if (type.equals("binary") && random.avoids("copies-of-binaries")) {
+            field.remove("fields");
+        }
+        if (type.equals("binary") && random.avoids("copies-of-binaries")) {
             field.remove(List.of("copy_to", "fields"));
         }
         if (type.equals("nested") && random.avoids("nested-without-objects")) {
@@ -206,16 +206,16 @@ if (type.equals("binary") && random.avoids("copies-of-binaries")) {
                 List.of(Map.of("min", 2), Map.of("max", 0.5), Map.of("min", 0.4, "min_segment_size", 5));
             case CONTEXTS -> List.of(List.of(Map.of("name", "kind", "type", "category", "path", "all")));
             case TYPE, VALUE -> List.of(); // each field has them already
-case TREE -> List.of("geohash", "quadtree");
-case PRECISION -> List.of("50km");
-case TREE_LEVELS -> List.of(4);
-case DISTANCE_ERROR_PCT -> List.of(0.1);
-case STRATEGY -> List.of("recursive");
-case POINTS_ONLY -> List.of(true, false);
-default -> {
-Preconditions.checkState(!parameter.examples().isEmpty(), "no values to draw for %s", parameter);
-yield parameter.examples().stream().map(RandomMappings::parse).toList();
-}
+            case TREE -> List.of("geohash", "quadtree");
+            case PRECISION -> List.of("50km");
+            case TREE_LEVELS -> List.of(4);
+            case DISTANCE_ERROR_PCT -> List.of(0.1);
+            case STRATEGY -> List.of("recursive");
+            case POINTS_ONLY -> List.of(true, false);
+            default -> {
+                Preconditions.checkState(!parameter.examples().isEmpty(), "no values to draw for %s", parameter);
+                yield parameter.examples().stream().map(RandomMappings::parse).toList();
+            }
         };
     }
 
