@@ -4,8 +4,8 @@ import static io.diagon.error.SearchException.invalid;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.diagon.cluster.CanonicalFields;
 import io.diagon.error.SearchException;
-import io.diagon.index.CanonicalFields;
 import io.diagon.index.FieldTypes;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;

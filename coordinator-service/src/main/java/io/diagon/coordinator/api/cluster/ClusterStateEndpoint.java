@@ -7,6 +7,7 @@ import static io.diagon.dsl.json.JsonMembers.writeTexts;
 
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
+import io.diagon.cluster.CanonicalFields;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Uploads;
@@ -25,7 +26,6 @@ import io.diagon.coordinator.http.UnrecognizedNames;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.mapping.MappingWriter;
 import io.diagon.error.SearchException;
-import io.diagon.index.CanonicalFields;
 import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
@@ -143,7 +143,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
             json.writeStringProperty("cluster_uuid", state.clusterUuid());
             writeCoordination(state, json);
             writePipelines(state, json);
-            writeByKey(json, "indices", indices, IndexMetadata::getName, index -> metadata(index, flat, json));
+            writeByKey(json, "indices", indices, IndexMetadata::getName, index -> metadata(index, state, flat, json));
             json.writeEndObject();
         }
         if (isRequested(metrics, "routing_table")) {
@@ -252,7 +252,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeEndObject();
     }
 
-    private static void metadata(IndexMetadata index, boolean flat, JsonGenerator json) {
+    private static void metadata(IndexMetadata index, ClusterState state, boolean flat, JsonGenerator json) {
         json.writeNumberProperty(
                 "version", index.getMappingVersion() + index.getSettingsVersion() + index.getAliasesVersion());
         json.writeNumberProperty("mapping_version", index.getMappingVersion());
@@ -263,7 +263,10 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeName("settings");
         SettingsWriter.write(SettingsWriter.of(index), flat, json);
         writeObject(
-                json, "mappings", () -> MappingWriter.write(CanonicalFields.mappingOf(index), json.writeName("_doc")));
+                json,
+                "mappings",
+                () -> MappingWriter.write(
+                        CanonicalFields.mappingOf(index, state.featureLevel()), json.writeName("_doc")));
         writeTexts(json, "aliases", new TreeSet<>(index.getAliasesMap().keySet()));
         json.writeObjectPropertyStart("primary_terms");
         for (int shard = 0; shard < index.getPrimaryTermsCount(); shard++) {

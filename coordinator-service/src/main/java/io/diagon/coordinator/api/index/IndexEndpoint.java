@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.index;
 import static io.diagon.error.SearchException.invalid;
 
 import com.google.common.collect.Lists;
+import io.diagon.cluster.CanonicalFields;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.coordinator.api.tasks.TaskRunner;
@@ -27,7 +28,6 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.mapping.MappingWriter;
-import io.diagon.index.CanonicalFields;
 import io.diagon.index.IndexNames;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -223,10 +223,11 @@ final class IndexEndpoint implements RestEndpoint {
         });
     }
 
-    private static void index(IndexMetadata index, RestRequest request, JsonGenerator json) {
+    private void index(IndexMetadata index, RestRequest request, JsonGenerator json) {
         json.writeObjectPropertyStart(index.getName());
         AliasJson.writeAll(index.getAliasesMap(), json);
-        MappingWriter.write(CanonicalFields.mappingOf(index), json.writeName("mappings"));
+        MappingWriter.write(
+                CanonicalFields.mappingOf(index, commands.state().featureLevel()), json.writeName("mappings"));
         json.writeName("settings");
         SortedMap<String, List<String>> settings = SettingsEndpoint.settings(index, request);
         boolean flat = request.get(FLAT_SETTINGS, false);

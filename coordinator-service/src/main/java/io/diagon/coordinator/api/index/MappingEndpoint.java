@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.index;
 
 import static io.diagon.error.SearchException.invalid;
 
+import io.diagon.cluster.CanonicalFields;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
@@ -24,7 +25,6 @@ import io.diagon.dsl.mapping.DerivedFieldJson;
 import io.diagon.dsl.mapping.MappingParser;
 import io.diagon.dsl.mapping.MappingWriter;
 import io.diagon.error.SearchException;
-import io.diagon.index.CanonicalFields;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -81,7 +81,8 @@ final class MappingEndpoint implements RestEndpoint {
         List<IndexMetadata> indices = resolve(request);
         return RestResponse.object(json -> indices.forEach(index -> {
             json.writeObjectPropertyStart(index.getName());
-            MappingWriter.write(CanonicalFields.mappingOf(index), json.writeName("mappings"));
+            MappingWriter.write(
+                    CanonicalFields.mappingOf(index, commands.state().featureLevel()), json.writeName("mappings"));
             json.writeEndObject();
         }));
     }
@@ -140,15 +141,16 @@ final class MappingEndpoint implements RestEndpoint {
                     json.writeObjectPropertyStart(index.getName());
                     json.writeObjectPropertyStart("mappings");
                     SortedMap<String, Runnable> writers = new TreeMap<>();
-                    FieldCatalog.forEachField(CanonicalFields.mappingOf(index), (name, field) -> {
-                        if (field.getPropertiesCount() == 0) {
-                            writers.put(
-                                    name,
-                                    () -> MappingWriter.writeField(
-                                            request.get(INCLUDE_DEFAULTS, false) ? withDefaults(field) : field,
-                                            json.writeName(field.getName())));
-                        }
-                    });
+                    FieldCatalog.forEachField(
+                            CanonicalFields.mappingOf(index, commands.state().featureLevel()), (name, field) -> {
+                                if (field.getPropertiesCount() == 0) {
+                                    writers.put(
+                                            name,
+                                            () -> MappingWriter.writeField(
+                                                    request.get(INCLUDE_DEFAULTS, false) ? withDefaults(field) : field,
+                                                    json.writeName(field.getName())));
+                                }
+                            });
                     index.getMapping()
                             .getDerivedMap()
                             .forEach((name, field) ->

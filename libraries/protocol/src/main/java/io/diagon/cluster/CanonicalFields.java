@@ -1,8 +1,10 @@
-package io.diagon.index;
+package io.diagon.cluster;
 
 import com.google.common.primitives.Doubles;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import io.diagon.index.FieldDeclarations;
+import io.diagon.index.FieldParameter;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -46,7 +48,11 @@ public final class CanonicalFields {
     }
 
     /** The mapping of an index for responses. */
-    public static IndexMapping mappingOf(IndexMetadata index) {
+    public static IndexMapping mappingOf(IndexMetadata index, int featureLevel) {
+        if (featureLevel < FeatureLevels.VERSION_1_1) {
+            return index
+                    .getMapping(); // a master of 1.0 would take another form for a change, if a client sends it back
+        }
         List<FieldMapping> fields = new CanonicalFields(index.getSettingsMap())
                 .convert(index.getMapping().getPropertiesList(), true);
         return index.getMapping().toBuilder()
