@@ -6,6 +6,7 @@
 
 #include "base/allocation_guard.h"
 #include "base/error.h"
+#include "base/feature_level.h"
 #include "mapping/completion.h"
 #include "mapping/completion_contexts.h"
 #include "mapping/source_filter.h"
@@ -310,6 +311,7 @@ class ParsedDocuments::Builder final : public FieldSink {
         continue;
       }
       if (value.kind == Value::Kind::kVector) add_name(field, value.document);
+      if (value.kind == Value::Kind::kNumber && !has_column && !FeatureLevelScope::allows_version_1_1()) continue;
       if ((value.kind == Value::Kind::kNumber || value.kind == Value::Kind::kTerm) && !has_column) {
         if (field.has_terms() ? !field.is_hidden() && !is_metadata : field.stored) add_name(field, value.document);
         if (!field.has_terms()) continue;
