@@ -27,13 +27,13 @@ final class QueryNormalizer {
                 members.put(type, body);
             }
         });
-        return object(members);
+        return Json.object(members);
     }
 
     static Json anyOf(List<Json> queries) {
         Map<String, Json> members = new LinkedHashMap<>();
-        members.put("should", array(queries));
-        return object(Map.of("bool", withDefaults(members)));
+        members.put("should", Json.array(queries));
+        return withDefaults(members).under("bool");
     }
 
     private static Json bool(Json body) {
@@ -42,7 +42,7 @@ final class QueryNormalizer {
                 .forEach((key, value) -> members.put(
                         key,
                         CLAUSES.contains(key)
-                                ? array(value.asList().stream()
+                                ? Json.array(value.asList().stream()
                                         .map(QueryNormalizer::normalize)
                                         .toList())
                                 : value));
@@ -50,9 +50,9 @@ final class QueryNormalizer {
     }
 
     private static Json withDefaults(Map<String, Json> members) {
-        members.putIfAbsent("adjust_pure_negative", Json.scalar(Json.Kind.BOOLEAN, "true"));
+        members.putIfAbsent("adjust_pure_negative", Json.of(true));
         members.putIfAbsent("boost", Json.scalar(Json.Kind.DECIMAL, "1.0"));
-        return object(members);
+        return Json.object(members);
     }
 
     private static Json termLevel(Json body) {
@@ -63,16 +63,8 @@ final class QueryNormalizer {
                 options.put("value", value);
             }
             options.putIfAbsent("boost", Json.scalar(Json.Kind.DECIMAL, "1.0"));
-            fields.put(field, object(options));
+            fields.put(field, Json.object(options));
         });
-        return object(fields);
-    }
-
-    private static Json object(Map<String, Json> members) {
-        return new Json(Json.Kind.OBJECT, members, List.of(), "", 0, 0);
-    }
-
-    private static Json array(List<Json> elements) {
-        return new Json(Json.Kind.ARRAY, Map.of(), elements, "", 0, 0);
+        return Json.object(fields);
     }
 }

@@ -22,7 +22,6 @@ import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.IndexTemplate.Kind;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
@@ -114,10 +113,9 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
     private RestResponse put(Kind kind, RestRequest request) {
         Json body = request.json();
         if (request.has(INDEX_PATTERNS) && body.find("index_patterns").isEmpty()) {
-            List<Json> patterns = request.list(INDEX_PATTERNS).stream()
-                    .map(pattern -> Json.scalar(Json.Kind.STRING, pattern))
-                    .toList();
-            body = body.with("index_patterns", new Json(Json.Kind.ARRAY, Map.of(), patterns, "", 0, 0));
+            List<Json> patterns =
+                    request.list(INDEX_PATTERNS).stream().map(Json::of).toList();
+            body = body.with("index_patterns", Json.array(patterns));
         }
         IndexTemplate template = TemplateJson.parse(kind, request.variable("name"), body);
         if (request.has(ORDER) && body.find("order").isEmpty()) {

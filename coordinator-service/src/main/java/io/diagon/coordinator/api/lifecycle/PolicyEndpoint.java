@@ -148,11 +148,10 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
     private static void write(Policy policy, boolean isWrapped, JsonGenerator json) {
         boolean isIndex = policy.getKind() == Policy.Kind.INDEX;
         Json definition = Policies.definition(policy)
-                .with(isIndex ? "policy_id" : "name", Json.scalar(Json.Kind.STRING, policy.getName()))
-                .with("last_updated_time", Json.scalar(Json.Kind.INTEGER, Long.toString(policy.getUpdatedMillis())));
+                .with(isIndex ? "policy_id" : "name", Json.of(policy.getName()))
+                .with("last_updated_time", Json.of(policy.getUpdatedMillis()));
         if (!isIndex) {
-            definition = definition.with(
-                    "enabled", Json.scalar(Json.Kind.BOOLEAN, Boolean.toString(definition.flag("enabled", true))));
+            definition = definition.with("enabled", Json.of(definition.flag("enabled", true)));
         }
         RawJson.write(
                 writeId(policy, json).writeName(isIndex ? "policy" : "sm_policy"),

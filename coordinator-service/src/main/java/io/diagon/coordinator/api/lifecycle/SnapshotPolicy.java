@@ -90,7 +90,7 @@ public record SnapshotPolicy(
     /** The definition after {@code _start} or {@code _stop}. */
     static Json enabled(Json definition, boolean isEnabled) {
         return definition
-                .with("enabled", Json.scalar(Json.Kind.BOOLEAN, Boolean.toString(isEnabled)))
+                .with("enabled", Json.of(isEnabled))
                 .with(STOP_MARK, isEnabled ? null : Json.scalar(Json.Kind.NULL, "null"));
     }
 
@@ -123,8 +123,7 @@ public record SnapshotPolicy(
         Optional<Json> deletion = policy.find("deletion");
         deletion.ifPresent(given -> given.allowOnly("deletion", "schedule", "time_limit", "condition"));
         Json config = policy.required("snapshot_config");
-        Json metadata =
-                config.find("metadata").orElse(Json.EMPTY_OBJECT).with(OWNER, Json.scalar(Json.Kind.STRING, name));
+        Json metadata = config.find("metadata").orElse(Json.EMPTY_OBJECT).with(OWNER, Json.of(name));
         SnapshotPolicy parsed = new SnapshotPolicy(
                 policy.flag("enabled", true),
                 job(creation, schedule),

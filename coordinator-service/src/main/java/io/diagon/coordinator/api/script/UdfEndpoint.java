@@ -159,8 +159,7 @@ final class UdfEndpoint implements RestEndpoint, ResourceType.Owner {
         body.allowOnly("_test", "document", "parameters");
         IngestDocument document = IngestDocument.of(
                 JsonMaps.readObject(body.required("document").toBytes(), MemoryAccount.ofDefinition()));
-        Script script = ScriptParser.udf(
-                body.with("name", Json.scalar(Json.Kind.STRING, request.variable("name"))), Script.Context.FIELD);
+        Script script = ScriptParser.udf(body.with("name", Json.of(request.variable("name"))), Script.Context.FIELD);
         ByteString result = threads.call(scripts -> JsonMaps.write(
                 new WasmCall(scripts.function(script), Scripts.params(script)).evaluate(document::valueOrNull)));
         return RestResponse.object(

@@ -71,8 +71,8 @@ final class RankEvalEndpoint implements RestEndpoint {
             String id = rated.required("id").asText();
             Map<DocumentKey, Integer> ratings = ratings(rated);
             Json search = search(rated, body, request.memory())
-                    .with("size", Json.scalar(Json.Kind.INTEGER, Integer.toString(metric.hits())))
-                    .with("_source", rated.find("summary_fields").orElse(Json.scalar(Json.Kind.BOOLEAN, "false")));
+                    .with("size", Json.of(metric.hits()))
+                    .with("_source", rated.find("summary_fields").orElse(Json.of(false)));
             try {
                 SearchResponse response = searches.search(
                         Caller.ofTask(request.access(), request.memory()),

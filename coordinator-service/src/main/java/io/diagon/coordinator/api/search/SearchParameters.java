@@ -129,7 +129,7 @@ public final class SearchParameters {
                 values.find(PIPELINE).orElse(null),
                 body.members().get("search_pipeline"),
                 true,
-                isVerbose ? body.with("verbose_pipeline", Json.scalar(Json.Kind.BOOLEAN, "true")) : null);
+                isVerbose ? body.with("verbose_pipeline", Json.of(true)) : null);
     }
 
     /** For APIs that are no searches, and therefore ignore the default pipeline of an index. */

@@ -36,9 +36,8 @@ final class SearchTemplates implements RestEndpoint {
     }
 
     private RestResponse show(RestRequest request) {
-        Json body = request.hasVariable("id")
-                ? request.json().with("id", Json.scalar(Json.Kind.STRING, request.variable("id")))
-                : request.json();
+        Json body =
+                request.hasVariable("id") ? request.json().with("id", Json.of(request.variable("id"))) : request.json();
         ByteString search = render(body, request.memory()).toBytes();
         return RestResponse.object(json -> RawJson.write(json.writeName("template_output"), search));
     }

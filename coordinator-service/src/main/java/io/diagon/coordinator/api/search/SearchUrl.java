@@ -17,7 +17,6 @@ import io.diagon.protocol.search.FieldAndFormat;
 import io.diagon.protocol.search.SearchBody;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** The URL parameters of a search that override members of its body. */
 final class SearchUrl {
@@ -84,7 +83,7 @@ final class SearchUrl {
             List<Json> keys =
                     new ArrayList<>(body.find("sort").map(Json::asList).orElse(List.of()));
             url.list(SORT).forEach(key -> keys.add(sortKey(key)));
-            all = all.with("sort", new Json(Json.Kind.ARRAY, Map.of(), keys, "", 0, 0));
+            all = all.with("sort", Json.array(keys));
         }
         if (url.has(SUGGEST_FIELD) || url.has(SUGGEST_TEXT) || url.has(SUGGEST_MODE) || url.has(SUGGEST_SIZE)) {
             all = all.with("suggest", suggester(url));
@@ -96,20 +95,19 @@ final class SearchUrl {
     private static Json sortKey(String key) {
         int colon = key.lastIndexOf(':');
         return colon < 0
-                ? json(key.trim())
-                : json(key.substring(colon + 1)).under(key.substring(0, colon).trim());
+                ? Json.of(key.trim())
+                : Json.of(key.substring(colon + 1))
+                        .under(key.substring(0, colon).trim());
     }
 
     private static Json suggester(ParameterValues url) {
         String field = url.find(SUGGEST_FIELD).orElseThrow(() -> SearchException.invalid("[suggest_field] is missing"));
-        return json(field)
+        return Json.of(field)
                 .under("field")
-                .with("size", url.find(SUGGEST_SIZE).map(SearchUrl::json).orElse(null))
-                .with(
-                        "suggest_mode",
-                        url.find(SUGGEST_MODE).map(SearchUrl::json).orElse(null))
+                .with("size", url.find(SUGGEST_SIZE).map(Json::of).orElse(null))
+                .with("suggest_mode", url.find(SUGGEST_MODE).map(Json::of).orElse(null))
                 .under("term")
-                .with("text", json(url.get(SUGGEST_TEXT, url.get(QueryStringParameters.QUERY, ""))))
+                .with("text", Json.of(url.get(SUGGEST_TEXT, url.get(QueryStringParameters.QUERY, ""))))
                 .under(field);
     }
 
@@ -122,8 +120,8 @@ final class SearchUrl {
 
     static void apply(ParameterValues url, SearchBody.Builder body, QueryContext context) {
         QueryStringParameters.parse(url, context).ifPresent(query -> replaceQuery(query, body));
-        url.find(FROM).ifPresent(from -> SearchBodyParser.readMember("from", json(from), body, context));
-        url.find(SIZE).ifPresent(size -> SearchBodyParser.readMember("size", json(size), body, context));
+        url.find(FROM).ifPresent(from -> SearchBodyParser.readMember("from", Json.of(from), body, context));
+        url.find(SIZE).ifPresent(size -> SearchBodyParser.readMember("size", Json.of(size), body, context));
         url.find(PHASE_TOOK).ifPresent(body::setPhaseTook);
         url.find(STATS).ifPresent(groups -> body.clearStatsGroups().addAllStatsGroups(groups));
         url.find(TRACK_SCORES).ifPresent(isOn -> body.getShardBuilder().setTrackScores(isOn));
@@ -134,7 +132,7 @@ final class SearchUrl {
         url.find(TimeoutParameters.TIMEOUT).ifPresent(timeout -> body.setTimeoutMillis(timeout.toMillis()));
         url.find(TERMINATE_AFTER)
                 .ifPresent(hits -> body.getShardBuilder()
-                        .setTerminateAfter(QueryParameters.nonNegative(json(hits), "terminateAfter")));
+                        .setTerminateAfter(QueryParameters.nonNegative(Json.of(hits), "terminateAfter")));
         applyToFetch(url, body);
         applyToSource(url, body);
     }
@@ -165,13 +163,5 @@ final class SearchUrl {
         if (!includes.isEmpty() || !excludes.isEmpty()) {
             SearchBodyParser.setSourceFilter(body, includes, excludes);
         }
-    }
-
-    private static Json json(int number) {
-        return Json.scalar(Json.Kind.INTEGER, Integer.toString(number));
-    }
-
-    private static Json json(String text) {
-        return Json.scalar(Json.Kind.STRING, text);
     }
 }

@@ -27,7 +27,6 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Adds the embeddings of semantic fields to the sources of one request. They go with the documents through the translog
@@ -157,7 +156,9 @@ final class SemanticDocuments {
     /** @param path of the field within the value; members may have dots in their names */
     private static Json change(Json value, String path, FieldMapping field, Function<Text, Json> objects) {
         if (value.isArray()) {
-            return array(value.elements().stream().map(element -> change(element, path, field, objects)));
+            return Json.array(value.elements().stream()
+                    .map(element -> change(element, path, field, objects))
+                    .toList());
         }
         if (!value.isObject()) {
             return value;
@@ -189,7 +190,7 @@ final class SemanticDocuments {
     private static Json describe(Text text, Function<String, float[]> vectors) {
         Json object = Json.EMPTY_OBJECT.with(
                 SemanticFields.MODEL,
-                Json.EMPTY_OBJECT.with("id", string(text.model())).with("fingerprint", string(text.fingerprint())));
+                Json.EMPTY_OBJECT.with("id", Json.of(text.model())).with("fingerprint", Json.of(text.fingerprint())));
         if (!text.field.getSemantic().getChunking()) {
             return object.with(
                     SemanticFields.EMBEDDING,
@@ -198,22 +199,16 @@ final class SemanticDocuments {
         }
         return object.with(
                 SemanticFields.CHUNKS,
-                array(text.chunks.stream()
+                Json.array(text.chunks.stream()
                         .map(chunk -> Json.EMPTY_OBJECT
-                                .with(SemanticFields.TEXT, string(chunk))
-                                .with(SemanticFields.EMBEDDING, numbers(vectors.apply(chunk))))));
-    }
-
-    private static Json string(String text) {
-        return Json.scalar(Json.Kind.STRING, text);
+                                .with(SemanticFields.TEXT, Json.of(chunk))
+                                .with(SemanticFields.EMBEDDING, numbers(vectors.apply(chunk))))
+                        .toList()));
     }
 
     private static Json numbers(float[] vector) {
-        return array(IntStream.range(0, vector.length)
-                .mapToObj(i -> Json.scalar(Json.Kind.DECIMAL, Float.toString(vector[i]))));
-    }
-
-    private static Json array(Stream<Json> elements) {
-        return new Json(Json.Kind.ARRAY, Map.of(), elements.toList(), "", 0, 0);
+        return Json.array(IntStream.range(0, vector.length)
+                .mapToObj(i -> Json.scalar(Json.Kind.DECIMAL, Float.toString(vector[i])))
+                .toList());
     }
 }

@@ -51,7 +51,7 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         }
     }
 
-    public static final Json EMPTY_OBJECT = new Json(Kind.OBJECT, Map.of(), List.of(), "", 0, 0);
+    public static final Json EMPTY_OBJECT = object(Map.of());
 
     private static final Json NULL = scalar(Kind.NULL, "null");
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -72,6 +72,31 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
     /** Creates a scalar without a position in a body, such as the value of a URL parameter. */
     public static Json scalar(Kind kind, String text) {
         return new Json(kind, Map.of(), List.of(), text, 0, 0);
+    }
+
+    /** A string. The text is not parsed. */
+    public static Json of(String text) {
+        return scalar(Kind.STRING, text);
+    }
+
+    /** An integer. */
+    public static Json of(long number) {
+        return scalar(Kind.INTEGER, Long.toString(number));
+    }
+
+    /** A boolean. */
+    public static Json of(boolean flag) {
+        return scalar(Kind.BOOLEAN, Boolean.toString(flag));
+    }
+
+    /** Does not copy the list. */
+    public static Json array(List<Json> elements) {
+        return new Json(Kind.ARRAY, Map.of(), elements, "", 0, 0);
+    }
+
+    /** Does not copy the map. */
+    public static Json object(Map<String, Json> members) {
+        return new Json(Kind.OBJECT, members, List.of(), "", 0, 0);
     }
 
     /** True also for an object without members. */

@@ -79,7 +79,7 @@ public final class HybridQueries {
         for (Map.Entry<String, Json> field : neural.members().entrySet()) {
             if (Stream.of("k", "max_distance", "min_score")
                     .noneMatch(field.getValue().members()::containsKey)) {
-                Json k = Json.scalar(Json.Kind.INTEGER, Integer.toString(DEFAULT_DEPTH));
+                Json k = Json.of(DEFAULT_DEPTH);
                 return query.with(
                         "neural", neural.with(field.getKey(), field.getValue().with("k", k)));
             }

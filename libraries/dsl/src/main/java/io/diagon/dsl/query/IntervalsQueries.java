@@ -178,7 +178,7 @@ final class IntervalsQueries {
             return filter.setScript(place.context().script(body.required(name), Script.Context.INTERVAL))
                     .build();
         }
-        return filter.setType(FILTER_TYPE.reader().apply(Json.scalar(Json.Kind.STRING, name), place))
+        return filter.setType(FILTER_TYPE.reader().apply(Json.of(name), place))
                 .setRule(innerRule(body.required(name), place))
                 .build();
     }

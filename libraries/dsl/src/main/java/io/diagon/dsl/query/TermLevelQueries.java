@@ -246,10 +246,8 @@ final class TermLevelQueries {
             if (element.isNull()) {
                 throw element.invalid("No value specified for terms query");
             }
-            terms.addValues((element.isScalar()
-                            ? element
-                            : Json.scalar(Json.Kind.STRING, element.toBytes().toStringUtf8()))
-                    .asValue());
+            terms.addValues(
+                    (element.isScalar() ? element : Json.of(element.toBytes().toStringUtf8())).asValue());
         }
     }
 

@@ -60,7 +60,7 @@ final class LuceneQueryParser extends QueryParser {
     private static Fuzziness fuzziness(String text) {
         try {
             String unsigned = text.replaceFirst("^-(?=[\\d.])", "");
-            Fuzziness read = QueryParameters.fuzziness(Json.scalar(Json.Kind.STRING, unsigned));
+            Fuzziness read = QueryParameters.fuzziness(Json.of(unsigned));
             return unsigned.equals(text) || read.getEdits() == 0
                     ? read
                     : Fuzziness.newBuilder().setEdits(Integer.MAX_VALUE).build();

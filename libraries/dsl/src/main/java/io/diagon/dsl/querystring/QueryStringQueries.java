@@ -102,14 +102,13 @@ public final class QueryStringQueries {
      * {@code lenient}.
      */
     public static Query parseUrl(String query, Map<String, String> parameters, QueryContext context) {
-        Json body = Json.scalar(Json.Kind.STRING, query).under("query");
+        Json body = Json.of(query).under("query");
         for (String name : List.of("df", "default_operator", "analyzer", "lenient", "analyze_wildcard")) {
             String value = parameters.get(name);
             if (value != null) {
                 boolean isField = name.equals("df");
                 body = body.with(
-                        isField ? "default_field" : name,
-                        Json.scalar(Json.Kind.STRING, value.isEmpty() && !isField ? "true" : value));
+                        isField ? "default_field" : name, Json.of(value.isEmpty() && !isField ? "true" : value));
             }
         }
         return QUERY_STRING.parse(body, context);

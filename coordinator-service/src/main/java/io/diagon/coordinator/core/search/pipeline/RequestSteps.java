@@ -65,7 +65,7 @@ final class RequestSteps {
         }
 
         private static Json inArray(Json element) {
-            return new Json(Json.Kind.ARRAY, Map.of(), List.of(element), "", 0, 0);
+            return Json.array(List.of(element));
         }
     }
 

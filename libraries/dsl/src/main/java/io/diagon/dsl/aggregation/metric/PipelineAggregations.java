@@ -255,7 +255,7 @@ final class PipelineAggregations {
         Json direction = member.getValue();
         if (direction.isObject()) {
             direction.allowOnly("field_sort", "order");
-            direction = direction.members().getOrDefault("order", Json.scalar(Json.Kind.STRING, "asc"));
+            direction = direction.members().getOrDefault("order", Json.of("asc"));
         }
         return BucketOrders.order(member.getKey(), BucketOrders.ascending(direction));
     }
