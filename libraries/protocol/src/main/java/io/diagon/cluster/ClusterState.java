@@ -324,6 +324,11 @@ public record ClusterState(
         return index == null ? List.of() : index.getShardsList();
     }
 
+    /** The copies of one shard in any state; empty if the index or the shard does not exist. */
+    public Stream<ShardRouting> copies(String indexUuid, int shard) {
+        return shards(indexUuid).stream().filter(copy -> copy.getShard() == shard);
+    }
+
     /** The primary copy in any state, also unassigned; empty if the index or the shard does not exist. */
     public Optional<ShardRouting> primary(String indexUuid, int shard) {
         return shards(indexUuid).stream()

@@ -69,11 +69,8 @@ public final class ShardCopies {
             ClusterState state, IndexMetadata index, List<Integer> shards, boolean onlyPrimaries) {
         Set<String> nodes = new HashSet<>(state.nodes().keySet());
         for (int shard : shards) {
-            nodes.retainAll(state.shards(index.getUuid()).stream()
-                    .filter(copy -> copy.getShard() == shard
-                            && isActive(copy)
-                            && !copy.getSearchOnly()
-                            && (copy.getPrimary() || !onlyPrimaries))
+            nodes.retainAll(state.copies(index.getUuid(), shard)
+                    .filter(copy -> isActive(copy) && !copy.getSearchOnly() && (copy.getPrimary() || !onlyPrimaries))
                     .map(ShardRouting::getNodeId)
                     .toList());
         }

@@ -124,9 +124,8 @@ public final class ShardEvents {
             requirePrimary(state, index, number, command.getPrimaryTerm());
         }
         List<ClusterRecord> records = new ArrayList<>();
-        boolean hasOtherActiveCopy = state.shards(index.getUuid()).stream()
-                .anyMatch(other -> other.getShard() == number
-                        && ShardCopies.isActive(other)
+        boolean hasOtherActiveCopy = state.copies(index.getUuid(), number)
+                .anyMatch(other -> ShardCopies.isActive(other)
                         && !other.getAllocationId().equals(command.getAllocationId())
                         && ShardCopies.isInSync(index, other));
         InSyncCopies inSync = index.getInSync(number);
@@ -165,10 +164,9 @@ public final class ShardEvents {
 
     private static Optional<ShardRouting> findCopy(
             ClusterState state, IndexMetadata index, int number, String allocationId) {
-        return state.shards(index.getUuid()).stream()
-                .filter(shard -> shard.getShard() == number
-                        && !allocationId.isEmpty()
-                        && shard.getAllocationId().equals(allocationId))
+        return state.copies(index.getUuid(), number)
+                .filter(shard ->
+                        !allocationId.isEmpty() && shard.getAllocationId().equals(allocationId))
                 .findFirst();
     }
 

@@ -98,9 +98,8 @@ public final class ShutdownDecider {
     }
 
     private static boolean isLastCopy(ClusterState state, IndexMetadata index, ShardRouting copy) {
-        return state.shards(index.getUuid()).stream()
-                .noneMatch(other -> other.getShard() == copy.getShard()
-                        && !other.getNodeId().equals(copy.getNodeId())
+        return state.copies(index.getUuid(), copy.getShard())
+                .noneMatch(other -> !other.getNodeId().equals(copy.getNodeId())
                         && canServe(index, other)
                         && isStaying(state.node(other.getNodeId())));
     }
@@ -110,10 +109,9 @@ public final class ShutdownDecider {
      * copy may be missing at a time.
      */
     private static boolean isOtherCopyMissing(ClusterState state, IndexMetadata index, ShardRouting copy) {
-        return state.shards(index.getUuid()).stream()
-                .filter(other -> other.getShard() == copy.getShard()
-                        && !other.getSearchOnly()
-                        && !other.getAllocationId().equals(copy.getAllocationId()))
+        return state.copies(index.getUuid(), copy.getShard())
+                .filter(other ->
+                        !other.getSearchOnly() && !other.getAllocationId().equals(copy.getAllocationId()))
                 .anyMatch(other -> switch (other.getState()) {
                     case UNASSIGNED -> !other.getLastNodeId().isEmpty();
                     case INITIALIZING -> !ShardCopies.isRelocationTarget(other);
@@ -138,10 +136,9 @@ public final class ShutdownDecider {
         boolean otherNodes = state.nodes().values().stream()
                 .anyMatch(node -> NewIncarnation.hasDisk(node) && !node.getId().equals(copy.getNodeId()));
         return otherNodes
-                || state.shards(index.getUuid()).stream()
-                        .anyMatch(other -> other.getShard() == copy.getShard()
-                                && !other.getSearchOnly()
-                                && !other.getLastNodeId().isEmpty());
+                || state.copies(index.getUuid(), copy.getShard())
+                        .anyMatch(other ->
+                                !other.getSearchOnly() && !other.getLastNodeId().isEmpty());
     }
 
     private static SearchException rejected(String reason) {

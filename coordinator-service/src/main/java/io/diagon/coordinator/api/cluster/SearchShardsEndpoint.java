@@ -76,8 +76,8 @@ final class SearchShardsEndpoint implements RestEndpoint {
                 int place = position++;
                 if (slice.isEmpty()
                         || slice.get().inShard(place, numbers.size()).isPresent()) {
-                    List<ShardRouting> copies = state.shards(index.index().getUuid()).stream()
-                            .filter(copy -> copy.getShard() == number && ShardCopies.isActive(copy))
+                    List<ShardRouting> copies = state.copies(index.index().getUuid(), number)
+                            .filter(ShardCopies::isActive)
                             .toList();
                     shards.add(new Shard(index.index(), copies));
                 }

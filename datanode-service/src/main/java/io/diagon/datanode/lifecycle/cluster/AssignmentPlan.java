@@ -152,8 +152,8 @@ public final class AssignmentPlan {
 
     /** Files are kept while a copy of the shard is missing: they may save a copy of all files. */
     static boolean isObsolete(ClusterState state, String nodeId, ShardKey key) {
-        List<ShardRouting> copies = state.shards(key.indexUuid()).stream()
-                .filter(copy -> copy.getShard() == key.number() && !copy.getSearchOnly())
+        List<ShardRouting> copies = state.copies(key.indexUuid(), key.number())
+                .filter(copy -> !copy.getSearchOnly())
                 .toList();
         boolean indexDeleted = state.indexByUuid(key.indexUuid()).isEmpty();
         boolean startedElsewhere = !copies.isEmpty()

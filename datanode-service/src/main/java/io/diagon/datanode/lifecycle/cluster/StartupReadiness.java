@@ -70,9 +70,7 @@ public final class StartupReadiness {
     /** How long to wait for the copy; zero: do not wait. */
     private Duration maxWait(ClusterState state, ShardKey key) {
         Optional<IndexMetadata> index = state.indexByUuid(key.indexUuid());
-        List<ShardRouting> copies = state.shards(key.indexUuid()).stream()
-                .filter(copy -> copy.getShard() == key.number())
-                .toList();
+        List<ShardRouting> copies = state.copies(key.indexUuid(), key.number()).toList();
         for (ShardRouting copy : copies) {
             if (copy.getNodeId().equals(nodeId)) {
                 return opens(copy, local.apply(key)) ? OPENING : Duration.ZERO;

@@ -74,10 +74,9 @@ public final class PeerCaches {
                 .setWithChunks(true)
                 .build();
         try {
-            current.shards(shard.id().getIndexUuid()).stream()
-                    .filter(copy -> copy.getShard() == shard.id().getNumber()
-                            && ShardCopies.isActive(copy)
-                            && !copy.getNodeId().equals(nodeId))
+            current.copies(shard.id().getIndexUuid(), shard.id().getNumber())
+                    .filter(copy ->
+                            ShardCopies.isActive(copy) && !copy.getNodeId().equals(nodeId))
                     .max(Comparator.comparing(ShardRouting::getSearchOnly))
                     .map(copy -> current.node(copy.getNodeId()))
                     .map(node -> client.list(node, request, WARMING).getFilesList().stream()

@@ -95,8 +95,8 @@ public final class PrimaryHandoff {
     }
 
     private static List<ShardRouting> copies(ClusterState state, ShardId shard) {
-        return state.shards(shard.getIndexUuid()).stream()
-                .filter(copy -> copy.getShard() == shard.getNumber() && !copy.getSearchOnly())
+        return state.copies(shard.getIndexUuid(), shard.getNumber())
+                .filter(copy -> !copy.getSearchOnly())
                 .toList();
     }
 
