@@ -23,6 +23,11 @@ public record ShardKey(String indexUuid, int number) {
                 .build();
     }
 
+    /** The shard as users read it, such as {@code [logs][0]}. */
+    public static String describe(ShardId id) {
+        return "[" + id.getIndexName() + "][" + id.getNumber() + "]";
+    }
+
     /** One key for each shard, in the order of the indices and then of the shard numbers. */
     public static Set<ShardKey> allOf(Collection<IndexMetadata> indices) {
         Set<ShardKey> keys = new LinkedHashSet<>();

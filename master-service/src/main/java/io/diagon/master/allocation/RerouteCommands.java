@@ -1,6 +1,7 @@
 package io.diagon.master.allocation;
 
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Snapshots;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.AllocationDecision;
@@ -237,7 +238,7 @@ final class RerouteCommands {
     }
 
     private static SearchException rejected(Step step, String reason) {
-        return SearchException.invalid("[" + name(step) + "] of shard ["
-                + step.getShard().getIndexName() + "][" + step.getShard().getNumber() + "]: " + reason);
+        return SearchException.invalid(
+                "[" + name(step) + "] of shard " + ShardKey.describe(step.getShard()) + ": " + reason);
     }
 }

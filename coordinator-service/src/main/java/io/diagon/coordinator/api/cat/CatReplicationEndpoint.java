@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.cat;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.api.cat.CatTable.Cell;
 import io.diagon.coordinator.api.cat.CatTable.Column;
 import io.diagon.coordinator.core.access.Action;
@@ -95,7 +96,7 @@ final class CatReplicationEndpoint implements RestEndpoint {
         TransferProgress transfer = replica.getTransfer();
         long end = transfer.getStopMillis() > 0 ? transfer.getStopMillis() : System.currentTimeMillis();
         return List.of(
-                Cell.of("[" + shard.getIndexName() + "][" + shard.getNumber() + "]"),
+                Cell.of(ShardKey.describe(shard)),
                 Cell.of(node.getName()),
                 Cell.of(node.getHost()),
                 Cell.of(replica.getViewsBehind()),

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.cluster;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
@@ -107,8 +108,7 @@ final class AllocationExplainEndpoint implements RestEndpoint {
         nodes.forEach((node, nodeStats) -> {
             for (ShardStats copy : nodeStats.getShardsList()) {
                 if (view.indices().containsKey(copy.getShard().getIndexName())) {
-                    String shard = "[" + copy.getShard().getIndexName() + "]["
-                            + copy.getShard().getNumber() + "]";
+                    String shard = ShardKey.describe(copy.getShard());
                     sizes.put(
                             shard + (copy.getPrimary() ? "[p]" : "[r]") + "_bytes",
                             copy.getEngine().getStoreBytes());

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.search;
 
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.core.search.SourceFiltering;
 import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.model.SearchResponse;
@@ -121,7 +122,7 @@ final class HitWriter {
         json.writeStartObject();
         if (document.hasExplanation() && hit != null) {
             ShardId shard = hit.shardResult().shard().id();
-            json.writeStringProperty("_shard", "[" + shard.getIndexName() + "][" + shard.getNumber() + "]");
+            json.writeStringProperty("_shard", ShardKey.describe(shard));
             json.writeStringProperty("_node", hit.shardResult().node().getId());
         }
         json.writeStringProperty("_index", index);

@@ -1,5 +1,6 @@
 package io.diagon.datanode.lifecycle.replication;
 
+import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.storage.shard.Monitors;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -42,8 +43,7 @@ final class ActiveCopies {
         if (!Monitors.await(this, Duration.ofMillis(timeoutMillis), () -> active >= needed(wanted))) {
             throw new SearchException(
                     ErrorCode.UNAVAILABLE_SHARDS,
-                    "[" + shard.getIndexName() + "][" + shard.getNumber()
-                            + "] Not enough active copies to meet shard count of ["
+                    ShardKey.describe(shard) + " Not enough active copies to meet shard count of ["
                             + (wanted < 0 ? "ALL" : Integer.toString(wanted)) + "] (have " + active + ", needed "
                             + needed(wanted) + "). Timeout: [" + timeoutMillis + "ms]");
         }

@@ -87,9 +87,7 @@ public final class PrimaryGroups {
         }
         if (group == null) {
             throw new SearchException(
-                    ErrorCode.SHARD_NOT_FOUND,
-                    "shard is not a primary on this node [" + shard.id().getIndexName() + "]["
-                            + shard.id().getNumber() + "]");
+                    ErrorCode.SHARD_NOT_FOUND, "shard is not a primary on this node " + ShardKey.describe(shard.id()));
         }
         return group;
     }

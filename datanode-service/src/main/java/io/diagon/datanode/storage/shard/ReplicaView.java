@@ -1,5 +1,6 @@
 package io.diagon.datanode.storage.shard;
 
+import io.diagon.cluster.ShardKey;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.view.ShardView;
@@ -113,9 +114,6 @@ public final class ReplicaView {
     }
 
     private SearchException behind(String reason) {
-        return new SearchException(
-                ErrorCode.REPLICA_BEHIND,
-                "replica " + reason + " [" + shard.id().getIndexName() + "]["
-                        + shard.id().getNumber() + "]");
+        return new SearchException(ErrorCode.REPLICA_BEHIND, "replica " + reason + " " + ShardKey.describe(shard.id()));
     }
 }

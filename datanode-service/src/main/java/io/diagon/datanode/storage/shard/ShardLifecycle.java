@@ -1,5 +1,6 @@
 package io.diagon.datanode.storage.shard;
 
+import io.diagon.cluster.ShardKey;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexRevision;
@@ -135,8 +136,7 @@ final class ShardLifecycle {
         } catch (TimeoutException | ExecutionException e) {
             throw new SearchException(
                     ErrorCode.UNAVAILABLE_SHARDS,
-                    "[" + id.getIndexName() + "][" + id.getNumber() + "] primary shard is not active, timeout: ["
-                            + timeoutMillis + "ms]",
+                    ShardKey.describe(id) + " primary shard is not active, timeout: [" + timeoutMillis + "ms]",
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -171,7 +171,6 @@ final class ShardLifecycle {
 
     SearchException notStarted() {
         return new SearchException(
-                ErrorCode.SHARD_NOT_FOUND,
-                "shard is not started [" + id.getIndexName() + "][" + id.getNumber() + "], state [" + state + "]");
+                ErrorCode.SHARD_NOT_FOUND, "shard is not started " + ShardKey.describe(id) + ", state [" + state + "]");
     }
 }

@@ -34,9 +34,7 @@ public final class ShardRegistry {
     public IndexShard get(ShardId id) {
         IndexShard shard = shards.get(ShardKey.of(id));
         if (shard == null) {
-            throw new SearchException(
-                    ErrorCode.SHARD_NOT_FOUND,
-                    "shard is not on this node [" + id.getIndexName() + "][" + id.getNumber() + "]");
+            throw new SearchException(ErrorCode.SHARD_NOT_FOUND, "shard is not on this node " + ShardKey.describe(id));
         }
         return shard;
     }

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.search.fanout;
 
+import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.core.cluster.CrashingRequests;
 import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.cluster.NodeCall;
@@ -395,7 +396,7 @@ public final class ShardFanOut<R> {
         } else if (!shard.readerId().isEmpty()) {
             fail(attempts, SearchException.noSearchContext(shard.readerId()));
         } else {
-            String name = "[" + shard.id().getIndexName() + "][" + shard.id().getNumber() + "]";
+            String name = ShardKey.describe(shard.id());
             fail(attempts, new SearchException(ErrorCode.NO_SHARD_AVAILABLE, "no shard available " + name));
         }
     }
