@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.diagon.datanode.storage.shard.IndexShard;
-import io.diagon.datanode.storage.shard.ShardState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.ShardSearchResponse;
@@ -84,13 +83,9 @@ public final class RequestCache {
 
     /** An entry keeps its shard with the mapping on the heap, and the limit does not count them. */
     public void removeClosedShards() {
-        if (shards.removeIf(RequestCache::isClosed)) {
-            entries.asMap().keySet().removeIf(entry -> isClosed(entry.shard()));
+        if (shards.removeIf(shard -> shard.state().isClosedOrFailed())) {
+            entries.asMap().keySet().removeIf(entry -> entry.shard().state().isClosedOrFailed());
         }
-    }
-
-    private static boolean isClosed(IndexShard shard) {
-        return shard.state() == ShardState.CLOSED || shard.state() == ShardState.FAILED;
     }
 
     /** Bytes of all entries. */

@@ -92,7 +92,7 @@ public final class AssignmentPlan {
                 copy.getSearchOnly(),
                 copy.getUnassignedReason().equals(ShardCopies.FORCED_EMPTY_PRIMARY));
         LocalCopy view = local.get(key);
-        if (view == null || view.state() == ShardState.CLOSED || view.state() == ShardState.FAILED) {
+        if (view == null || view.state().isClosedOrFailed()) {
             actions.add(new ShardAction.Open(id, index, assignment, copy.getCreateEmpty(), copy.getSalvage()));
             return;
         }

@@ -73,7 +73,7 @@ public final class RemoteShards {
     /** Must be called every second. A suspended shard costs a few comparisons. */
     public void tick() {
         node.cache.trim(Math.clamp(node.cache.stats().getBytes() + node.disk.spareBytes(), 0, node.cache.maxBytes()));
-        copies.keySet().removeIf(shard -> shard.state() == ShardState.CLOSED || shard.state() == ShardState.FAILED);
+        copies.keySet().removeIf(shard -> shard.state().isClosedOrFailed());
         for (IndexShard shard : node.shards.all()) {
             try {
                 if (!Uploads.repository(shard.index()).isEmpty()) {

@@ -10,7 +10,6 @@ import io.diagon.datanode.storage.repository.Manifest;
 import io.diagon.datanode.storage.repository.Repositories;
 import io.diagon.datanode.storage.repository.UploadName;
 import io.diagon.datanode.storage.shard.IndexShard;
-import io.diagon.datanode.storage.shard.ShardState;
 import io.diagon.datanode.storage.shard.SharedView;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
@@ -187,8 +186,7 @@ public final class Uploader {
         return state.get()
                 .indexByUuid(shard.id().getIndexUuid())
                 .filter(index -> index.getPrimaryTerms(shard.id().getNumber()) == term
-                        && shard.state() != ShardState.CLOSED
-                        && shard.state() != ShardState.FAILED)
+                        && !shard.state().isClosedOrFailed())
                 .orElseThrow(this::stale);
     }
 

@@ -131,7 +131,7 @@ public final class IndexShard {
             } finally {
                 writeLock.unlock();
             }
-            if (lifecycle.isClosedOrFailed()) {
+            if (lifecycle.state().isClosedOrFailed()) {
                 result.close(id);
             }
         } catch (RuntimeException | Error e) {
@@ -154,7 +154,7 @@ public final class IndexShard {
         OpenedShard open = opened;
         boolean newer = index.getMapping().getVersion() > lifecycle.mappingVersion();
         IndexMapping mapping = engineMapping;
-        if (open != null && !lifecycle.isClosedOrFailed() && (newer || !mapping.equals(appliedMapping))) {
+        if (open != null && !lifecycle.state().isClosedOrFailed() && (newer || !mapping.equals(appliedMapping))) {
             if (!index.getAnalysis().equals(appliedAnalysis)) {
                 open.engine().applyAnalysis(index.getAnalysis()); // first, because the mapping may need it
                 appliedAnalysis = index.getAnalysis();
@@ -200,7 +200,7 @@ public final class IndexShard {
             return;
         }
         try {
-            if (opened != null && wanted.primary() && !lifecycle.isClosedOrFailed()) {
+            if (opened != null && wanted.primary() && !lifecycle.state().isClosedOrFailed()) {
                 becomePrimary(wanted);
             } else {
                 replicationState.reassign(wanted, opened != null);
@@ -371,7 +371,7 @@ public final class IndexShard {
     /** The parts of the open copy, even of a replica that has not started: its primary writes to it. */
     public OpenedShard openedCopy() {
         OpenedShard open = opened;
-        if (open == null || lifecycle.isClosedOrFailed()) {
+        if (open == null || lifecycle.state().isClosedOrFailed()) {
             throw lifecycle.notStarted();
         }
         return open;

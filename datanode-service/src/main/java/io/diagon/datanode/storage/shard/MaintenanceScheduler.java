@@ -80,7 +80,7 @@ public final class MaintenanceScheduler {
 
     /** Starts the tasks that are due. Called several times a second, by one thread. */
     public void tick(long nowNanos) {
-        tasks.keySet().removeIf(shard -> shard.state() == ShardState.CLOSED || shard.state() == ShardState.FAILED);
+        tasks.keySet().removeIf(shard -> shard.state().isClosedOrFailed());
         Duration defaultRefresh =
                 ShardRuleSettings.DEFAULT_REFRESH.in(state.get().settings());
         for (IndexShard shard : registry.all()) {

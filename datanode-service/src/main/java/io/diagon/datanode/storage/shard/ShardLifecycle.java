@@ -36,11 +36,6 @@ final class ShardLifecycle {
         return state;
     }
 
-    /** Whether the shard has failed or is closed. */
-    boolean isClosedOrFailed() {
-        return state == ShardState.FAILED || state == ShardState.CLOSED;
-    }
-
     /** Returns false if the recovery had begun before. */
     synchronized boolean recover() {
         return move(ShardState.CREATED, ShardState.RECOVERING);
@@ -68,7 +63,7 @@ final class ShardLifecycle {
      * fail or be closed.
      */
     synchronized void stopServing(Runnable atOnce) {
-        if (isClosedOrFailed()) {
+        if (state.isClosedOrFailed()) {
             throw notStarted();
         }
         state = ShardState.RECOVERING;
@@ -81,7 +76,7 @@ final class ShardLifecycle {
      * @param before runs before anybody can see the failure
      */
     synchronized boolean fail(Runnable before) {
-        if (isClosedOrFailed()) {
+        if (state.isClosedOrFailed()) {
             return false;
         }
         before.run();
@@ -117,7 +112,7 @@ final class ShardLifecycle {
      */
     void onClose(Runnable listener) {
         closeListeners.add(listener);
-        if (isClosedOrFailed()) {
+        if (state.isClosedOrFailed()) {
             listener.run();
         }
     }
@@ -162,7 +157,9 @@ final class ShardLifecycle {
     /** Also returns when the shard fails or closes. */
     synchronized void awaitMapping(long version, long wantedRevision, Duration timeout) {
         if (!Monitors.await(
-                this, timeout, () -> (mappingVersion >= version && revision >= wantedRevision) || isClosedOrFailed())) {
+                this,
+                timeout,
+                () -> (mappingVersion >= version && revision >= wantedRevision) || state.isClosedOrFailed())) {
             throw new SearchException(
                     ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT,
                     "the shard has not applied the mapping within [" + timeout + "]");

@@ -10,5 +10,10 @@ public enum ShardState {
     RECOVERING,
     STARTED,
     FAILED,
-    CLOSED
+    CLOSED;
+
+    /** Whether the shard will never serve again. */
+    public boolean isClosedOrFailed() {
+        return this == CLOSED || this == FAILED;
+    }
 }
