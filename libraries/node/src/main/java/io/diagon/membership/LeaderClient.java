@@ -1,5 +1,6 @@
 package io.diagon.membership;
 
+import com.google.common.collect.Comparators;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureGate;
 import io.diagon.error.ErrorCode;
@@ -98,7 +99,7 @@ public final class LeaderClient implements AutoCloseable {
                 if (!totalTimeout.isZero()) {
                     Duration left = Duration.ofNanos(end - System.nanoTime());
                     stop |= !left.isPositive();
-                    attempt = left.compareTo(deadline) < 0 ? left : deadline;
+                    attempt = Comparators.min(left, deadline);
                 }
                 if (stop) {
                     throw failure.code() == ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT

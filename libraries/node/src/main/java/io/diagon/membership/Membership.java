@@ -1,5 +1,6 @@
 package io.diagon.membership;
 
+import com.google.common.collect.Comparators;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Incarnations;
 import io.diagon.error.ErrorCode;
@@ -158,7 +159,7 @@ public final class Membership implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.error("heartbeat failed", e);
         }
-        return interval.compareTo(MAX_RETRY_PAUSE) < 0 ? interval : MAX_RETRY_PAUSE;
+        return Comparators.min(interval, MAX_RETRY_PAUSE);
     }
 
     private void register(Node self, HeartbeatRequest report) {

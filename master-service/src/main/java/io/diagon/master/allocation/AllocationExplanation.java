@@ -99,9 +99,8 @@ final class AllocationExplanation {
             answer.setCanAllocate("awaiting_info")
                     .setExplanation("cannot allocate until a data node has scanned the repository for newer uploads");
         } else if (hasData && nodes.stream().noneMatch(NodeDecision::getInSync)) {
-            boolean missingReports = round.state().nodes().values().stream()
-                    .anyMatch(node -> node.getRolesList().contains(NodeRole.DATA)
-                            && !round.reports().disks().containsKey(node.getId()));
+            boolean missingReports = round.state().nodesWith(NodeRole.DATA).stream()
+                    .anyMatch(node -> !round.reports().disks().containsKey(node.getId()));
             if (missingReports) {
                 answer.setCanAllocate("awaiting_info")
                         .setExplanation("cannot allocate because information about existing shard data is still being"

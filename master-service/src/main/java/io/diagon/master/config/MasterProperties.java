@@ -1,5 +1,6 @@
 package io.diagon.master.config;
 
+import com.google.common.collect.Comparators;
 import io.diagon.master.discovery.NodeRegistry;
 import io.diagon.protocol.snapshot.Repository;
 import java.nio.file.Path;
@@ -100,7 +101,7 @@ public record MasterProperties(
 
         NodeRegistry.Timeouts timeouts() {
             Duration missed = interval.multipliedBy(misses);
-            return new NodeRegistry.Timeouts(missed, timeout.compareTo(missed) > 0 ? timeout : missed);
+            return new NodeRegistry.Timeouts(missed, Comparators.max(timeout, missed));
         }
     }
 

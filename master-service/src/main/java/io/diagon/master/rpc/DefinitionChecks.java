@@ -53,8 +53,8 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
     @Override
     public void check(ClusterState state, IndexDefinitions.Changed changed) {
         Set<String> holders = holders(state, changed.definition().getIndexName());
-        List<Node> nodes = state.nodes().values().stream()
-                .filter(node -> node.getRolesList().contains(NodeRole.DATA) && node.getGrpcPort() > 0)
+        List<Node> nodes = state.nodesWith(NodeRole.DATA).stream()
+                .filter(node -> node.getGrpcPort() > 0)
                 .sorted(Comparator.comparing((Node node) -> !holders.contains(node.getId()))
                         .thenComparing(node -> !node.getId().equals(lastNodeId))
                         .thenComparing(Node::getLeaving))

@@ -1,5 +1,6 @@
 package io.diagon.datanode.lifecycle.shutdown;
 
+import com.google.common.collect.Comparators;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.base.settings.DataNodeSettings;
@@ -121,12 +122,12 @@ public final class NodeShutdown {
                 switch (found) {
                     case RESTART -> leaveForRestart();
                     case REMOVAL -> drain(UNLIMITED, UNLIMITED);
-                    case DELETION -> drain(shorter(MASTER_TIMEOUT, timeout), timeout);
+                    case DELETION -> drain(Comparators.min(MASTER_TIMEOUT, timeout), timeout);
                 });
     }
 
     private ShutdownReason findReason() {
-        long end = System.nanoTime() + shorter(REASON_TIMEOUT, timeout).toNanos();
+        long end = System.nanoTime() + Comparators.min(REASON_TIMEOUT, timeout).toNanos();
         while (true) {
             try {
                 return reason.get();
@@ -138,10 +139,6 @@ public final class NodeShutdown {
                 }
             }
         }
-    }
-
-    private static Duration shorter(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? one : other;
     }
 
     private Outcome leaveForRestart() {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /** A file with one protobuf message, followed by the CRC-32C of the message in four bytes, big endian. */
 final class ChecksummedFile {
@@ -27,8 +28,7 @@ final class ChecksummedFile {
     /** @throws SearchException {@code CORRUPT_INDEX} if the file is damaged */
     static <T> T read(Path file, Parser<T> parser) throws IOException {
         byte[] content = Files.readAllBytes(file);
-        byte[] bytes = new byte[Math.max(0, content.length - Integer.BYTES)];
-        System.arraycopy(content, 0, bytes, 0, bytes.length);
+        byte[] bytes = Arrays.copyOf(content, Math.max(0, content.length - Integer.BYTES));
         if (content.length < Integer.BYTES
                 || ByteBuffer.wrap(content).getInt(bytes.length) != DurableFiles.checksum(ByteBuffer.wrap(bytes))) {
             throw new SearchException(ErrorCode.CORRUPT_INDEX, "checksum does not match [" + file + "]");

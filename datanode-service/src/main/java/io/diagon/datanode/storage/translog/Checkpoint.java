@@ -2,11 +2,11 @@ package io.diagon.datanode.storage.translog;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /**
  * The generations of the log, and how much of the newest one is certainly on the disk. It fits into one disk sector and
@@ -46,9 +46,7 @@ record Checkpoint(long minGeneration, long generation, long syncedPosition) {
     }
 
     private static long checksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, BYTES - Long.BYTES);
-        return crc.getValue();
+        return Integer.toUnsignedLong(DurableFiles.checksum(ByteBuffer.wrap(bytes, 0, BYTES - Long.BYTES)));
     }
 
     private static SearchException corrupt(Path file) {
