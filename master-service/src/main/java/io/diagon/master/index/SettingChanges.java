@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Checks the new settings of a decision against the rules and the feature level of the cluster. It reads the records,
@@ -30,10 +31,7 @@ final class SettingChanges {
     static void check(ClusterState state, AllocationSettings rules, Decision decision) {
         for (ClusterRecord record : decision.records()) {
             if (state.featureLevel() < FeatureLevels.VERSION_1_1) {
-                checkLevel(record.getSettingsPut().getPersistentMap());
-                checkLevel(record.getSettingsPut().getTransientMap());
-                checkLevel(record.getIndexPut().getSettingsMap());
-                checkLevel(record.getTemplatePut().getDefinition().getSettingsMap());
+                checkLevel(state.featureLevel(), record);
             }
             if (record.hasIndexPut()) {
                 checkIndex(state, rules, record.getIndexPut());
@@ -46,12 +44,14 @@ final class SettingChanges {
         return index.getName().startsWith(".") && !index.hasBacking();
     }
 
-    private static void checkLevel(Map<String, String> settings) {
-        List<String> names = SettingLevels.needingVersion11(settings);
-        if (!names.isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.UNSUPPORTED_OPERATION, "finish the upgrade first: older nodes would ignore " + names);
-        }
+    private static void checkLevel(int level, ClusterRecord record) {
+        Stream.of(
+                        record.getSettingsPut().getPersistentMap(),
+                        record.getSettingsPut().getTransientMap(),
+                        record.getIndexPut().getSettingsMap(),
+                        record.getTemplatePut().getDefinition().getSettingsMap())
+                .flatMap(settings -> SettingLevels.needingVersion11(settings).stream())
+                .forEach(name -> FeatureLevels.requireReached(level, FeatureLevels.VERSION_1_1, name));
     }
 
     private static void checkIndex(ClusterState state, AllocationSettings rules, IndexMetadata index) {

@@ -15,7 +15,6 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -62,9 +61,7 @@ final class SecureSettingsEndpoint implements RestEndpoint {
             throw SearchException.invalid("nodes have no keystore, so [" + PASSWORD + "] must be empty");
         }
         ClusterState state = watcher.current();
-        if (state.featureLevel() < FeatureLevels.VERSION_1_1) {
-            throw new SearchException(ErrorCode.UNSUPPORTED_OPERATION, "finish the upgrade first");
-        }
+        FeatureLevels.requireReached(state.featureLevel(), FeatureLevels.VERSION_1_1, "reload_secure_settings");
         List<Node> nodes = NodeWriter.select(state, request.variableList("node"), ownId);
         List<Node> dataNodes = nodes.stream()
                 .filter(node -> node.getRolesList().contains(NodeRole.DATA))

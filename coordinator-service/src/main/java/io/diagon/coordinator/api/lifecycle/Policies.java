@@ -52,10 +52,9 @@ public final class Policies {
             policy.states()
                     .values()
                     .forEach(state -> state.actions().forEach(step -> step.requireAllowed(cluster.settings())));
-            if (cluster.featureLevel() < FeatureLevels.VERSION_1_1 && IndexPolicy.needsVersion11(definition)) {
-                throw new SearchException(
-                        ErrorCode.UNSUPPORTED_OPERATION,
-                        "finish the upgrade first: older nodes cannot read the conditions of this policy");
+            if (IndexPolicy.needsVersion11(definition)) {
+                FeatureLevels.requireReached(
+                        cluster.featureLevel(), FeatureLevels.VERSION_1_1, "no_alias, prevent_empty_rollover, any_of");
             }
         } else {
             SnapshotPolicy.parse(name, definition);
@@ -102,12 +101,10 @@ public final class Policies {
 
     /** Otherwise it would be left to chance which policy a new index gets. */
     private void checkTemplates(String name, IndexPolicy policy) {
-        if (commands.state().featureLevel() < FeatureLevels.VERSION_1_1
-                && policy.templates().stream()
-                        .anyMatch(own -> own.included().count() < own.patterns().size())) {
-            throw new SearchException(
-                    ErrorCode.UNSUPPORTED_OPERATION,
-                    "finish the upgrade first: older nodes ignore the exclusions of [ism_template]");
+        if (policy.templates().stream()
+                .anyMatch(own -> own.included().count() < own.patterns().size())) {
+            FeatureLevels.requireReached(
+                    commands.state().featureLevel(), FeatureLevels.VERSION_1_1, "exclusions in ism_template");
         }
         for (Policy other : commands.state().policies(Policy.Kind.INDEX)) {
             boolean overlaps = IndexPolicy.templatesOf(other).stream()
