@@ -159,7 +159,7 @@ record AzureBlobStore(BlobContainerClient container, String prefix) implements B
     @Override
     public List<Blob> list(String directory, Predicate<Blob> isWanted) throws IOException {
         var listing = new ListBlobsOptions()
-                .setPrefix(directory.isEmpty() ? prefix : prefix + directory + "/")
+                .setPrefix(BlobStore.listedPrefix(prefix, directory))
                 .setMaxResultsPerPage(1000)
                 .setDetails(new BlobListDetails().setRetrieveMetadata(true));
         return call(() -> container.listBlobs(listing, null).stream()

@@ -163,7 +163,7 @@ record GcsBlobStore(Storage client, String bucket, String prefix, Consumer<BlobS
 
     @Override
     public List<Blob> list(String directory, Predicate<Blob> isWanted) throws IOException {
-        BlobListOption start = BlobListOption.prefix(directory.isEmpty() ? prefix : prefix + directory + "/");
+        BlobListOption start = BlobListOption.prefix(BlobStore.listedPrefix(prefix, directory));
         return call(
                 Request.LIST,
                 () -> client.list(bucket, start)

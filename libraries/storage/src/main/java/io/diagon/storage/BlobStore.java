@@ -75,6 +75,11 @@ public interface BlobStore extends AutoCloseable {
     /** Only the wanted blobs take memory. */
     List<Blob> list(String directory, Predicate<Blob> isWanted) throws IOException;
 
+    /** The start of the names of all objects that {@link #list} finds in a bucket. */
+    static String listedPrefix(String rootPrefix, String directory) {
+        return directory.isEmpty() ? rootPrefix : rootPrefix + directory + "/";
+    }
+
     /** Uploads that were never completed. They take space, but are no blobs. */
     List<Blob> listUploads() throws IOException;
 

@@ -264,8 +264,7 @@ public final class S3BlobStore implements BlobStore {
     @Override
     public List<Blob> list(String directory, Predicate<Blob> isWanted) throws IOException {
         return call(() -> client
-                .listObjectsV2Paginator(
-                        list -> list.bucket(bucket).prefix(directory.isEmpty() ? prefix : prefix + directory + "/"))
+                .listObjectsV2Paginator(list -> list.bucket(bucket).prefix(BlobStore.listedPrefix(prefix, directory)))
                 .contents()
                 .stream()
                 .map(object -> new Blob(object.key().substring(prefix.length()), object.size(), ""))

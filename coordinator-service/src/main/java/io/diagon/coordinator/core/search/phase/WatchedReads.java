@@ -1,15 +1,13 @@
 package io.diagon.coordinator.core.search.phase;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.diagon.coordinator.core.access.ComplianceLog;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.dsl.RequestParts;
+import io.diagon.dsl.aggregation.metric.TopHitsMetric;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.search.FetchedDocument;
-import io.diagon.protocol.search.FetchedHits;
-import java.io.UncheckedIOException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -51,13 +49,7 @@ record WatchedReads(ComplianceLog log) {
 
     private void topHits(Message part) {
         if (part instanceof PartialAggregation aggregation && aggregation.hasTopHits()) {
-            try {
-                FetchedHits.parseFrom(aggregation.getTopHits())
-                        .getDocumentsList()
-                        .forEach(hit -> document(hit.getIndexName(), hit));
-            } catch (InvalidProtocolBufferException malformed) {
-                throw new UncheckedIOException(malformed);
-            }
+            TopHitsMetric.hits(aggregation).getDocumentsList().forEach(hit -> document(hit.getIndexName(), hit));
         }
         RequestParts.children(part).forEach(this::topHits);
     }
