@@ -12,6 +12,7 @@ public final class SettingLevels {
                     QuerySettings.ofVersion11(),
                     PolicySettings.ofVersion11(),
                     List.of(
+                            ClusterSettings.PHASE_TOOK,
                             IndexSettings.MAX_POINT_IN_TIME_SLICES,
                             IndexSettings.ALLOWS_UNMAPPED_FIELDS,
                             IndexSettings.PRIMARIES_PER_NODE))

@@ -4,6 +4,7 @@ import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexDefinition;
@@ -35,7 +36,7 @@ final class DataStreamChanges {
         IndexDefinition definition = IndexTemplates.merge(List.of(
                 defaults.build(), IndexCreation.inherited(state, index, IndexTemplates.compose(state, template))));
         IndexMetadata.Builder metadata = IndexCreation.metadata(index, definition, uuid, nowMillis);
-        setBacking(metadata, name, generation, template.getTimestampField());
+        setBacking(state, metadata, name, generation, template.getTimestampField());
         return IndexCreation.add(state, metadata, "INDEX_CREATED", nowMillis);
     }
 
@@ -50,15 +51,20 @@ final class DataStreamChanges {
                 || others.stream().anyMatch(other -> other.getBacking().getGeneration() == backing.getGeneration())) {
             throw invalid("a backing index needs its own name and generation [" + index.getName() + "]");
         }
-        setBacking(index, name, backing.getGeneration(), index.getMapping().getTimestampField());
+        setBacking(
+                state, index, name, backing.getGeneration(), index.getMapping().getTimestampField());
     }
 
-    private static void setBacking(IndexMetadata.Builder index, String name, long generation, String timestampField) {
+    private static void setBacking(
+            ClusterState state, IndexMetadata.Builder index, String name, long generation, String timestampField) {
         if (name.startsWith(".ds-")) {
             throw invalid("data_stream [" + name + "] must not start with '.ds-'");
         }
         if (index.containsAliases(name)) {
             throw invalid("an alias must not have the name of its data stream [" + name + "]");
+        }
+        if (index.getAliasesCount() > 0) {
+            checkLevelOfAliases(state);
         }
         FieldMapping timestamp = IndexCreation.findField(index.getMapping().getPropertiesList(), timestampField);
         if (timestamp == null
@@ -99,6 +105,12 @@ final class DataStreamChanges {
                     + "]. Data streams and their backing indices don't support aliases, "
                     + "except those of their template.");
         }
+        checkLevelOfAliases(state);
+    }
+
+    /** A master of version 1.0 would refuse the rollover of such a data stream. */
+    private static void checkLevelOfAliases(ClusterState state) {
+        FeatureLevels.requireReached(state.featureLevel(), FeatureLevels.VERSION_1_1, "aliases of a data stream");
     }
 
     static void checkNotWriteIndex(ClusterState state, IndexMetadata index) {

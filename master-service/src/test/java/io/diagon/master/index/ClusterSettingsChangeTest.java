@@ -10,6 +10,8 @@ import io.diagon.protocol.cluster.UpdateClusterSettingsCommand;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterSettingsChangeTest {
     private final ClusterState state = ClusterState.UNKNOWN;
@@ -50,8 +52,9 @@ class ClusterSettingsChangeTest {
                         .build());
     }
 
-    @Test
-    void aValueThatOlderNodesWouldIgnoreWaitsForTheEndOfTheUpgrade() {
+    @ParameterizedTest
+    @CsvSource({"search.max_open_scroll_context,500,501", "search.phase_took_enabled,false,true"})
+    void aValueThatOlderNodesWouldIgnoreWaitsForTheEndOfTheUpgrade(String name, String usual, String other) {
         StateLimits limits = new StateLimits(Map::of, 1 << 30);
         ClusterState old = ClusterState.of(
                 ClusterStateMessage.newBuilder().setFeatureLevel(1).build());
@@ -60,10 +63,10 @@ class ClusterSettingsChangeTest {
                 ClusterSettingsChange.update(
                         old,
                         UpdateClusterSettingsCommand.newBuilder()
-                                .putPersistent("search.max_open_scroll_context", value)
+                                .putPersistent(name, value)
                                 .build()));
 
-        set.accept("500");
-        assertThatThrownBy(() -> set.accept("501")).hasMessageContaining("finish the upgrade");
+        set.accept(usual);
+        assertThatThrownBy(() -> set.accept(other)).hasMessageContaining("finish the upgrade");
     }
 }

@@ -11,6 +11,7 @@ import io.diagon.master.discovery.Membership;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.ChangeIndexStateCommand;
+import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.DeleteIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -25,6 +26,7 @@ import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.record.RecordBatch;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +49,23 @@ class IndexDecidersTest {
                         SearchException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_INDEX_NAME))
                 .hasMessageStartingWith("Invalid index name [" + name + "], ")
                 .hasMessageContaining(why);
+    }
+
+    @Test
+    void theAliasesOfADataStreamWaitForTheEndOfTheUpgrade() {
+        ClusterStateMessage.Builder cluster = ClusterStateMessage.newBuilder();
+        cluster.addTemplatesBuilder()
+                .setName("logs")
+                .addIndexPatterns("logs")
+                .setTimestampField("time")
+                .getDefinitionBuilder()
+                .putAliases("all", AliasMetadata.getDefaultInstance());
+        IntFunction<Decision> createAt = level -> DataStreamChanges.addIndex(
+                ClusterState.of(cluster.setFeatureLevel(level).build()), "logs", "uuid", 1);
+
+        assertThat(createAt.apply(2).records())
+                .anyMatch(each -> each.getIndexPut().containsAliases("all"));
+        assertThatThrownBy(() -> createAt.apply(1)).hasMessageContaining("finish the upgrade");
     }
 
     @Test
