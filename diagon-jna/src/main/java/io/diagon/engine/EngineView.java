@@ -12,9 +12,7 @@ public record EngineView(long handle, long generation, long checkpoint) implemen
     @Override
     public void close() {
         if (handle != 0) {
-            try (NativeCall call = new NativeCall()) {
-                call.check(DiagonLibrary.diagon_view_close(handle));
-            }
+            NativeCall.check(DiagonLibrary.diagon_view_close(handle));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.diagon.engine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
@@ -15,6 +16,8 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.function.LongBinaryOperator;
+import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,42 @@ final class NativeCall implements AutoCloseable {
 
     private int used;
     private boolean closed;
+
+    /** A native function that reads a message at an address and writes its answer to {@code out}. */
+    interface Exchange {
+        int call(long address, long length, long out);
+    }
+
+    static <T> T exchange(MessageLite request, Exchange function, Parser<T> parser) {
+        try (NativeCall call = new NativeCall()) {
+            Argument argument = call.argument(request);
+            Result out = call.answer();
+            check(function.call(argument.address(), argument.length(), out.address()));
+            return call.take(out, parser);
+        }
+    }
+
+    /** Calls a function with the address and the length of a message. */
+    static void send(MessageLite request, LongBinaryOperator function) {
+        try (NativeCall call = new NativeCall()) {
+            Argument argument = call.argument(request);
+            check((int) function.applyAsLong(argument.address(), argument.length()));
+        }
+    }
+
+    /** Calls a function with the address of a {@code diagon_buffer} for its answer. */
+    static <T> T receive(LongToIntFunction function, Parser<T> parser) {
+        return exchange(Empty.getDefaultInstance(), (_, _, out) -> function.applyAsInt(out), parser);
+    }
+
+    /** Calls a function with the address of an integer, and returns whether it has set that. */
+    static boolean flag(LongToIntFunction function) {
+        try (NativeCall call = new NativeCall()) {
+            Result out = call.result();
+            check(function.applyAsInt(out.address()));
+            return out.getInt() != 0;
+        }
+    }
 
     /** An argument. Its address is valid until the call is closed. */
     record Argument(long address, long length) {}
@@ -119,7 +158,7 @@ final class NativeCall implements AutoCloseable {
         }
     }
 
-    void check(int code) {
+    static void check(int code) {
         if (code == 0) {
             return;
         }

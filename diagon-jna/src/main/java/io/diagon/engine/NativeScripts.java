@@ -141,10 +141,9 @@ public final class NativeScripts {
         }
 
         void answer(ScriptValues values) {
-            try (NativeCall call = new NativeCall()) {
-                NativeCall.Argument bytes = call.argument(values);
-                call.check(DiagonLibrary.diagon_script_return(members.address(), bytes.address(), bytes.length()));
-            }
+            NativeCall.send(
+                    values,
+                    (address, length) -> DiagonLibrary.diagon_script_return(members.address(), address, length));
         }
 
         @Override
@@ -191,7 +190,7 @@ public final class NativeScripts {
                     Arena arena = Arena.ofConfined()) {
                 NativeCall.Argument name = call.argument(ByteString.copyFromUtf8(field));
                 MemorySegment out = arena.allocate(ValueLayout.JAVA_LONG, 3);
-                call.check(DiagonLibrary.diagon_script_read(
+                NativeCall.check(DiagonLibrary.diagon_script_read(
                         members.address(), name.address(), name.length(), from, count, out.address()));
                 long[] column = out.toArray(ValueLayout.JAVA_LONG);
                 return column[0] == 0

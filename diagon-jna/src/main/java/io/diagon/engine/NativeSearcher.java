@@ -26,7 +26,7 @@ final class NativeSearcher implements EngineSearcher {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument bytes = call.argument(request);
             NativeCall.Result answer = call.answer();
-            call.check(NativeTexts.readingPages(() -> DiagonLibrary.diagon_search(
+            NativeCall.check(NativeTexts.readingPages(() -> DiagonLibrary.diagon_search(
                     searcher,
                     bytes.address(),
                     bytes.length(),
@@ -53,7 +53,7 @@ final class NativeSearcher implements EngineSearcher {
             NativeCall.Argument spec = call.argument(fetchSpec);
             NativeCall.Argument numbers = call.argument(docs);
             NativeCall.Result answer = call.answer();
-            call.check(NativeTexts.readingPages(() -> DiagonLibrary.diagon_fetch(
+            NativeCall.check(NativeTexts.readingPages(() -> DiagonLibrary.diagon_fetch(
                     searcher,
                     spec.address(),
                     spec.length(),
@@ -72,26 +72,21 @@ final class NativeSearcher implements EngineSearcher {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument bytes = call.argument(request);
             NativeCall.Result answer = call.answer();
-            call.check(DiagonLibrary.diagon_statistics(searcher, bytes.address(), bytes.length(), answer.address()));
+            NativeCall.check(
+                    DiagonLibrary.diagon_statistics(searcher, bytes.address(), bytes.length(), answer.address()));
             return call.takeBytes(answer);
         }
     }
 
     @Override
     public EngineStats segments() {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Result answer = call.answer();
-            call.check(DiagonLibrary.diagon_searcher_segments(searcher, answer.address()));
-            return call.take(answer, EngineStats.parser());
-        }
+        return NativeCall.receive(out -> DiagonLibrary.diagon_searcher_segments(searcher, out), EngineStats.parser());
     }
 
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
-            try (NativeCall call = new NativeCall()) {
-                call.check(DiagonLibrary.diagon_searcher_close(searcher));
-            }
+            NativeCall.check(DiagonLibrary.diagon_searcher_close(searcher));
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.diagon.engine;
 
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.shard.AnalyzeRequest;
@@ -39,7 +38,7 @@ public final class NativeShardEngine implements ShardEngine {
             NativeCall.Argument path = call.argument(directory.toAbsolutePath().toString());
             NativeCall.Argument settings = call.argument(config);
             NativeCall.Result out = call.result();
-            call.check(DiagonLibrary.diagon_shard_open(
+            NativeCall.check(DiagonLibrary.diagon_shard_open(
                     path.address(), path.length(), settings.address(), settings.length(), out.address()));
             return new NativeShardEngine(out.getLong());
         }
@@ -47,18 +46,12 @@ public final class NativeShardEngine implements ShardEngine {
 
     /** Fails if {@link #open} or a write would fail because of the settings, analysis or mapping. */
     public static void check(ShardConfig config) {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Argument argument = call.argument(config);
-            call.check(DiagonLibrary.diagon_check_definition(argument.address(), argument.length()));
-        }
+        NativeCall.send(config, DiagonLibrary::diagon_check_definition);
     }
 
     /** Makes a commit from the commits of other shards. */
     public static void combine(CombineRequest request) {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Argument argument = call.argument(request);
-            call.check(DiagonLibrary.diagon_combine(argument.address(), argument.length()));
-        }
+        NativeCall.send(request, DiagonLibrary::diagon_combine);
     }
 
     /**
@@ -69,7 +62,7 @@ public final class NativeShardEngine implements ShardEngine {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument path = call.argument(directory.toAbsolutePath().toString());
             NativeCall.Result out = call.answer();
-            call.check(DiagonLibrary.diagon_describe_commit(path.address(), path.length(), out.address()));
+            NativeCall.check(DiagonLibrary.diagon_describe_commit(path.address(), path.length(), out.address()));
             return call.take(out, ShardView.parser());
         }
     }
@@ -78,7 +71,7 @@ public final class NativeShardEngine implements ShardEngine {
     public static void verifyFile(Path file) {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument path = call.argument(file.toAbsolutePath().toString());
-            call.check(DiagonLibrary.diagon_verify_file(path.address(), path.length()));
+            NativeCall.check(DiagonLibrary.diagon_verify_file(path.address(), path.length()));
         }
     }
 
@@ -89,7 +82,7 @@ public final class NativeShardEngine implements ShardEngine {
 
     /** Analyzes with the built-in analyzers and those that the request defines. */
     public static AnalyzeResponse analyzeWithoutShard(AnalyzeRequest request) {
-        return exchange(request, DiagonLibrary::diagon_analyze, AnalyzeResponse.parser());
+        return NativeCall.exchange(request, DiagonLibrary::diagon_analyze, AnalyzeResponse.parser());
     }
 
     /** Returns the native memory that all shards and requests of this process use for the category, in bytes. */
@@ -112,9 +105,7 @@ public final class NativeShardEngine implements ShardEngine {
 
     /** Sets the format of new segments and commits in this process. Fails with {@code UNSUPPORTED_FORMAT}. */
     public static void setFileVersion(int version) {
-        try (NativeCall call = new NativeCall()) {
-            call.check(DiagonLibrary.diagon_file_version(version));
-        }
+        NativeCall.check(DiagonLibrary.diagon_file_version(version));
     }
 
     /** Lets a long search start helper threads while fewer threads than this search in the process. */
@@ -124,27 +115,18 @@ public final class NativeShardEngine implements ShardEngine {
 
     @Override
     public void applyMapping(IndexMapping mapping) {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Argument argument = call.argument(mapping);
-            call.check(DiagonLibrary.diagon_shard_apply_mapping(shard, argument.address(), argument.length()));
-        }
+        NativeCall.send(mapping, (address, length) -> DiagonLibrary.diagon_shard_apply_mapping(shard, address, length));
     }
 
     @Override
     public void applyAnalysis(AnalysisSettings analysis) {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Argument argument = call.argument(analysis);
-            call.check(DiagonLibrary.diagon_shard_apply_analysis(shard, argument.address(), argument.length()));
-        }
+        NativeCall.send(
+                analysis, (address, length) -> DiagonLibrary.diagon_shard_apply_analysis(shard, address, length));
     }
 
     @Override
     public boolean needsPrepare() {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Result needed = call.result();
-            call.check(DiagonLibrary.diagon_shard_needs_prepare(shard, needed.address()));
-            return needed.getInt() != 0;
-        }
+        return NativeCall.flag(out -> DiagonLibrary.diagon_shard_needs_prepare(shard, out));
     }
 
     @Override
@@ -152,7 +134,7 @@ public final class NativeShardEngine implements ShardEngine {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument argument = call.argument(batch);
             NativeCall.Result prepared = call.result();
-            call.check(DiagonLibrary.diagon_shard_prepare(
+            NativeCall.check(DiagonLibrary.diagon_shard_prepare(
                     shard, argument.address(), argument.length(), prepared.address()));
             return new PreparedBatch(prepared.getLong());
         }
@@ -160,7 +142,7 @@ public final class NativeShardEngine implements ShardEngine {
 
     @Override
     public WriteBatchResult write(WriteBatch batch) {
-        return exchange(
+        return NativeCall.exchange(
                 batch,
                 (address, length, out) -> DiagonLibrary.diagon_shard_write(shard, address, length, out),
                 WriteBatchResult.parser());
@@ -168,7 +150,7 @@ public final class NativeShardEngine implements ShardEngine {
 
     @Override
     public GetResponse get(GetRequest request) {
-        return exchange(
+        return NativeCall.exchange(
                 request,
                 (address, length, out) ->
                         NativeTexts.readingPages(() -> DiagonLibrary.diagon_shard_get(shard, address, length, out)),
@@ -177,11 +159,7 @@ public final class NativeShardEngine implements ShardEngine {
 
     @Override
     public boolean refresh() {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Result changed = call.result();
-            call.check(DiagonLibrary.diagon_shard_refresh(shard, changed.address()));
-            return changed.getInt() != 0;
-        }
+        return NativeCall.flag(out -> DiagonLibrary.diagon_shard_refresh(shard, out));
     }
 
     @Override
@@ -190,7 +168,7 @@ public final class NativeShardEngine implements ShardEngine {
             NativeCall.Result view = call.result();
             NativeCall.Result generation = call.result();
             NativeCall.Result checkpoint = call.result();
-            call.check(
+            NativeCall.check(
                     DiagonLibrary.diagon_view_open(shard, view.address(), generation.address(), checkpoint.address()));
             return new EngineView(view.getLong(), generation.getLong(), checkpoint.getLong());
         }
@@ -198,16 +176,14 @@ public final class NativeShardEngine implements ShardEngine {
 
     @Override
     public void commit(EngineView view) {
-        try (NativeCall call = new NativeCall()) {
-            call.check(DiagonLibrary.diagon_shard_commit(shard, view.handle()));
-        }
+        NativeCall.check(DiagonLibrary.diagon_shard_commit(shard, view.handle()));
     }
 
     @Override
     public ViewTransfer transfer(EngineView view, @Nullable EngineView base) {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Result out = call.result();
-            call.check(DiagonLibrary.diagon_transfer_open(
+            NativeCall.check(DiagonLibrary.diagon_transfer_open(
                     shard, view.handle(), base == null ? 0 : base.handle(), out.address()));
             return new NativeTransfer(out.getLong());
         }
@@ -218,34 +194,26 @@ public final class NativeShardEngine implements ShardEngine {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument description = call.argument(view);
             NativeCall.Argument path = call.argument(incoming.toAbsolutePath().toString());
-            call.check(DiagonLibrary.diagon_shard_install(
+            NativeCall.check(DiagonLibrary.diagon_shard_install(
                     shard, description.address(), description.length(), path.address(), path.length()));
         }
     }
 
     @Override
     public boolean merge(boolean onlySmall, Consumer<ViewTransfer> listener) {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Result merged = call.result();
-            call.check(NativeTransfer.withListener(
-                    listener,
-                    () -> onlySmall
-                            ? DiagonLibrary.diagon_shard_merge_small(
-                                    shard, NativeTransfer.MERGE_LISTENER, merged.address())
-                            : DiagonLibrary.diagon_shard_merge(
-                                    shard, NativeTransfer.MERGE_LISTENER, merged.address())));
-            return merged.getInt() != 0;
-        }
+        return NativeCall.flag(out -> NativeTransfer.withListener(
+                listener,
+                () -> onlySmall
+                        ? DiagonLibrary.diagon_shard_merge_small(shard, NativeTransfer.MERGE_LISTENER, out)
+                        : DiagonLibrary.diagon_shard_merge(shard, NativeTransfer.MERGE_LISTENER, out)));
     }
 
     @Override
     public void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes, Consumer<ViewTransfer> listener) {
-        try (NativeCall call = new NativeCall()) {
-            call.check(NativeTransfer.withListener(
-                    listener,
-                    () -> DiagonLibrary.diagon_shard_force_merge(
-                            shard, maxNumSegments, onlyExpungeDeletes ? 1 : 0, NativeTransfer.MERGE_LISTENER)));
-        }
+        NativeCall.check(NativeTransfer.withListener(
+                listener,
+                () -> DiagonLibrary.diagon_shard_force_merge(
+                        shard, maxNumSegments, onlyExpungeDeletes ? 1 : 0, NativeTransfer.MERGE_LISTENER)));
     }
 
     @Override
@@ -257,11 +225,7 @@ public final class NativeShardEngine implements ShardEngine {
 
     @Override
     public boolean downloadFile() {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Result changed = call.result();
-            call.check(DiagonLibrary.diagon_shard_download_file(shard, changed.address()));
-            return changed.getInt() != 0;
-        }
+        return NativeCall.flag(out -> DiagonLibrary.diagon_shard_download_file(shard, out));
     }
 
     @Override
@@ -269,14 +233,14 @@ public final class NativeShardEngine implements ShardEngine {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Result searcher = call.result();
             NativeCall.Result generation = call.result();
-            call.check(DiagonLibrary.diagon_searcher_open(shard, searcher.address(), generation.address()));
+            NativeCall.check(DiagonLibrary.diagon_searcher_open(shard, searcher.address(), generation.address()));
             return new NativeSearcher(searcher.getLong(), generation.getLong());
         }
     }
 
     @Override
     public AnalyzeResponse analyze(AnalyzeRequest request) {
-        return exchange(
+        return NativeCall.exchange(
                 request,
                 (address, length, out) -> DiagonLibrary.diagon_shard_analyze(shard, address, length, out),
                 AnalyzeResponse.parser());
@@ -284,18 +248,12 @@ public final class NativeShardEngine implements ShardEngine {
 
     @Override
     public EngineStats stats() {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Result out = call.answer();
-            call.check(DiagonLibrary.diagon_shard_stats(shard, out.address()));
-            return call.take(out, EngineStats.parser());
-        }
+        return NativeCall.receive(out -> DiagonLibrary.diagon_shard_stats(shard, out), EngineStats.parser());
     }
 
     @Override
     public void cacheVectors(boolean cached) {
-        try (NativeCall call = new NativeCall()) {
-            call.check(DiagonLibrary.diagon_shard_cache_vectors(shard, cached ? 1 : 0));
-        }
+        NativeCall.check(DiagonLibrary.diagon_shard_cache_vectors(shard, cached ? 1 : 0));
     }
 
     @Override
@@ -306,31 +264,15 @@ public final class NativeShardEngine implements ShardEngine {
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
-            try (NativeCall call = new NativeCall()) {
-                call.check(DiagonLibrary.diagon_shard_close(shard));
-            }
+            NativeCall.check(DiagonLibrary.diagon_shard_close(shard));
         }
     }
 
-    /** A native function that reads a message at an address and writes its answer to {@code out}. */
-    private interface Exchange {
-        int call(long address, long length, long out);
-    }
-
-    private static <T> T exchange(MessageLite request, Exchange function, Parser<T> parser) {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Argument argument = call.argument(request);
-            NativeCall.Result out = call.answer();
-            call.check(function.call(argument.address(), argument.length(), out.address()));
-            return call.take(out, parser);
-        }
-    }
-
-    private static boolean ask(MessageLite request, Exchange function) {
+    private static boolean ask(MessageLite request, NativeCall.Exchange function) {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument argument = call.argument(request);
             NativeCall.Result answer = call.result();
-            call.check(function.call(argument.address(), argument.length(), answer.address()));
+            NativeCall.check(function.call(argument.address(), argument.length(), answer.address()));
             return answer.getInt() != 0;
         }
     }

@@ -34,11 +34,7 @@ record NativeTransfer(long handle) implements ViewTransfer {
 
     @Override
     public ShardView description() {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Result out = call.answer();
-            call.check(DiagonLibrary.diagon_transfer_describe(handle, out.address()));
-            return call.take(out, ShardView.parser());
-        }
+        return NativeCall.receive(out -> DiagonLibrary.diagon_transfer_describe(handle, out), ShardView.parser());
     }
 
     @Override
@@ -46,7 +42,7 @@ record NativeTransfer(long handle) implements ViewTransfer {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument name = call.argument(file);
             NativeCall.Result out = call.answer();
-            call.check(DiagonLibrary.diagon_transfer_read(
+            NativeCall.check(DiagonLibrary.diagon_transfer_read(
                     handle, name.address(), name.length(), offset, length, out.address()));
             return call.takeBytes(out);
         }
@@ -54,8 +50,6 @@ record NativeTransfer(long handle) implements ViewTransfer {
 
     @Override
     public void close() {
-        try (NativeCall call = new NativeCall()) {
-            call.check(DiagonLibrary.diagon_transfer_close(handle));
-        }
+        NativeCall.check(DiagonLibrary.diagon_transfer_close(handle));
     }
 }

@@ -49,7 +49,7 @@ public final class PageCache implements AutoCloseable {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument argument = call.argument(config);
             NativeCall.Result out = call.result();
-            call.check(
+            NativeCall.check(
                     DiagonLibrary.diagon_cache_open(argument.address(), argument.length(), UPCALL, id, out.address()));
             this.handle = out.getLong();
         }
@@ -86,7 +86,7 @@ public final class PageCache implements AutoCloseable {
     private void deliver(long ticket, boolean hasFailed, ByteString bytes) {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument argument = call.argument(bytes);
-            call.check(DiagonLibrary.diagon_cache_loaded(
+            NativeCall.check(DiagonLibrary.diagon_cache_loaded(
                     handle, ticket, hasFailed ? 1 : 0, argument.address(), argument.length()));
         } finally {
             release();
@@ -95,30 +95,21 @@ public final class PageCache implements AutoCloseable {
 
     /** Evicts pages until at most so many bytes are left. Pages in use stay. */
     public CacheStats trim(long bytes) {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Result out = call.answer();
-            call.check(DiagonLibrary.diagon_cache_trim(handle, bytes, out.address()));
-            return call.take(out, CacheStats.parser());
-        }
+        return NativeCall.receive(out -> DiagonLibrary.diagon_cache_trim(handle, bytes, out), CacheStats.parser());
     }
 
     /** Lists the files under a blob prefix, and on request their hot chunks for {@link #warm}. */
     public CachedFiles files(CachedFilesRequest request) {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Argument argument = call.argument(request);
-            NativeCall.Result out = call.answer();
-            call.check(DiagonLibrary.diagon_cache_files(handle, argument.address(), argument.length(), out.address()));
-            return call.take(out, CachedFiles.parser());
-        }
+        return NativeCall.exchange(
+                request,
+                (address, length, out) -> DiagonLibrary.diagon_cache_files(handle, address, length, out),
+                CachedFiles.parser());
     }
 
     /** Loads the pages that another cache has into the free space, for at most this time. */
     public void warm(CachedFiles files, Duration limit) {
-        try (NativeCall call = new NativeCall()) {
-            NativeCall.Argument argument = call.argument(files);
-            call.check(
-                    DiagonLibrary.diagon_cache_warm(handle, argument.address(), argument.length(), limit.toMillis()));
-        }
+        NativeCall.send(
+                files, (address, length) -> DiagonLibrary.diagon_cache_warm(handle, address, length, limit.toMillis()));
     }
 
     private void release() {

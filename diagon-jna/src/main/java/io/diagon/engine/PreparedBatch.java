@@ -11,9 +11,7 @@ public record PreparedBatch(long handle) implements AutoCloseable {
     @Override
     public void close() {
         if (handle != 0) {
-            try (NativeCall call = new NativeCall()) {
-                call.check(DiagonLibrary.diagon_prepared_close(handle));
-            }
+            NativeCall.check(DiagonLibrary.diagon_prepared_close(handle));
         }
     }
 }

@@ -12,7 +12,7 @@ public final class Zstd {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument content = call.argument(bytes);
             NativeCall.Result frame = call.answer();
-            call.check(DiagonLibrary.diagon_compress(content.address(), content.length(), frame.address()));
+            NativeCall.check(DiagonLibrary.diagon_compress(content.address(), content.length(), frame.address()));
             return call.takeBytes(frame);
         }
     }
@@ -22,7 +22,8 @@ public final class Zstd {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument frame = call.argument(bytes);
             NativeCall.Result content = call.answer();
-            call.check(DiagonLibrary.diagon_decompress(frame.address(), frame.length(), maxBytes, content.address()));
+            NativeCall.check(
+                    DiagonLibrary.diagon_decompress(frame.address(), frame.length(), maxBytes, content.address()));
             return call.takeBytes(content);
         }
     }
