@@ -105,7 +105,7 @@ TEST(DefinitionTest, AFieldMayBeNamedLikeAPlaceholderOfATemplate) {
   given->set_name("t");
   given->add_match("*name*");
   given->mutable_mapping()->set_type(v1::TEXT);
-  given->mutable_mapping()->set_analyzer("my_{name}");
+  given->mutable_mapping()->add_copy_to("my_{name}");
   check_definition(config);
   TemporaryDirectory directory;
   Shard shard(directory.path(), config);
@@ -115,7 +115,7 @@ TEST(DefinitionTest, AFieldMayBeNamedLikeAPlaceholderOfATemplate) {
   operation->set_id("1");
   operation->set_source("{\"{name}\":\"text\"}");
   batch.set_origin(v1::PRIMARY);
-  EXPECT_EQ(shard.write(batch).mapping_update().properties(0).analyzer(), "my_{name}");
+  EXPECT_EQ(shard.write(batch).mapping_update().properties(0).copy_to(0), "my_{name}");
 }
 
 }  // namespace

@@ -46,7 +46,7 @@ v1::ShardConfig parser_config() {
   auto* named = mapping.add_dynamic_templates();
   named->add_match("templated*");
   named->mutable_mapping()->set_type(v1::TEXT);
-  named->mutable_mapping()->set_analyzer("{name}");
+  named->mutable_mapping()->add_copy_to("copy {name}");
   auto& strict = add(mapping, "strict", v1::OBJECT);
   strict.set_dynamic(v1::DYNAMIC_STRICT);
   auto& off = add(mapping, "off", v1::OBJECT);

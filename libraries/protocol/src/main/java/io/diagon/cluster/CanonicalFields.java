@@ -5,8 +5,10 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.diagon.index.FieldDeclarations;
 import io.diagon.index.FieldParameter;
+import io.diagon.index.FieldTypes;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.Value;
+import io.diagon.protocol.mapping.DynamicTemplate;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -24,11 +26,20 @@ public final class CanonicalFields {
 
     /** Of the parameters that are kept as JSON, without quotes. */
     private static final Map<String, String> DEFAULTS = Map.of(
-            "term_vector", "no",
-            "meta", "{}",
-            "similarity", "null",
-            "skip_list", "false",
-            "locale", "ROOT");
+            "term_vector",
+            "no",
+            "meta",
+            "{}",
+            "similarity",
+            "null",
+            "skip_list",
+            "false",
+            "points_only",
+            "false",
+            "distance_error_pct",
+            "0.025",
+            "locale",
+            "ROOT");
 
     private static final Set<String> FLAGS = Set.of("skip_list", "preserve_position_increments");
 
@@ -55,10 +66,13 @@ public final class CanonicalFields {
         }
         List<FieldMapping> fields = new CanonicalFields(index.getSettingsMap())
                 .convert(index.getMapping().getPropertiesList(), true);
-        return index.getMapping().toBuilder()
-                .clearProperties()
-                .addAllProperties(fields)
-                .build();
+        IndexMapping.Builder mapping =
+                index.getMapping().toBuilder().clearProperties().addAllProperties(fields);
+        mapping.getDynamicTemplatesBuilderList().stream()
+                .filter(each ->
+                        each.getMatchMappingType().equals("*") && each.getMatchCount() + each.getPathMatchCount() > 0)
+                .forEach(DynamicTemplate.Builder::clearMatchMappingType);
+        return mapping.build();
     }
 
     private List<FieldMapping> convert(List<FieldMapping> fields, boolean isInRoot) {
@@ -88,6 +102,9 @@ public final class CanonicalFields {
         }
         if (field.getEnablePositionIncrements()) {
             field.clearEnablePositionIncrements();
+        }
+        if (FieldTypes.hasPrefixTree(field)) {
+            field.clearDocValues();
         }
         if (isInRoot && field.getIncludeInParent()) {
             field.clearIncludeInRoot();

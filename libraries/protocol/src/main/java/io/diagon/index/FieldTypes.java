@@ -2,6 +2,7 @@ package io.diagon.index;
 
 import com.google.protobuf.ByteString;
 import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldMappingOrBuilder;
 import io.diagon.protocol.mapping.FieldType;
 import java.util.List;
 
@@ -54,6 +55,11 @@ public final class FieldTypes {
         return field.getOtherParametersOrDefault("fielddata", ByteString.EMPTY)
                 .toStringUtf8()
                 .equals("true");
+    }
+
+    /** Whether the field is a {@code geo_shape} with one of the deprecated parameters of prefix trees. */
+    public static boolean hasPrefixTree(FieldMappingOrBuilder field) {
+        return field.containsOtherParameters("strategy");
     }
 
     /** Whether one of the fields, or of the fields in them, has the type. */

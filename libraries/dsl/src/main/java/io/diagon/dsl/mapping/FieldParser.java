@@ -83,6 +83,9 @@ final class FieldParser {
             }
         });
         checkParameters(field);
+        if (FieldTypes.hasPrefixTree(field)) {
+            field.setDocValues(false); // as in OpenSearch, so a document may have several shapes
+        }
         if (type == FieldType.KNN_VECTOR) {
             VectorParameters.read(field, definition);
         }

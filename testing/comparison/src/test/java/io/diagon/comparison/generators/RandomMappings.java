@@ -121,7 +121,8 @@ public final class RandomMappings extends RandomParts {
                 p("match_mapping_type", () -> one(List.of("*", "string", "long", "double", "date", "boolean"))),
                 p("unmatch", () -> "new_y"),
                 p("path_unmatch", () -> "o.*"));
-        boolean isTyped = random.nextInt(4) > 0 || !RandomFieldValues.isScalar(type);
+        boolean isMisplaced = type.equals("version") && path.contains(".") && random.avoids("new-versions-in-objects");
+        boolean isTyped = (random.nextInt(4) > 0 && !isMisplaced) || !RandomFieldValues.isScalar(type);
         template.put(
                 "mapping",
                 isTyped
@@ -174,6 +175,9 @@ public final class RandomMappings extends RandomParts {
         }
         if (type.equals("version") && random.avoids("multi-fields-of-versions")) {
             field.remove("fields");
+        }
+        if (type.equals("geo_point") && random.avoids("points-without-an-index")) {
+            field.remove("index");
         }
         if (type.equals("binary") && random.avoids("copies-of-binaries")) {
             field.remove(List.of("copy_to", "fields"));
