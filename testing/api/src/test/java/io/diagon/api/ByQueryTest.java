@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.testing.Poll;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -102,7 +104,10 @@ class ByQueryTest extends SharedClusterTest {
                 () -> rest.get(task).at("/task/status/throttled_until_millis").asLong() > 0);
 
         assertThat(rest.get(task + "?human").get("task").has("running_time")).isTrue();
-        assertBadRequest("POST", task + "/_cancel?actions=*byquery", "", "doesn't support this operation");
+        assertThat(rest.post(task + "/_cancel?actions=*byquery", "")
+                        .at("/node_failures/0/caused_by/reason")
+                        .asString())
+                .endsWith("doesn't support this operation");
         rest.post(task + "/_cancel?actions=*reindex", "");
         Poll.until("the run has ended", () -> rest.get(task).get("completed").asBoolean());
     }
@@ -181,5 +186,46 @@ class ByQueryTest extends SharedClusterTest {
                 .get("task")
                 .asString();
         await("/_tasks/" + id, "/error/type", "index_not_found_exception");
+    }
+
+    @Test
+    void oneSliceTakesAnotherRate() {
+        String id = reindex(
+                        "&slices=2&requests_per_second=0.001&wait_for_completion=false", "", "\"size\": 1,", "uneven")
+                .get("task")
+                .asString();
+        await("/_tasks/" + id, "/task/status/batches", "2");
+        String slices = "/_tasks?group_by=parents&parent_task_id=" + id;
+        List<String> both = List.copyOf(rest.get(slices).get("tasks").propertyNames());
+
+        assertThat(rest.post("/_reindex/" + both.getFirst() + "/_rethrottle?requests_per_second=-1", "")
+                        .has("node_failures"))
+                .isFalse();
+
+        Poll.until(
+                "only the other slice runs",
+                () -> List.copyOf(rest.get(slices).get("tasks").propertyNames()).equals(List.of(both.getLast())));
+        rest.post("/_tasks/" + id + "/_cancel?wait_for_completion", "");
+    }
+
+    /** A run with {@code terminate_after} cannot replace a lost reader. */
+    @Test
+    @Tag("full")
+    void theReadersOfAWaitingSliceStayOpen() throws Exception {
+        rest.put("/wide", "{\"settings\": {\"number_of_shards\": 130, \"number_of_replicas\": 0}}");
+        fill("wide", 0, 2000);
+        String id = rest.post(
+                        "/wide/_delete_by_query?q=*&slices=130&scroll=10s&terminate_after=999"
+                                + "&requests_per_second=0.001&wait_for_completion=false",
+                        "")
+                .get("task")
+                .asString();
+        await("/_tasks/" + id, "/task/status/batches", "100");
+        rest.get("/source/_search?scroll=10s");
+        await("/source/_stats", "/_all/total/search/scroll_current", "0");
+
+        rest.post("/_delete_by_query/" + id + "/_rethrottle?requests_per_second=-1", "");
+
+        await("/_tasks/" + id, "/response/deleted", "2000");
     }
 }

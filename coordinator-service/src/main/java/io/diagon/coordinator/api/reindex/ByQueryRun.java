@@ -67,7 +67,6 @@ final class ByQueryRun {
     private final List<FailedWrite> failures = new CopyOnWriteArrayList<>();
     private final Set<String> writtenIndices = ConcurrentHashMap.newKeySet();
     private volatile boolean cancelled;
-    private volatile double documentsPerSecond;
 
     /** @param id null, like the index: the documents are unknown */
     record FailedWrite(@Nullable String index, @Nullable String id, Failure cause) {}
@@ -85,10 +84,10 @@ final class ByQueryRun {
         this.services = services;
         this.options = options;
         this.operations = operations;
-        this.documentsPerSecond = options.documentsPerSecond();
         this.progress = IntStream.range(0, options.slices())
                 .mapToObj(id -> new SliceProgress(id, options.slices()))
                 .toList();
+        setDocumentsPerSecond(options.documentsPerSecond());
     }
 
     void run(DocumentSource source, Task task) {
@@ -118,7 +117,9 @@ final class ByQueryRun {
                             .runPart(
                                     task,
                                     "slice [" + slice.id + "]",
-                                    json -> new ByQueryWriter(this, Set.of()).writeSlice(slice, json),
+                                    new Task.Throttled(
+                                            json -> new ByQueryWriter(this, Set.of()).writeSlice(slice, json),
+                                            rate -> slice.documentsPerSecond = rate),
                                     part -> new Slice(slice).run(source, readers, part));
                 }
             } finally {
@@ -207,7 +208,7 @@ final class ByQueryRun {
 
         /** The scroll has to outlive the pause after the next page. */
         private Duration nextKeepAlive(DocumentSource source) {
-            rateOfPage = documentsPerSecond;
+            rateOfPage = counts.documentsPerSecond;
             return options.keepAlive().plusNanos(nanosFor(source.pageSize(), rateOfPage));
         }
 
@@ -282,7 +283,8 @@ final class ByQueryRun {
             if (written >= limit || !failures.isEmpty()) {
                 return false;
             }
-            throttle(() -> start + nanosFor(hits.size(), Math.max(rateOfPage, documentsPerSecond)), counts, task);
+            throttle(
+                    () -> start + nanosFor(hits.size(), Math.max(rateOfPage, counts.documentsPerSecond)), counts, task);
             return true;
         }
     }
@@ -321,9 +323,10 @@ final class ByQueryRun {
                 && ErrorCode.of(response.result().getFailure().getCode()) == ErrorCode.VERSION_CONFLICT;
     }
 
-    /** The time that one slice may take for this many documents at this rate of the whole run. */
+    /** The time that one slice may take for this many documents at its rate. Waiting slices lend it theirs. */
     private long nanosFor(int documents, double perSecond) {
-        return Math.min(MAX_PAUSE_NANOS, (long) (documents / (perSecond / threads()) * TimeUnit.SECONDS.toNanos(1)));
+        return Math.min(MAX_PAUSE_NANOS, (long)
+                (documents / (perSecond * options.slices() / threads()) * TimeUnit.SECONDS.toNanos(1)));
     }
 
     private static void throttle(LongSupplier end, SliceProgress counts, Task task) {
@@ -362,14 +365,9 @@ final class ByQueryRun {
         return cancelled;
     }
 
-    /** Infinite: not limited. */
-    double documentsPerSecond() {
-        return documentsPerSecond;
-    }
-
     /** A higher rate applies at once, a lower one from the next page on. */
     void setDocumentsPerSecond(double rate) {
-        documentsPerSecond = rate;
+        progress.forEach(slice -> slice.documentsPerSecond = rate / slice.slices);
     }
 
     /** Whether a slice has ended early because of the timeout of its search. */

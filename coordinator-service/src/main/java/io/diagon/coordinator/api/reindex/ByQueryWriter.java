@@ -38,7 +38,7 @@ final class ByQueryWriter {
 
     /** Writes how far the run is. */
     void writeStatus(JsonGenerator json) {
-        writeSums(run.progress(), run.documentsPerSecond(), json);
+        writeSums(run.progress(), json);
         if (run.progress().size() > 1) {
             JsonMembers.writeObjects(json, "slices", run.progress(), slice -> writeSlice(slice, json));
         }
@@ -46,10 +46,12 @@ final class ByQueryWriter {
 
     void writeSlice(SliceProgress slice, JsonGenerator json) {
         json.writeNumberProperty("slice_id", slice.id);
-        writeSums(List.of(slice), run.documentsPerSecond() / run.progress().size(), json);
+        writeSums(List.of(slice), json);
     }
 
-    private void writeSums(List<SliceProgress> slices, double perSecond, JsonGenerator json) {
+    private void writeSums(List<SliceProgress> slices, JsonGenerator json) {
+        float perSecond = (float)
+                slices.stream().mapToDouble(slice -> slice.documentsPerSecond).sum();
         json.writeNumberProperty("total", sum(slices, slice -> slice.total.get()));
         for (Outcome outcome : List.of(Outcome.UPDATED, Outcome.CREATED, Outcome.DELETED)) {
             if (!impossible.contains(outcome)) {
@@ -67,7 +69,7 @@ final class ByQueryWriter {
         json.writeEndObject();
         json.writeNumberProperty(
                 "throttled_millis", TimeUnit.NANOSECONDS.toMillis(sum(slices, slice -> slice.throttledNanos.get())));
-        json.writeNumberProperty("requests_per_second", Double.isInfinite(perSecond) ? -1.0 : perSecond);
+        json.writeNumberProperty("requests_per_second", Float.isInfinite(perSecond) ? -1 : perSecond);
         json.writeNumberProperty(
                 "throttled_until_millis",
                 slices.stream()

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.reindex;
 
 import io.diagon.cluster.ShardKey;
+import io.diagon.coordinator.core.search.PinnedReaders;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.SearchHits;
@@ -13,7 +14,6 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchBody;
-import io.diagon.protocol.search.SearchContext;
 import io.diagon.protocol.search.SortKey;
 import io.diagon.settings.IndexSettings;
 import java.time.Duration;
@@ -97,7 +97,8 @@ record LocalSource(
 
     @Override
     public Readers open(Duration keepAlive, RequestMemory memory) {
-        SearchContext readers = searches.openReaders(request(search.body(), memory), keepAlive.toMillis());
+        PinnedReaders readers = searches.newReaders(true, keepAlive);
+        readers.open(request(search.body(), memory));
         return new Readers() {
             @Override
             public Pages scroll(SliceProgress slice, Duration pageKeepAlive, Task task, RequestMemory firstMemory) {
@@ -106,7 +107,7 @@ record LocalSource(
 
             @Override
             public void close() {
-                searches.close(search.access(), readers);
+                readers.close();
             }
         };
     }
@@ -117,7 +118,7 @@ record LocalSource(
     }
 
     private final class LocalPages implements Pages {
-        private final SearchContext readers;
+        private final PinnedReaders readers;
         private final SliceProgress slice;
         private final Task task;
         private final SearchBody body;
@@ -125,7 +126,7 @@ record LocalSource(
         private SortKey after = SortKey.getDefaultInstance();
         private @Nullable SearchHits first;
 
-        LocalPages(SearchContext readers, SliceProgress slice, Task task, Duration keepAlive, RequestMemory memory) {
+        LocalPages(PinnedReaders readers, SliceProgress slice, Task task, Duration keepAlive, RequestMemory memory) {
             this.readers = readers;
             this.slice = slice;
             this.task = task;

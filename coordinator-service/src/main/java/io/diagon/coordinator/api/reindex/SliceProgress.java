@@ -25,6 +25,9 @@ final class SliceProgress {
     /** The {@link System#nanoTime} at which the current pause ends. It changes with the rate. */
     volatile LongSupplier pauseEnd = System::nanoTime;
 
+    /** Its share of the rate of the run; infinite: not limited. Any thread may change it. */
+    volatile double documentsPerSecond;
+
     volatile boolean isTimedOut;
 
     private final Map<Outcome, Long> outcomes = new ConcurrentHashMap<>();

@@ -25,6 +25,7 @@ import io.diagon.protocol.aggregation.ShardTables;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
+import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.QuerySettings;
 import io.diagon.settings.Setting;
 import io.diagon.sql.run.Cluster;
@@ -72,7 +73,7 @@ final class UserCluster implements Cluster, AutoCloseable {
         this.request = request;
         this.access = request.access().to(Action.SEARCH);
         this.task = task;
-        this.readers = searches.newReaders(false);
+        this.readers = searches.newReaders(false, setting(ClusterSettings.DEFAULT_KEEP_ALIVE));
         this.attemptMemory = request.memory().part();
         this.pageMemory = request.memory().part();
     }
@@ -88,7 +89,7 @@ final class UserCluster implements Cluster, AutoCloseable {
                 }
                 pinned.clear();
                 readers.close();
-                readers = searches.newReaders(attempt + 1 == MAX_ATTEMPTS);
+                readers = searches.newReaders(attempt + 1 == MAX_ATTEMPTS, setting(ClusterSettings.DEFAULT_KEEP_ALIVE));
                 attemptMemory.close();
                 attemptMemory = request.memory().part();
             }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.search.fanout.PlannedShard;
+import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.phase.SearchPhases;
@@ -28,7 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * Lets the searches of one request read one point in time. A shard has one reader, by whichever name a search finds it.
- * Unlike on a user's point in time, each search keeps its indices, and so their pipeline. Not thread-safe.
+ * Unlike on a user's point in time, each search keeps its indices, and so their pipeline. One thread opens the
+ * readers, and then several may search them.
  */
 public final class PinnedReaders implements AutoCloseable {
     private static final int RENEWALS_IN_A_KEEP_ALIVE = 4;
@@ -40,10 +42,18 @@ public final class PinnedReaders implements AutoCloseable {
     private final List<SearchContext> contexts = new ArrayList<>();
     private final Map<ShardId, SearchContext.Reader> readers = new HashMap<>();
     private final Set<ShardId> idleShards = new HashSet<>();
+    private long keepAliveMillis;
     private long renewedNanos;
+    private final long renewalMillis;
 
     PinnedReaders(
-            Supplier<ClusterState> state, PointsInTime pointsInTime, SearchPhases phases, boolean opensIdleShards) {
+            Supplier<ClusterState> state,
+            PointsInTime pointsInTime,
+            SearchPhases phases,
+            boolean opensIdleShards,
+            long keepAliveMillis) {
+        this.keepAliveMillis = keepAliveMillis;
+        this.renewalMillis = keepAliveMillis / RENEWALS_IN_A_KEEP_ALIVE;
         this.state = state;
         this.pointsInTime = pointsInTime;
         this.phases = phases;
@@ -61,10 +71,10 @@ public final class PinnedReaders implements AutoCloseable {
                 .filter(shard -> readers.containsKey(shard.id()) || idleShards.contains(shard.id()))
                 .map(PlannedShard::ordinal)
                 .collect(Collectors.toSet()));
-        if (!missing.shards().isEmpty()) {
+        if (contexts.isEmpty() || !missing.shards().isEmpty()) {
             renewedNanos = contexts.isEmpty() ? search.nanoTime() : renewedNanos;
             contexts.add(pointsInTime
-                    .open(missing, pointsInTime.defaultKeepAliveMillis(), ByteString.EMPTY, true)
+                    .open(missing, keepAliveMillis, ByteString.EMPTY, true)
                     .context());
             contexts.getLast().getReadersList().forEach(reader -> readers.put(reader.getShard(), reader));
         }
@@ -93,20 +103,50 @@ public final class PinnedReaders implements AutoCloseable {
         return new PlannedShard(shard.ordinal(), shard.id(), node, false, reader.getReaderId(), shard.variant());
     }
 
-    /** Runs after each search. It also keeps the readers of the other indices open, by searches without a match. */
-    void requireUnchanged(SearchRequest search) {
+    /** For a caller that has opened the readers of one search. They outlive a split of their index. */
+    SearchContext only() {
+        assert contexts.size() == 1;
+        return contexts.getFirst();
+    }
+
+    /** Runs after each search. */
+    void requireUnchanged() {
         if (!idleShards.stream().allMatch(this::isIdle)) {
             throw new SearchException(ErrorCode.SEARCH_CONTEXT_MISSING, "an idle shard got a write during the request");
         }
-        if (Duration.ofNanos(search.nanoTime() - renewedNanos).toMillis()
-                > pointsInTime.defaultKeepAliveMillis() / RENEWALS_IN_A_KEEP_ALIVE) {
-            renewedNanos = search.nanoTime();
-            SearchBody nothing = SearchBody.newBuilder()
-                    .setShard(ShardSearchRequest.newBuilder().setQuery(Queries.matchNone()))
-                    .build();
-            contexts.forEach(context -> phases.start(search.part(nothing), each -> pointsInTime.plan(each, context))
-                    .finish());
+    }
+
+    /**
+     * Keeps also the readers open that this search does not use, by searches without a match.
+     *
+     * @param millis replaces the keep-alive if it is longer
+     */
+    void keepAlive(SearchRequest search, long millis) {
+        if (!startRenewal(search.nanoTime(), millis)) {
+            return;
         }
+        SearchBody nothing = SearchBody.newBuilder()
+                .setPitKeepAliveMillis(millis)
+                .setShard(ShardSearchRequest.newBuilder().setQuery(Queries.matchNone()))
+                .build();
+        for (SearchContext context : contexts) {
+            try {
+                phases.start(search.part(nothing), each -> pointsInTime.plan(each, context))
+                        .finish();
+            } catch (SearchPhaseException lost) {
+                // Only a search that needs a lost reader fails.
+            }
+        }
+    }
+
+    private synchronized boolean startRenewal(long now, long millis) {
+        boolean isDue =
+                millis > keepAliveMillis || Duration.ofNanos(now - renewedNanos).toMillis() > renewalMillis;
+        if (isDue) {
+            renewedNanos = now;
+            keepAliveMillis = Math.max(keepAliveMillis, millis);
+        }
+        return isDue;
     }
 
     @Override

@@ -33,18 +33,12 @@ final class Scrolls {
         this.phases = phases;
     }
 
-    SearchContext openReaders(SearchRequest request, long keepAliveMillis) {
-        if (request.body().hasFusion()) {
-            throw SearchException.invalid("Scroll operation is not supported in hybrid query");
-        }
-        return pointsInTime.open(request, keepAliveMillis, ByteString.EMPTY).context();
-    }
-
     ScrollPage start(SearchRequest request, long keepAliveMillis) {
         SearchBody body = request.body();
         int sortFields = body.getShard().getSortCount();
-        SearchContext context = openReaders(request, keepAliveMillis).toBuilder()
-                .setBody(withTieBreaker(body))
+        SearchBody paged = withTieBreaker(body);
+        SearchContext context = pointsInTime.open(request, keepAliveMillis, ByteString.EMPTY).context().toBuilder()
+                .setBody(paged)
                 .setSortFields(sortFields)
                 .setScoresWanted(sortFields == 0 || body.getShard().getTrackScores())
                 .build();
@@ -102,6 +96,9 @@ final class Scrolls {
     }
 
     private static SearchBody withTieBreaker(SearchBody body) {
+        if (body.hasFusion()) {
+            throw SearchException.invalid("Scroll operation is not supported in hybrid query");
+        }
         SearchBody.Builder changed = body.toBuilder().setFrom(0);
         ShardSearchRequest.Builder shard = changed.getShardBuilder();
         if (shard.getSortCount() == 0) {

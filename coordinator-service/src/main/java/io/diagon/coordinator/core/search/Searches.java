@@ -110,15 +110,16 @@ public final class Searches {
      * @param opensIdleShards false: an idle shard gets no reader, so a search may skip it without a request to its
      *     repository. A write to it then fails the next search with SEARCH_CONTEXT_MISSING
      */
-    public PinnedReaders newReaders(boolean opensIdleShards) {
-        return new PinnedReaders(state, pointsInTime, phases, opensIdleShards);
+    public PinnedReaders newReaders(boolean opensIdleShards, Duration keepAlive) {
+        return new PinnedReaders(state, pointsInTime, phases, opensIdleShards, keepAlive.toMillis());
     }
 
     /** Runs a search on the readers that were opened for its targets. */
     public SearchResponse searchOn(PinnedReaders readers, SearchRequest search) {
         SearchResponse response =
                 observe(search, task -> phases.start(task, readers::plan)).finish();
-        readers.requireUnchanged(search);
+        readers.requireUnchanged();
+        readers.keepAlive(search, 0);
         return response;
     }
 
@@ -150,15 +151,15 @@ public final class Searches {
         return first;
     }
 
-    /** Opens the readers of a scroll that has no id. Any number of slices may read them by {@link #pageAfter}. */
-    public SearchContext openReaders(SearchRequest search, long keepAliveMillis) {
-        return scrolls.openReaders(search, keepAliveMillis);
-    }
-
-    /** @param after the sort key of the last hit of the page before; empty for the first page */
-    public SearchResponse pageAfter(SearchRequest search, SearchContext readers, long keepAliveMillis, SortKey after) {
+    /**
+     * Reads a page of a scroll that has no id. Any number of slices may share the readers.
+     *
+     * @param after the sort key of the last hit of the page before; empty for the first page
+     */
+    public SearchResponse pageAfter(SearchRequest search, PinnedReaders readers, long keepAliveMillis, SortKey after) {
+        readers.keepAlive(search, keepAliveMillis);
         Function<SearchRequest, PendingResult<SearchResponse>> page =
-                task -> PendingResult.blocking(() -> scrolls.pageAfter(task, readers, keepAliveMillis, after));
+                task -> PendingResult.blocking(() -> scrolls.pageAfter(task, readers.only(), keepAliveMillis, after));
         return (after.getValuesCount() == 0 ? observe(search, page) : page.apply(search)).finish();
     }
 
@@ -176,11 +177,7 @@ public final class Searches {
 
     /** Fails unless this user has opened the scroll. */
     public void closeScroll(Access access, String scrollId) {
-        close(access, contexts.decode(scrollId, Kind.SCROLL));
-    }
-
-    /** The same for the result of {@link #openReaders}. */
-    public void close(Access access, SearchContext context) {
+        SearchContext context = contexts.decode(scrollId, Kind.SCROLL);
         access.checkOwner(context);
         pointsInTime.close(List.of(context));
     }
