@@ -19,7 +19,9 @@ class SettingsPagesTest {
         StringBuilder table = new StringBuilder("| Setting | Default | | |\n|---|---|---|---|\n");
         catalogue.descriptions().forEach((name, description) -> {
             Setting<?> setting = catalogue.find(name).orElseThrow();
-            String value = setting.defaultText().isEmpty() ? "" : "`" + setting.defaultText() + "`";
+            String value = setting.defaultText().isEmpty()
+                    ? ""
+                    : "`" + setting.defaultText().replace("|", "\\|") + "`";
             table.append("| `%s` | %s | %s | %s |\n"
                     .formatted(name, value, setting.dynamic() ? "dynamic" : "", description));
         });

@@ -1,9 +1,12 @@
 package io.diagon.settings;
 
+import io.diagon.error.SearchException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 
 /** The settings of index policies, for the cluster and for an index. */
 public final class PolicySettings {
@@ -30,6 +33,16 @@ public final class PolicySettings {
             "",
             ValueType.list(),
             "patterns of the repositories that the action `snapshot` must not use");
+    public static final Renamed<String> RESTRICTED_INDICES = cluster(
+            "restricted_index_pattern",
+            "\\.(kibana|opensearch_dashboards).*",
+            PolicySettings::regex,
+            "a regular expression for the indices on which no policy acts");
+    public static final Setting<Boolean> RUNS_ON_RED = OF_CLUSTER.dynamic(
+            PREFIX + "allow_running_on_red_cluster",
+            "true",
+            ValueType.bool(),
+            "whether index policies begin a run while the cluster is red");
     public static final Renamed<Boolean> HISTORY = cluster(
             "history.enabled",
             "false",
@@ -76,6 +89,14 @@ public final class PolicySettings {
     }
 
     private PolicySettings() {}
+
+    private static String regex(String text, String setting) {
+        try {
+            return Pattern.compile(text).pattern();
+        } catch (PatternSyntaxException malformed) {
+            throw SearchException.invalid("[" + setting + "] is no regular expression [" + text + "]", malformed);
+        }
+    }
 
     private static <T> Renamed<T> cluster(String name, String defaultText, ValueType<T> type, String description) {
         return renamed(OF_CLUSTER, OF_CLUSTER.dynamic(PREFIX + name, defaultText, type, description));

@@ -274,4 +274,29 @@ class LifecycleTest extends SharedClusterTest {
         assertThat(send("GET", "/managed-1/_settings?flat_settings", ""))
                 .contains("\"index.number_of_replicas\":\"0\"", "\"index.routing.allocation.exclude.zone\":\"far\"");
     }
+
+    @Test
+    void aSettingRestrictsTheIndicesOfPolicies() {
+        String policy = """
+    {"policy": {"default_state": "s", "states": [{"name": "s",
+     "actions": [{"allocation": {"exclude": {"zone": "a"}, "wait_for": true}}]}]}}""";
+        rest.put(ISM + "policies/moved", policy);
+        assertThat(rest.send("PUT", ISM + "policies/moved?if_seq_no=0&if_primary_term=2", policy)
+                        .status())
+                .isEqualTo(409);
+        String setting = "{\"transient\": {\"opendistro.index_state_management.restricted_index_pattern\": %s}}";
+        assertBadRequest("PUT", "/_cluster/settings", setting.formatted("\"(\""), "no regular expression");
+        rest.put("/vault", "");
+        String add = "{\"policy_id\": \"moved\"}";
+
+        rest.put("/_cluster/settings", setting.formatted("\"va.+\""));
+        JsonNode refused = rest.post(ISM + "add/vault", add);
+        rest.put("/_cluster/settings", setting.formatted("null"));
+
+        assertThat(refused.toString()).contains("restricted index pattern");
+        assertThat(rest.post(ISM + "add/vault", add).get("updated_indices").asInt())
+                .isOne();
+        rest.ok("DELETE", "/vault", "");
+        rest.ok("DELETE", ISM + "policies/moved", "");
+    }
 }

@@ -272,9 +272,7 @@ final class IndexActions {
         if (filters.isEmpty()) {
             throw options.invalid("At least one allocation parameter need to be specified.");
         }
-        if (options.flag("wait_for", false)) {
-            throw options.error(ErrorCode.UNSUPPORTED_OPERATION, "[wait_for] is not supported");
-        }
+        var _ = options.flag("wait_for", false); // OpenSearch only stores it, too
         return settings(filters);
     }
 

@@ -160,10 +160,12 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
     /** Whether a coordinator of version 1.0 would refuse a member of the policy. */
     static boolean needsVersion11(Json policy) {
         return Stream.of(
-                        "transitions.conditions.no_alias",
-                        "actions.rollover.prevent_empty_rollover",
-                        "actions.rollover.any_of")
-                .anyMatch(path -> !policy.valuesAt("states." + path).isEmpty());
+                                "transitions.conditions.no_alias",
+                                "actions.rollover.prevent_empty_rollover",
+                                "actions.rollover.any_of")
+                        .anyMatch(path -> !policy.valuesAt("states." + path).isEmpty())
+                || policy.valuesAt("states.actions.allocation.wait_for").stream()
+                        .anyMatch(Json::asBoolean);
     }
 
     /** Rejects unknown keys, duplicate or undefined states, and {@code error_notification}. */

@@ -186,7 +186,7 @@ final class ManagedIndexEndpoint implements RestEndpoint {
             try {
                 indices.update(index, edit.andThen(next -> {
                     require(
-                            !next.hasPolicy() || !ManagedIndices.isRestricted(index),
+                            !next.hasPolicy() || !ManagedIndices.isRestricted(commands.state(), index),
                             "Matches restricted index pattern");
                     return next;
                 }));

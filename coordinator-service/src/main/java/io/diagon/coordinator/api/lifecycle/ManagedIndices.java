@@ -96,9 +96,9 @@ public final class ManagedIndices {
                 .toList();
         for (IndexMetadata index :
                 templates.isEmpty() ? List.<IndexMetadata>of() : state.indices().values()) {
-            if (!index.hasManaged() && !isRestricted(index)) {
+            if (!index.hasManaged()) {
                 String name = index.hasBacking() ? index.getBacking().getDataStream() : index.getName();
-                // A hidden index is marked as having no policy. So it gets none when it becomes visible.
+                // A hidden or restricted index is marked as having no policy. So it gets none when that changes.
                 boolean isLeftOut = (!index.hasBacking() && IndexSettings.HIDDEN.in(index.getSettingsMap()))
                         || !PolicySettings.AUTO_MANAGE.in(index.getSettingsMap());
                 List<Match> matches = templates.stream()
@@ -110,7 +110,7 @@ public final class ManagedIndices {
                         .findFirst()
                         .ifPresent(match -> store(
                                 index,
-                                isLeftOut || !match.equals(matches.getFirst())
+                                isLeftOut || isRestricted(state, index) || !match.equals(matches.getFirst())
                                         ? ManagedIndex.newBuilder()
                                         : begin(
                                                 match.policy(),
@@ -120,9 +120,8 @@ public final class ManagedIndices {
         }
     }
 
-    /** No policy acts on the saved objects of OpenSearch Dashboards. */
-    static boolean isRestricted(IndexMetadata index) {
-        return index.getName().startsWith(".kibana") || index.getName().startsWith(".opensearch_dashboards");
+    static boolean isRestricted(ClusterState state, IndexMetadata index) {
+        return index.getName().matches(PolicySettings.RESTRICTED_INDICES.in(state.settings()));
     }
 
     /** Takes steps until the index has to wait. */
@@ -143,7 +142,8 @@ public final class ManagedIndices {
 
     private Optional<IndexMetadata> running(String uuid) {
         ClusterState state = cluster.commands().state();
-        return state.indexByUuid(uuid).filter(index -> isRunning(index) && PolicySettings.ENABLED.in(state.settings()));
+        return state.indexByUuid(uuid)
+                .filter(index -> isRunning(state, index) && PolicySettings.ENABLED.in(state.settings()));
     }
 
     private static boolean isAtLongAction(IndexMetadata index) {
@@ -174,10 +174,10 @@ public final class ManagedIndices {
         return exists && hasAdvanced;
     }
 
-    static boolean isRunning(IndexMetadata index) {
+    static boolean isRunning(ClusterState state, IndexMetadata index) {
         return index.getManaged().hasPolicy()
                 && !index.getManaged().getFailed()
-                && !isRestricted(index)
+                && !isRestricted(state, index)
                 && index.getSplit().getPhase() != Split.Phase.RETIRED;
     }
 

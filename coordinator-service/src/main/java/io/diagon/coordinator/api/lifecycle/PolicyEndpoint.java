@@ -11,6 +11,8 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.PolicyRun;
 import java.util.Comparator;
@@ -28,14 +30,13 @@ import tools.jackson.core.JsonGenerator;
 final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
     private static final Parameter<Long> IF_SEQ_NO = Parameter.number("if_seq_no");
 
+    private static final Parameter<Long> IF_PRIMARY_TERM = Parameter.number("if_primary_term");
+    private static final long PRIMARY_TERM = 1;
     private static final String ISM = "/_plugins/_ism/policies";
     private static final String SM = "/_plugins/_sm/policies";
     private static final Parameter<Void> REFRESH =
             Parameter.withoutEffect("refresh", "A change of a policy is visible at once.");
-    private static final ParameterSet WRITE = ParameterSet.of(
-            IF_SEQ_NO,
-            REFRESH,
-            Parameter.withoutEffect("if_primary_term", "The primary term of a policy is always 1."));
+    private static final ParameterSet WRITE = ParameterSet.of(IF_SEQ_NO, REFRESH, IF_PRIMARY_TERM);
 
     private final Policies policies;
 
@@ -93,6 +94,12 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
     }
 
     private RestResponse put(Policy.Kind kind, Json definition, RestRequest request) {
+        long term = request.get(IF_PRIMARY_TERM, PRIMARY_TERM);
+        if (request.get(IF_SEQ_NO, -1L) >= 0 && term != PRIMARY_TERM) {
+            throw new SearchException(
+                    ErrorCode.VERSION_CONFLICT,
+                    "[" + request.variable("name") + "]: version conflict, required primary term [" + term + "]");
+        }
         Policy policy = policies.put(kind, request.variable("name"), definition, request.get(IF_SEQ_NO, -1L));
         return RestResponse.object(
                 policy.getSeqNo() == 0 ? 201 : 200, json -> write(policy, kind == Policy.Kind.INDEX, json));
@@ -141,7 +148,7 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
                         "_id", policy.getName() + (policy.getKind() == Policy.Kind.INDEX ? "" : "-sm-policy"))
                 .writeNumberProperty("_version", policy.getSeqNo() + 1)
                 .writeNumberProperty("_seq_no", policy.getSeqNo())
-                .writeNumberProperty("_primary_term", 1);
+                .writeNumberProperty("_primary_term", PRIMARY_TERM);
     }
 
     /** @param isWrapped whether the definition is inside a second {@code policy} object */
@@ -168,7 +175,7 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
                 writeJob("deletion", parsed.deletion(), policy, policy.getDeletion(), json);
             }
             json.writeNumberProperty("policy_seq_no", policy.getSeqNo())
-                    .writeNumberProperty("policy_primary_term", 1)
+                    .writeNumberProperty("policy_primary_term", PRIMARY_TERM)
                     .writeBooleanProperty("enabled", parsed.isEnabled());
         }));
     }

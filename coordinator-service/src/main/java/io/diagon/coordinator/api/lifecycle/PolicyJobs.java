@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.admin.ClusterHealth;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.jobs.Jobs;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -10,6 +11,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -85,10 +87,14 @@ public final class PolicyJobs {
                 (long) (share * PolicySettings.INTERVAL.in(settings).toMillis()));
     }
 
-    private static Stream<String> managed(ClusterState state) {
-        return PolicySettings.ENABLED.in(state.settings())
+    static Stream<String> managed(ClusterState state) {
+        boolean waitsForHealth = !PolicySettings.RUNS_ON_RED.in(state.settings())
+                && ClusterHealth.of(state, List.copyOf(state.indices().values()))
+                                .status()
+                        == ClusterHealth.Status.RED;
+        return PolicySettings.ENABLED.in(state.settings()) && !waitsForHealth
                 ? state.indices().values().stream()
-                        .filter(ManagedIndices::isRunning)
+                        .filter(index -> ManagedIndices.isRunning(state, index))
                         .map(IndexMetadata::getName)
                 : Stream.of();
     }
