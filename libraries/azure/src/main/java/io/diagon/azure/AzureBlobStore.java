@@ -17,6 +17,7 @@ import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
 import com.azure.storage.blob.options.BlockBlobStageBlockOptions;
 import com.azure.storage.blob.specialized.BlockBlobClient;
 import io.diagon.storage.BlobStore;
+import io.diagon.storage.ReloadableClient;
 import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -36,7 +37,7 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /** Blobs as block blobs of a container. The server checks each block against its MD5. */
-record AzureBlobStore(BlobContainerClient container, String prefix) implements BlobStore {
+record AzureBlobStore(ReloadableClient<BlobContainerClient> container, String prefix) implements BlobStore {
     /** The SDK keeps a block on the heap. Larger blocks need fewer requests, and more heap for each transfer. */
     private static final int BLOCK_BYTES = 4 << 20;
 
@@ -63,7 +64,7 @@ record AzureBlobStore(BlobContainerClient container, String prefix) implements B
     }
 
     private BlockBlobClient blob(String name) {
-        return container.getBlobClient(prefix + name).getBlockBlobClient();
+        return container.get().getBlobClient(prefix + name).getBlockBlobClient();
     }
 
     @Override
@@ -162,7 +163,7 @@ record AzureBlobStore(BlobContainerClient container, String prefix) implements B
                 .setPrefix(BlobStore.listedPrefix(prefix, directory))
                 .setMaxResultsPerPage(1000)
                 .setDetails(new BlobListDetails().setRetrieveMetadata(true));
-        return call(() -> container.listBlobs(listing, null).stream()
+        return call(() -> container.get().listBlobs(listing, null).stream()
                 .filter(item -> !isDirectory(item))
                 .map(item -> new Blob(
                         item.getName().substring(prefix.length()),
@@ -188,6 +189,11 @@ record AzureBlobStore(BlobContainerClient container, String prefix) implements B
         for (Blob blob : blobs) {
             call(() -> blob(blob.name()).deleteIfExists());
         }
+    }
+
+    @Override
+    public void reloadCredentials() throws IOException {
+        container.reload();
     }
 
     /** The client has no such method. Its connections end when it is collected. */

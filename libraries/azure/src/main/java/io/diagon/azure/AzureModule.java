@@ -11,7 +11,10 @@ import com.azure.storage.blob.BlobContainerClient;
 import com.azure.storage.blob.BlobContainerClientBuilder;
 import io.diagon.settings.RepositorySettings;
 import io.diagon.storage.BlobStore;
+import io.diagon.storage.ReloadableClient;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -22,13 +25,21 @@ import java.util.function.Consumer;
  */
 public final class AzureModule implements BlobStore.Factory {
     private static final String CONNECTION_STRING = "AZURE_STORAGE_CONNECTION_STRING";
+    private static final String FILE = CONNECTION_STRING + "_FILE";
     private static final String ENDPOINT = "AZURE_STORAGE_SERVICE_ENDPOINT";
 
     @Override
     public BlobStore open(Map<String, String> settings, String directory, Consumer<BlobStore.Request> requests)
             throws IOException {
+        return new AzureBlobStore(
+                new ReloadableClient<>(() -> client(settings, requests)),
+                RepositorySettings.prefix(settings, directory));
+    }
+
+    private static BlobContainerClient client(Map<String, String> settings, Consumer<BlobStore.Request> requests)
+            throws IOException {
         Duration timeout = RepositorySettings.READ_TIMEOUT.in(settings);
-        BlobContainerClient container = account()
+        return account()
                 .containerName(RepositorySettings.CONTAINER.in(settings))
                 .httpClient(new JdkHttpClientBuilder()
                         .responseTimeout(timeout)
@@ -42,11 +53,15 @@ public final class AzureModule implements BlobStore.Factory {
                         .setMaxDelay(Duration.ofSeconds(5))))
                 .addPolicy(new RequestCounter(requests))
                 .buildClient();
-        return new AzureBlobStore(container, RepositorySettings.prefix(settings, directory));
     }
 
     private static BlobContainerClientBuilder account() throws IOException {
         Configuration environment = Configuration.getGlobalConfiguration();
+        if (environment.contains(FILE)) {
+            return new BlobContainerClientBuilder()
+                    .connectionString(
+                            Files.readString(Path.of(environment.get(FILE))).strip());
+        }
         if (environment.contains(CONNECTION_STRING)) {
             return new BlobContainerClientBuilder()
                     .connectionString(environment.get(CONNECTION_STRING).strip());

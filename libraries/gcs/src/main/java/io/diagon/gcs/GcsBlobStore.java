@@ -10,6 +10,7 @@ import com.google.cloud.storage.Storage.BlobTargetOption;
 import com.google.cloud.storage.Storage.BlobWriteOption;
 import com.google.cloud.storage.StorageException;
 import io.diagon.storage.BlobStore;
+import io.diagon.storage.ReloadableClient;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,7 +34,8 @@ import java.util.zip.CheckedInputStream;
  *
  * @param requests hears of each operation, and not of its repetitions. Google charges once for all parts of an upload.
  */
-record GcsBlobStore(Storage client, String bucket, String prefix, Consumer<BlobStore.Request> requests)
+record GcsBlobStore(
+        ReloadableClient<Storage> client, String bucket, String prefix, Consumer<BlobStore.Request> requests)
         implements BlobStore {
     /** The client keeps a part on the heap. Larger parts need fewer requests, and more heap for each upload. */
     private static final int PART_BYTES = 4 << 20;
@@ -64,8 +66,8 @@ record GcsBlobStore(Storage client, String bucket, String prefix, Consumer<BlobS
     public void write(String name, byte[] content) throws IOException {
         call(
                 Request.PUT,
-                () -> client.create(
-                        BlobInfo.newBuilder(id(name)).build(), content, BlobTargetOption.disableGzipContent()));
+                () -> client.get()
+                        .create(BlobInfo.newBuilder(id(name)).build(), content, BlobTargetOption.disableGzipContent()));
     }
 
     @Override
@@ -75,7 +77,7 @@ record GcsBlobStore(Storage client, String bucket, String prefix, Consumer<BlobS
 
     @Override
     public void rewrite(String name, LongFunction<Content> content, LongConsumer beforePart) throws IOException {
-        BlobInfo present = call(Request.GET, () -> client.get(id(name)));
+        BlobInfo present = call(Request.GET, () -> client.get().get(id(name)));
         upload(
                 name,
                 content.apply(present == null ? 0 : size(present)),
@@ -93,7 +95,7 @@ record GcsBlobStore(Storage client, String bucket, String prefix, Consumer<BlobS
                 .build();
         call(Request.PUT, () -> {
             // Closing the writer publishes the object, so a failure must leave it open.
-            WriteChannel writer = client.writer(object, options);
+            WriteChannel writer = client.get().writer(object, options);
             writer.setChunkSize(Math.clamp(content.size(), 1, PART_BYTES));
             for (long from = 0; from < content.size(); from += PART_BYTES) {
                 long to = Math.min(content.size(), from + PART_BYTES);
@@ -119,7 +121,7 @@ record GcsBlobStore(Storage client, String bucket, String prefix, Consumer<BlobS
     /** The client sends its request at the first read, so this method reads one byte ahead. */
     @Override
     public ReadableByteChannel read(String name, long from, long to) throws IOException {
-        ReadChannel reader = client.reader(id(name)).limit(to);
+        ReadChannel reader = client.get().reader(id(name)).limit(to);
         reader.seek(from);
         requests.accept(Request.GET);
         reader.setChunkSize(0); // no buffer
@@ -166,7 +168,8 @@ record GcsBlobStore(Storage client, String bucket, String prefix, Consumer<BlobS
         BlobListOption start = BlobListOption.prefix(BlobStore.listedPrefix(prefix, directory));
         return call(
                 Request.LIST,
-                () -> client.list(bucket, start)
+                () -> client.get()
+                        .list(bucket, start)
                         .streamAll()
                         .map(object -> new Blob(object.getName().substring(prefix.length()), size(object), ""))
                         .filter(isWanted)
@@ -182,8 +185,13 @@ record GcsBlobStore(Storage client, String bucket, String prefix, Consumer<BlobS
     @Override
     public void delete(List<Blob> blobs) throws IOException {
         for (Blob blob : blobs) {
-            call(Request.DELETE, () -> client.delete(id(blob.name())));
+            call(Request.DELETE, () -> client.get().delete(id(blob.name())));
         }
+    }
+
+    @Override
+    public void reloadCredentials() throws IOException {
+        client.reload();
     }
 
     /** The connections belong to the pool of the JDK. */

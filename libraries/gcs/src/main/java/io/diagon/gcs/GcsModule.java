@@ -4,11 +4,16 @@ import com.google.auth.oauth2.GoogleCredentials;
 import com.google.cloud.NoCredentials;
 import com.google.cloud.http.HttpTransportOptions;
 import com.google.cloud.storage.HttpStorageOptions;
+import com.google.cloud.storage.Storage;
 import com.google.cloud.storage.StorageOptions;
 import com.google.cloud.storage.StorageRetryStrategy;
 import io.diagon.settings.RepositorySettings;
 import io.diagon.storage.BlobStore;
+import io.diagon.storage.ReloadableClient;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -18,6 +23,14 @@ public final class GcsModule implements BlobStore.Factory {
     @Override
     public BlobStore open(Map<String, String> settings, String directory, Consumer<BlobStore.Request> requests)
             throws IOException {
+        return new GcsBlobStore(
+                new ReloadableClient<>(() -> client(settings)),
+                RepositorySettings.BUCKET.in(settings),
+                RepositorySettings.prefix(settings, directory),
+                requests);
+    }
+
+    private static Storage client(Map<String, String> settings) throws IOException {
         int timeout = Math.clamp(RepositorySettings.READ_TIMEOUT.in(settings).toMillis(), 1, Integer.MAX_VALUE);
         HttpStorageOptions.Builder options = StorageOptions.http()
                 .setProjectId("unused") // objects need no project, and the search for one takes requests
@@ -33,14 +46,21 @@ public final class GcsModule implements BlobStore.Factory {
                         .build());
         String emulator = System.getenv("STORAGE_EMULATOR_HOST");
         if (emulator == null) {
-            options.setCredentials(GoogleCredentials.getApplicationDefault());
+            options.setCredentials(credentials());
         } else {
             options.setHost(emulator).setCredentials(NoCredentials.getInstance());
         }
-        return new GcsBlobStore(
-                options.build().getService(),
-                RepositorySettings.BUCKET.in(settings),
-                RepositorySettings.prefix(settings, directory),
-                requests);
+        return options.build().getService();
+    }
+
+    /** The library keeps the default credentials for the life of the process, so this method reads their file. */
+    private static GoogleCredentials credentials() throws IOException {
+        String file = System.getenv().getOrDefault("GOOGLE_APPLICATION_CREDENTIALS", "");
+        if (file.isEmpty()) {
+            return GoogleCredentials.getApplicationDefault();
+        }
+        try (InputStream key = Files.newInputStream(Path.of(file))) {
+            return GoogleCredentials.fromStream(key);
+        }
     }
 }

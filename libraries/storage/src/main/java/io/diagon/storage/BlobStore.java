@@ -87,9 +87,7 @@ public interface BlobStore extends AutoCloseable {
     default void requireMounted() throws IOException {}
 
     /** Reads the credentials again. After a failure, the earlier ones stay in use. */
-    default void reloadCredentials() throws IOException {
-        throw new IOException("this type of repository needs a restart to read new credentials");
-    }
+    default void reloadCredentials() throws IOException {}
 
     /** Missing blobs are ignored. */
     void delete(List<Blob> blobs) throws IOException;

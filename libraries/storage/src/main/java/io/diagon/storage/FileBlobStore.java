@@ -184,9 +184,6 @@ public final class FileBlobStore implements BlobStore {
     }
 
     @Override
-    public void reloadCredentials() {}
-
-    @Override
     public void requireMounted() throws IOException {
         if (!Files.isDirectory(root)) {
             throw new IOException("directory of the repository is missing [" + root + "]");

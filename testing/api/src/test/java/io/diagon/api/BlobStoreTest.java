@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,11 +63,32 @@ class BlobStoreTest {
         checkModule("gcs", "bucket", CloudEmulators.googleBucket());
     }
 
+    @Test
+    @Tag("full")
+    void azureReadsItsKeyAgain() throws IOException {
+        Map<String, String> settings = Map.of("container", CloudEmulators.azureContainer());
+        String valid = System.getProperty("AZURE_STORAGE_CONNECTION_STRING");
+        Path file = Files.writeString(directory.resolve("key"), valid.replace("AccountKey=A", "AccountKey=B"));
+        System.setProperty("AZURE_STORAGE_CONNECTION_STRING_FILE", file.toString());
+        try (BlobStore store = OptionalModule.load(BlobStore.Factory.class, StandaloneCluster.module("azure"))
+                .open(settings, "", _ -> {})) {
+            assertThatThrownBy(() -> store.list("")).hasMessageContaining("403");
+            Files.writeString(file, valid);
+            store.reloadCredentials();
+            Files.writeString(file, "malformed");
+            assertThatThrownBy(store::reloadCredentials).isInstanceOf(IOException.class);
+            assertThat(store.list("")).isEmpty();
+        } finally {
+            System.clearProperty("AZURE_STORAGE_CONNECTION_STRING_FILE");
+        }
+    }
+
     private static void checkModule(String type, String setting, String bucket) throws IOException {
         BlobStore.Factory module = OptionalModule.load(BlobStore.Factory.class, StandaloneCluster.module(type));
         Set<BlobStore.Request> requests = ConcurrentHashMap.newKeySet();
         try (BlobStore store = module.open(Map.of(setting, bucket, "base_path", "/base/"), "own", requests::add);
                 BlobStore lost = module.open(Map.of(setting, "missing"), "", _ -> {})) {
+            store.reloadCredentials();
             check(store);
             assertThat(requests).containsExactlyInAnyOrder(BlobStore.Request.values());
             assertThatThrownBy(() -> read(lost, "blob", 0, 1))
