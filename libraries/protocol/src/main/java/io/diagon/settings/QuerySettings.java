@@ -57,6 +57,24 @@ public final class QuerySettings {
     public static final Setting<Boolean> PATTERN_NUMBERS = ALL.dynamic(
             "plugins.ppl.pattern.show.numbered.token", "false", ValueType.bool(), "a default of `patterns`");
 
+    public static final Setting<Integer> MAX_VALUES = ALL.dynamic(
+            "plugins.ppl.values.max.limit", "0", ValueType.integer(0), "the results of `values`; `0`: no limit");
+    public static final Setting<Integer> MAX_DEPTH = ALL.dynamic(
+            "plugins.query.max_expression_depth",
+            "1000",
+            ValueType.integer(0),
+            "the levels of a query, and never more than 128; `0`: 128");
+    public static final Setting<Boolean> RETURNS_ARRAYS = ALL.dynamic(
+            "plugins.query.field_type_tolerance",
+            "true",
+            ValueType.bool(),
+            "`false`: a response has only the first value of a field");
+    public static final Setting<Integer> STATS_SECONDS = ALL.dynamic(
+            "plugins.query.metrics.rolling_interval",
+            "60",
+            ValueType.integer(1),
+            "the seconds that a count of `_plugins/_sql/stats` covers");
+
     private QuerySettings() {}
 
     /** Whether the name belongs to SQL or PPL. The setting need not exist. */

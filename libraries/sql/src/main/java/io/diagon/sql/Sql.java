@@ -27,11 +27,13 @@ import io.diagon.sql.value.Values;
 import java.time.LocalDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one request of SQL or PPL. The first use loads Calcite. All methods block.
@@ -91,6 +93,7 @@ public record Sql(Request request, Cluster cluster) {
                 planning.text(),
                 Language.PPL,
                 request.parameters(),
+                cluster.setting(QuerySettings.MAX_DEPTH),
                 planning.execution().memory());
         return new Pipelines(planning, tokens, planner).plan();
     }
@@ -99,10 +102,12 @@ public record Sql(Request request, Cluster cluster) {
         if (request.language() == Language.PPL) {
             return new Statement.Query(new Select.Pipeline(0));
         }
-        return SqlParser.parse(
+        return SqlParser.parse(new Tokens(
                 new QueryText(request.query()),
+                Language.SQL,
                 request.parameters(),
-                cluster.memory().inSteps());
+                cluster.setting(QuerySettings.MAX_DEPTH),
+                cluster.memory().inSteps()));
     }
 
     private Planning planning() {
@@ -127,6 +132,18 @@ public record Sql(Request request, Cluster cluster) {
             cells[i] = Values.printable(row[i], types.get(i));
         }
         return cells;
+    }
+
+    private static @Nullable Object withoutArrays(@Nullable Object value) {
+        return switch (value) {
+            case List<?> array -> array.isEmpty() ? null : withoutArrays(array.getFirst());
+            case Map<?, ?> object -> {
+                Map<Object, @Nullable Object> copy = new LinkedHashMap<>();
+                object.forEach((name, member) -> copy.put(name, withoutArrays(member)));
+                yield copy;
+            }
+            case null, default -> value;
+        };
     }
 
     private Result run(Select select, OperatorPlanner planner) {
@@ -157,6 +174,10 @@ public record Sql(Request request, Cluster cluster) {
                 .map(column -> new Result.Column(
                         column.title(), column.name().equals(column.title()) ? "" : column.name(), column.label()))
                 .toList();
+        if (!cluster.setting(QuerySettings.RETURNS_ARRAYS)) {
+            rows.forEach(row -> Arrays.setAll(
+                    row, i -> query.columns().get(i).label().equals("array") ? row[i] : withoutArrays(row[i])));
+        }
         if (paging == null) {
             List<Object[]> shown = rows.subList(0, Math.min(rows.size(), maxRows - 1));
             return new Result(columns, shown, shown.size(), "", shown.size() < rows.size());

@@ -5,7 +5,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /** Counts the requests of SQL and PPL on this coordinator, under the names of OpenSearch's plugin. Thread-safe. */
@@ -17,12 +17,14 @@ final class QueryStats {
     private static final String REJECTIONS = "failed_request_count_cb";
 
     private final InstantSource clock;
+    private final IntSupplier intervalSeconds;
     private final Map<String, Long> totals = new HashMap<>();
-    private Map<String, Long> ofThisMinute = new HashMap<>();
-    private Map<String, Long> ofLastMinute = Map.of();
-    private long minute;
+    private Map<String, Long> ofThisInterval = new HashMap<>();
+    private Map<String, Long> ofLastInterval = Map.of();
+    private long interval;
 
-    QueryStats(InstantSource clock) {
+    QueryStats(InstantSource clock, IntSupplier intervalSeconds) {
+        this.intervalSeconds = intervalSeconds;
         this.clock = clock;
     }
 
@@ -41,7 +43,7 @@ final class QueryStats {
     private synchronized void count(Language language, String event) {
         advance();
         totals.merge(name(language, event), 1L, Long::sum);
-        ofThisMinute.merge(name(language, event), 1L, Long::sum);
+        ofThisInterval.merge(name(language, event), 1L, Long::sum);
     }
 
     private static String name(Language language, String event) {
@@ -49,26 +51,26 @@ final class QueryStats {
     }
 
     private void advance() {
-        long now = TimeUnit.MILLISECONDS.toMinutes(clock.millis());
-        if (now != minute) {
-            ofLastMinute = now == minute + 1 ? ofThisMinute : Map.of();
-            ofThisMinute = new HashMap<>();
-            minute = now;
+        long now = clock.instant().getEpochSecond() / intervalSeconds.getAsInt();
+        if (now != interval) {
+            ofLastInterval = now == interval + 1 ? ofThisInterval : Map.of();
+            ofThisInterval = new HashMap<>();
+            interval = now;
         }
     }
 
-    /** A total is since the start of the node, and a count is of the last whole minute. */
+    /** A total is since the start of the node, and a count is of the last whole interval. */
     synchronized Map<String, Long> values() {
         advance();
         Map<String, Long> values = new TreeMap<>();
         for (Language language : Language.values()) {
             Stream.of(REQUESTS, CURSORS).map(event -> name(language, event)).forEach(name -> {
                 values.put(name + "_total", totals.getOrDefault(name, 0L));
-                values.put(name + "_count", ofLastMinute.getOrDefault(name, 0L));
+                values.put(name + "_count", ofLastInterval.getOrDefault(name, 0L));
             });
             Stream.of(CLIENT_ERRORS, SERVER_ERRORS, REJECTIONS)
                     .map(event -> name(language, event))
-                    .forEach(name -> values.put(name, ofLastMinute.getOrDefault(name, 0L)));
+                    .forEach(name -> values.put(name, ofLastInterval.getOrDefault(name, 0L)));
         }
         return values;
     }

@@ -62,7 +62,8 @@ final class SqlEndpoint implements RestEndpoint {
         this.searches = searches;
         this.tasks = tasks;
         this.timeouts = timeouts;
-        this.stats = new QueryStats(clock);
+        this.stats = new QueryStats(
+                clock, () -> QuerySettings.STATS_SECONDS.in(watcher.current().settings()));
     }
 
     @Override

@@ -11,7 +11,7 @@ class QueryStatsTest {
     @Test
     void aCountIsOfTheLastWholeMinute() {
         AtomicLong seconds = new AtomicLong();
-        QueryStats stats = new QueryStats(() -> Instant.ofEpochSecond(seconds.get()));
+        QueryStats stats = new QueryStats(() -> Instant.ofEpochSecond(seconds.get()), () -> 60);
         stats.countRequest(Language.SQL);
         stats.countFailure(Language.PPL, 400);
         assertThat(stats.values()).containsEntry("request_total", 1L).containsEntry("request_count", 0L);

@@ -144,6 +144,7 @@ public final class Accumulator {
             case VALUES ->
                 Objects.requireNonNull(distinct).stream()
                         .sorted(Values::compare)
+                        .limit(parameter instanceof Number limit && limit.longValue() > 0 ? limit.longValue() : count)
                         .toList();
             case VAR_POP -> second / count;
             case VAR_SAMP -> second / (count - 1);

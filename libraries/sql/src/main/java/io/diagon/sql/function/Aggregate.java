@@ -35,7 +35,7 @@ public enum Aggregate {
     EARLIEST("earliest(value, time)", type -> type, "earliest(n, 10 - n)", "7"),
     LATEST("latest(value, time)", type -> type, "latest(n, 10 - n)", "1"),
     TAKE("take(value, count)", type -> type, "take(n, 3)", "[1,2,2]"),
-    VALUES("values(value)", type -> type, "values(n)", "[1,2,7]"),
+    VALUES("values(value, limit?)", type -> type, "values(n)", "[1,2,7]"),
     /** Calcite uses it for a subquery that is a value. */
     SINGLE_VALUE("single_value(value)", type -> type);
 

@@ -1,5 +1,6 @@
 package io.diagon.sql.ppl;
 
+import io.diagon.settings.QuerySettings;
 import io.diagon.sql.function.Aggregate;
 import io.diagon.sql.ppl.Pipe.Named;
 import io.diagon.sql.syntax.Expr;
@@ -78,6 +79,7 @@ final class Aggregates {
                         case "median" -> 50;
                         case "take" -> 10;
                         case "list" -> LISTED;
+                        case "values" -> pipe.setting(QuerySettings.MAX_VALUES);
                         case "earliest", "latest" -> pipe.words().name(RelativeTimes.FIELD, offset);
                         default -> percentile.matches() ? Double.valueOf(percentile.group(1)) : null;
                     };

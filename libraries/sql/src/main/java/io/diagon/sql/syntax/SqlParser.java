@@ -1,7 +1,6 @@
 package io.diagon.sql.syntax;
 
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Parses OpenSearch's dialect of SQL, in which double quotes make a string and backticks a name. */
 public final class SqlParser {
@@ -52,12 +50,8 @@ public final class SqlParser {
         this.expressions = new ExpressionParser(tokens, this::query);
     }
 
-    /**
-     * @param parameters the values of the question marks
-     * @throws SearchException PARSING, with the place in the text
-     */
-    public static Statement parse(QueryText text, List<@Nullable Object> parameters, MemoryAccount memory) {
-        Tokens tokens = new Tokens(text, Language.SQL, parameters, memory);
+    /** @throws SearchException PARSING, with the place in the text */
+    public static Statement parse(Tokens tokens) {
         Statement statement = new SqlParser(tokens).statement();
         tokens.accept(";");
         if (tokens.peek().kind() != Token.Kind.END) {

@@ -43,9 +43,15 @@ public final class Tokens {
     private final List<Token> tokens = new ArrayList<>();
     private int position;
     private int depth;
+    private final int maxDepth;
 
-    /** @param values those of the question marks */
-    public Tokens(QueryText text, Language language, List<@Nullable Object> values, MemoryAccount memory) {
+    /**
+     * @param values those of the question marks
+     * @param maxDepth may lower the limit of levels; 0: it does not
+     */
+    public Tokens(
+            QueryText text, Language language, List<@Nullable Object> values, int maxDepth, MemoryAccount memory) {
+        this.maxDepth = maxDepth == 0 ? MAX_DEPTH : Math.min(maxDepth, MAX_DEPTH);
         this.language = language;
         this.text = text;
         String query = text.text();
@@ -203,14 +209,14 @@ public final class Tokens {
         return result;
     }
 
-    /** Adds a level until the enclosing {@link #nested} returns. Fails with PARSING above 128 levels. */
+    /** Adds a level until the enclosing {@link #nested} returns. Fails with PARSING above the limit. */
     public void descend() {
         checkDepth(++depth);
     }
 
     private void checkDepth(int levels) {
-        if (levels > MAX_DEPTH) {
-            throw text.error(ErrorCode.PARSING, peek().start(), "a query has at most [" + MAX_DEPTH + "] levels");
+        if (levels > maxDepth) {
+            throw text.error(ErrorCode.PARSING, peek().start(), "a query has at most [" + maxDepth + "] levels");
         }
     }
 
