@@ -182,4 +182,19 @@ class SettingEffectsTest extends SharedClusterTest {
         assertBadRequest("PUT", "/strict/_settings", "{\"auto_expand_replicas\": \"0-3\"}", "multiple");
         rest.put("/strict/_settings", "{\"number_of_replicas\": 2}");
     }
+
+    @Test
+    void sqlAndPplObeyTheirLimits() {
+        rest.put("/tagged/_doc/1?refresh", "{\"n\": [3, 1, 2]}");
+        set("plugins.ppl.values.max.limit", 2);
+        set("plugins.query.field_type_tolerance", false);
+        assertThat(rest.post("/_plugins/_ppl", "{\"query\": \"source=words | stats values(n)\"}")
+                        .at("/datarows/0/0"))
+                .hasToString("[\"0\",\"1\"]");
+        String query = "{\"query\": \"SELECT ((((n)))) FROM tagged\"}";
+        assertThat(rest.post("/_plugins/_sql", query).get("datarows")).hasToString("[[3]]");
+        set("plugins.query.max_expression_depth", 3);
+        assertBadRequest("POST", "/_plugins/_sql", query, "[3] levels");
+        rest.ok("DELETE", "/tagged", "");
+    }
 }
