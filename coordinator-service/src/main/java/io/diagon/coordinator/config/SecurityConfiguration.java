@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -48,11 +49,14 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 
 /** TLS for the REST API, logins and the audit log. */
 @Configuration(proxyBeanMethods = false)
@@ -166,6 +170,7 @@ class SecurityConfiguration {
             SecuritySource source,
             ClusterStateWatcher watcher,
             @Value("${diagon.node.name:coordinator}") String node,
+            Environment environment,
             MeterRegistry meters) {
         ContextBase context = new ContextBase();
         String file = properties.audit().file();
@@ -176,8 +181,14 @@ class SecurityConfiguration {
         if (!out.isStarted()) {
             throw new IllegalStateException("the audit log cannot be written [" + file + "]");
         }
-        return new AuditLog(
+        AuditLog log = new AuditLog(
                 properties.audit().requests(), source::current, watcher::current, node, out::doAppend, meters);
+        Map<String, String> settings = Binder.get(environment)
+                .bind("diagon", Bindable.mapOf(String.class, String.class))
+                .get();
+        watcher.onChange(_ -> log.logConfiguration(settings));
+        log.logConfiguration(settings);
+        return log;
     }
 
     private static OutputStreamAppender<String> rollingFile(String file, ContextBase context) {

@@ -102,6 +102,8 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.WriteBatch.returns_definitions", 2),
             Map.entry("diagon.v1.WriteOperation.definition", 2),
             Map.entry("diagon.v1.WriteResult.definition", 2),
+            Map.entry("diagon.v1.ShardBulk.max_diff_bytes", 2),
+            Map.entry("diagon.v1.ShardBulkResult.diffs", 2),
             Map.entry("diagon.v1.DeleteIndexCommand.managed_revision", 2),
             Map.entry("diagon.v1.ClusterStateMessage.resources", 2),
             Map.entry("diagon.v1.GlobalState.resources", 2),

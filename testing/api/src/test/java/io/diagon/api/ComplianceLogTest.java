@@ -2,12 +2,14 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Poll;
 import io.diagon.testing.Repository;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,11 +19,15 @@ import tools.jackson.databind.json.JsonMapper;
 /** The audit log has the events of watched fields and indices before the response is sent. */
 class ComplianceLogTest extends SecureClusterTest {
     @BeforeAll
-    static void watch() {
+    static void fill() {
         ADMIN.ok("PUT", "/patients", """
             {"mappings": {"properties": {"visit": {"type": "nested"}}}}""");
         ADMIN.ok("PUT", "/patients/_doc/1?refresh", """
             {"room": 3, "visit": [{"fee": 5}], "age": 70}""");
+    }
+
+    @BeforeEach
+    void watch() {
         ADMIN.ok("PUT", API + "audit/config", """
             {"compliance": {"internal_config": true, "read_watched_fields": {"pat*": ["age", "visit"]},
              "read_ignore_users": ["robot"], "write_watched_indices": ["bills"]}}""");
@@ -37,7 +43,12 @@ class ComplianceLogTest extends SecureClusterTest {
                 .lines()
                 .filter(line -> line.contains("COMPLIANCE_"))
                 .map(JsonMapper.shared()::readTree)
-                .map(event -> Stream.of("category", "compliance_operation", "trace_doc_id", "request_body")
+                .map(event -> Stream.of(
+                                "category",
+                                "compliance_operation",
+                                "trace_doc_id",
+                                "request_body",
+                                "compliance_diff_content")
                         .map(name -> event.path("audit_" + name).asString(""))
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining(" ")))
@@ -111,5 +122,36 @@ class ComplianceLogTest extends SecureClusterTest {
         assertThat(eventsOf(ADMIN, "GET", API + "rolesmapping", ""))
                 .containsExactly("INTERNAL_CONFIG_READ rolesmapping");
         assertThat(eventsOf(ADMIN, "GET", API + "user", "")).containsExactly("INTERNAL_CONFIG_READ internalusers");
+    }
+
+    @Test
+    void aDiffHasTheChangeOfEachWrite() {
+        ADMIN.ok("PUT", API + "audit/config", """
+    {"compliance": {"write_log_diffs": true, "write_watched_indices": ["bills"]}}""");
+        String bulk = """
+    {"index": {"_id": "d"}}
+    {"o": {"a/b": 1, "c": 2}}
+    {"index": {"_id": "d"}}
+    {"o":
+    {"index": {"_id": "d"}}
+    {"o": {"c": 2, "a/b": 1}}
+    {"update": {"_id": "d"}}
+    {"doc": {"o": {"a/b": null}}}
+    {"delete": {"_id": "d"}}
+    """;
+        assertThat(eventsOf(ADMIN, "POST", "/bills/_bulk", bulk))
+                .containsExactly(
+                        "DOC_WRITE CREATE d [{op:add,path:/o,value:{a/b:1,c:2}}]",
+                        "DOC_WRITE UPDATE d",
+                        "DOC_WRITE UPDATE d [{op:replace,path:/o/a~1b,value:null}]",
+                        "DOC_WRITE DELETE d [{op:remove,path:/o,value:{c:2,a/b:null}}]");
+    }
+
+    @Test
+    void theConfigurationOfTheNodeIsLoggedWithoutSecrets() {
+        ADMIN.ok("PUT", API + "audit/config", "{\"compliance\": {\"external_config\": true}}");
+
+        Poll.until("the log has the event", () -> events().toString().contains("EXTERNAL_CONFIG"));
+        assertThat(events().getLast()).contains("security.enabled:true", "password-file:******");
     }
 }

@@ -208,7 +208,7 @@ class LoginTest extends SecureClusterTest {
                 "the log has the event",
                 () -> Repository.read(directory.resolve("audit.json")).contains("/logged"));
         assertThat(Repository.read(directory.resolve("audit.json"))).doesNotContain("/left-out");
-        assertThat(ADMIN.status("PUT", API + "audit/config", "{\"compliance\": {\"write_log_diffs\": true}}"))
+        assertThat(ADMIN.status("PUT", API + "audit/config", "{\"audit\": {\"enable_transport\": true}}"))
                 .isEqualTo(409);
         assertThat(ADMIN.status("PUT", API + "audit/config", "{\"audit\": {\"disabled_rest_categories\": [\"X\"]}}"))
                 .isEqualTo(400);

@@ -33,8 +33,7 @@ import org.springframework.stereotype.Component;
 final class AuditEndpoint implements RestEndpoint {
     private static final Json READ_ONLY = ResourceKind.parse("""
         {"audit": {"enable_transport": false, "resolve_bulk_requests": false, "log_request_body": false,
-                   "exclude_sensitive_headers": true, "ignore_headers": [], "ignore_url_params": []},
-         "compliance": {"external_config": false, "write_log_diffs": false}}""");
+                   "exclude_sensitive_headers": true, "ignore_headers": [], "ignore_url_params": []}}""");
 
     /** Those that OpenSearch knows for REST requests. The log has events of only some. */
     private static final List<String> CATEGORIES = List.of(
@@ -88,7 +87,7 @@ final class AuditEndpoint implements RestEndpoint {
                 .with("disabled_transport_categories", ResourceKind.toJson(filter.disabledTransportCategories()));
         Json config = READ_ONLY
                 .with("enabled", own.at("enabled"))
-                .with("compliance", READ_ONLY.at("compliance").withAll(ResourceKind.toJson(known.compliance())))
+                .with("compliance", ResourceKind.toJson(known.compliance()))
                 .with("audit", READ_ONLY.at("audit").withAll(own.with("enabled", null)));
         return ResourceKind.toJson(Map.of("_readonly", readOnlyPaths(), "config", config));
     }

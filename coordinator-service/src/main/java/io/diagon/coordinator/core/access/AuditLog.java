@@ -1,11 +1,13 @@
 package io.diagon.coordinator.core.access;
 
+import com.google.common.hash.Hashing;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -20,6 +22,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Writes who did what from where, one JSON object per line, with the field names of OpenSearch's audit log. It has no
@@ -29,6 +32,8 @@ import java.util.function.Supplier;
 public final class AuditLog implements AutoCloseable {
     private static final int QUEUE = 10_000;
     private static final int MAX_TEXT = 512;
+    /** Finds the names of secret settings, and URLs with a login or with parameters. */
+    private static final Pattern SECRET = Pattern.compile("(?i)password|secret|key|token|credential|header|://.*[@?]");
 
     /** Which permitted requests are logged. Failed logins and refusals always are. */
     public enum Requests {
@@ -45,6 +50,7 @@ public final class AuditLog implements AutoCloseable {
         GRANTED_PRIVILEGES,
         COMPLIANCE_DOC_READ,
         COMPLIANCE_DOC_WRITE,
+        COMPLIANCE_EXTERNAL_CONFIG,
         COMPLIANCE_INTERNAL_CONFIG_READ,
         COMPLIANCE_INTERNAL_CONFIG_WRITE
     }
@@ -59,6 +65,7 @@ public final class AuditLog implements AutoCloseable {
     private final Consumer<String> lines;
     private final Map<Category, Counter> counters = new EnumMap<>(Category.class);
     private final ExecutorService writer;
+    private boolean hasLoggedConfiguration;
 
     public AuditLog(
             Requests requests,
@@ -160,10 +167,34 @@ public final class AuditLog implements AutoCloseable {
 
     /** The compliance log of a request. */
     public ComplianceLog compliance(Request request, String user) {
-        return new ComplianceLog(user, this::watched, state, (category, details) -> {
-            Objects.requireNonNull(counters.get(category)).increment();
-            lines.accept(ResourceKind.JSON.writeValueAsString(event(category, request, user, details)));
-        });
+        return new ComplianceLog(
+                user, this::watched, state, (category, details) -> writeNow(category, request, user, details));
+    }
+
+    private void writeNow(Category category, Request request, String user, Map<String, Object> details) {
+        Objects.requireNonNull(counters.get(category)).increment();
+        lines.accept(ResourceKind.JSON.writeValueAsString(event(category, request, user, details)));
+    }
+
+    /** Records the settings of this node without their secrets, once each time that {@code external_config} is set. */
+    public synchronized void logConfiguration(Map<String, String> settings) {
+        boolean isWanted = watched().externalConfig();
+        if (isWanted && !hasLoggedConfiguration) {
+            Map<String, String> shown = new TreeMap<>(settings);
+            shown.replaceAll((name, value) -> SECRET.matcher(name + '=' + value).find() ? "******" : value);
+            String checksum = Hashing.sha256()
+                    .hashString(shown.toString(), StandardCharsets.UTF_8)
+                    .toString();
+            String body = ResourceKind.JSON.writeValueAsString(
+                    Map.of("external_configuration", Map.of("settings", shown, "sha256_checksum", checksum)));
+            // The caller applies cluster states, and must not wait for the log.
+            Thread.startVirtualThread(() -> writeNow(
+                    Category.COMPLIANCE_EXTERNAL_CONFIG,
+                    new Request("", "", ""),
+                    "",
+                    Map.of(ComplianceLog.BODY, body)));
+        }
+        hasLoggedConfiguration = isWanted;
     }
 
     private Resource.Compliance watched() {

@@ -27,7 +27,7 @@ public final class ComplianceLog {
     /** An event has at most about so many characters of a document. */
     static final int MAX_BODY = 64 << 10;
 
-    private static final String BODY = "audit_request_body";
+    static final String BODY = "audit_request_body";
 
     private final String user;
     private final Supplier<Compliance> config;
@@ -85,8 +85,23 @@ public final class ComplianceLog {
         }
     }
 
-    /** Records a write if it has changed a watched index. An update that returns the source is also a read. */
-    public void onWrite(String index, WriteOperation write, WriteResult result) {
+    /** The longest diff that the log takes of a write to this index; 0: it needs none. */
+    public int maxDiffBytes(String index) {
+        Compliance watched = config.get();
+        return watched.writeLogDiffs()
+                        && !watched.writeMetadataOnly()
+                        && watchesWrites()
+                        && isWatched(watched.writeWatchedIndices(), index)
+                ? MAX_BODY
+                : 0;
+    }
+
+    /**
+     * Records a write if it has changed a watched index. An update that returns the source is also a read.
+     *
+     * @param diff a JSON Patch; empty: the event has the document instead
+     */
+    public void onWrite(String index, WriteOperation write, WriteResult result, String diff) {
         if (write.getUpdate().getReturnSource()) {
             onRead(
                     index,
@@ -109,7 +124,13 @@ public final class ComplianceLog {
         event.put("audit_compliance_operation", operation);
         event.put("audit_compliance_doc_version", result.getVersion());
         ByteString body = sent(write, result);
-        if (!watched.writeMetadataOnly() && !body.isEmpty()) {
+        if (!diff.isEmpty()) {
+            boolean isNoop = diff.equals("[]");
+            event.put("audit_compliance_diff_is_noop", isNoop);
+            if (!isNoop) {
+                event.put("audit_compliance_diff_content", diff);
+            }
+        } else if (!watched.writeMetadataOnly() && !body.isEmpty()) {
             event.put(BODY, body.substring(0, Math.min(body.size(), MAX_BODY)).toStringUtf8());
         }
         events.accept(Category.COMPLIANCE_DOC_WRITE, event);

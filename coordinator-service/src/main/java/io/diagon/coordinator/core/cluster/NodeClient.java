@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.cluster;
 
+import com.google.common.collect.Comparators;
 import com.google.protobuf.Message;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureGate;
@@ -8,6 +9,8 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.LargeMessages;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.node.NodeBulkRequest;
+import io.diagon.protocol.node.NodeBulkResponse;
 import io.diagon.protocol.node.NodeFetchRequest;
 import io.diagon.protocol.node.NodeGetRequest;
 import io.diagon.protocol.node.NodeQueryRequest;
@@ -20,6 +23,7 @@ import io.diagon.protocol.node.ShardWriteServiceGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -29,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -144,9 +149,74 @@ public final class NodeClient {
      * the requests.
      */
     public <Q, R> Map<Node, Outcome<R>> callAll(Map<Node, Q> requests, MethodDescriptor<Q, R> method, Duration limit) {
+        return awaitAll(
+                requests, (node, request) -> guard(node, request).write(() -> start(node, method, request, limit)));
+    }
+
+    /**
+     * Like {@link #callAll}, for a wait that a user has chosen. The calls go on after a short one, so it cannot open
+     * the circuit breakers of healthy nodes.
+     */
+    public <Q, R> Map<Node, Outcome<R>> askAll(Map<Node, Q> requests, MethodDescriptor<Q, R> method, Duration wait) {
+        Duration limit = Comparators.max(wait, limits.callTimeout());
+        return awaitAll(requests, (node, request) -> {
+            NodeCall<R> call = guard(node, request).write(() -> start(node, method, request, limit));
+            CompletableFuture<R> awaited = call.response().copy();
+            ifLate(
+                    call,
+                    wait,
+                    () -> awaited.completeExceptionally(new SearchException(
+                            ErrorCode.RECEIVE_TIMEOUT, "node has not answered in time [" + node.getName() + "]")));
+            return new NodeCall<>(awaited, call.cancellation());
+        });
+    }
+
+    /**
+     * Sends bulks. A node that has not answered after the timeout of its request also gets an empty bulk. A busy node
+     * answers that at once, and may then take the write timeout. If the empty bulk times out, the call fails too.
+     *
+     * @param answerTime for a response, in addition to the time that the node may wait
+     */
+    public Map<Node, Outcome<NodeBulkResponse>> bulk(Map<Node, NodeBulkRequest> requests, Duration answerTime) {
+        var method = ShardWriteServiceGrpc.getBulkMethod();
+        return awaitAll(
+                requests,
+                (node, request) -> guard(node, request).write(() -> {
+                    NodeCall<NodeBulkResponse> call =
+                            start(node, method, request, answerTime.plusMillis(request.getWriteTimeoutMillis()));
+                    if (request.getTimeoutMillis() < request.getWriteTimeoutMillis() / 2) {
+                        ifLate(call, Duration.ofMillis(request.getTimeoutMillis()), () -> {
+                            var _ = start(node, method, NodeBulkRequest.getDefaultInstance(), answerTime)
+                                    .response()
+                                    .whenComplete((_, failure) -> {
+                                        if (failure != null
+                                                && Status.fromThrowable(failure).getCode()
+                                                        == Status.Code.DEADLINE_EXCEEDED
+                                                && call.response().completeExceptionally(failure)) {
+                                            call.cancel();
+                                        }
+                                    });
+                        });
+                    }
+                    return call;
+                }));
+    }
+
+    private static void ifLate(NodeCall<?> call, Duration time, Runnable action) {
+        var _ = call.response()
+                .handle((_, _) -> false)
+                .completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(isLate -> {
+                    if (isLate) {
+                        Thread.startVirtualThread(action);
+                    }
+                });
+    }
+
+    private static <Q, R> Map<Node, Outcome<R>> awaitAll(
+            Map<Node, Q> requests, BiFunction<Node, Q, NodeCall<R>> start) {
         Map<Node, NodeCall<R>> calls = new LinkedHashMap<>();
-        requests.forEach((node, request) ->
-                calls.put(node, guard(node, request).write(() -> start(node, method, request, limit))));
+        requests.forEach((node, request) -> calls.put(node, start.apply(node, request)));
         Map<Node, Outcome<R>> outcomes = new LinkedHashMap<>();
         calls.forEach((node, call) -> outcomes.put(node, outcome(call)));
         return outcomes;

@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Uploads;
+import io.diagon.coordinator.core.access.ComplianceLog;
 import io.diagon.coordinator.core.cluster.CrashingRequests;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
@@ -20,7 +21,6 @@ import io.diagon.protocol.node.NodeBulkRequest;
 import io.diagon.protocol.node.NodeBulkResponse;
 import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
-import io.diagon.protocol.node.ShardWriteServiceGrpc;
 import io.diagon.protocol.write.WriteResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +63,7 @@ final class BulkAttempt {
     private final BulkItemResponse[] responses;
     private final List<RoutedItem> toRetry = new ArrayList<>();
     private final List<NodeBulkResponse> answers = new ArrayList<>();
+    private final ComplianceLog log;
     private boolean hasLostNode;
     /** Set when the returned sources have used up the memory. Then no further item is sent. */
     private @Nullable SearchException outOfMemory;
@@ -79,6 +80,7 @@ final class BulkAttempt {
         this.crashes = crashes;
         this.state = state;
         this.options = options;
+        this.log = options.access().compliance();
         this.timeout = timeout;
         this.responses = responses;
     }
@@ -119,6 +121,7 @@ final class BulkAttempt {
     /** Keeps the order within a shard: once an item waits for a retry, the later ones of its shard do too. */
     private void sendInCalls(List<RoutedItem> items) {
         Set<ShardKey> waiting = new HashSet<>();
+        boolean isWatched = log.watchesWrites();
         for (int next = 0; next < items.size(); ) {
 
             List<RoutedItem> part = new ArrayList<>();
@@ -132,6 +135,7 @@ final class BulkAttempt {
                 } else {
                     part.add(item);
                     total += OPERATION_BYTES + item.operation().getSerializedSize();
+                    total += isWatched ? log.maxDiffBytes(item.index().getName()) : 0;
                 }
             }
             int retriesBefore = toRetry.size();
@@ -165,22 +169,17 @@ final class BulkAttempt {
         }
         Map<Node, NodeBulkRequest> requests = new LinkedHashMap<>();
         itemsByNode.forEach((node, byShard) -> requests.put(node, request(byShard)));
-        client.callAll(
-                        requests,
-                        ShardWriteServiceGrpc.getBulkMethod(),
-                        options.writeTimeout().plus(ANSWER_TIME))
-                .forEach((node, outcome) -> {
-                    Collection<List<RoutedItem>> shards =
-                            itemsByNode.getOrDefault(node, Map.of()).values();
-                    switch (outcome) {
-                        case NodeClient.Answered<NodeBulkResponse> answered -> {
-                            crashes.onResponse(node);
-                            onResponse(shards, answered.response());
-                        }
-                        case NodeClient.Failed<NodeBulkResponse> failed ->
-                            onNodeFailure(node, shards, failed.failure());
-                    }
-                });
+        client.bulk(requests, ANSWER_TIME).forEach((node, outcome) -> {
+            Collection<List<RoutedItem>> shards =
+                    itemsByNode.getOrDefault(node, Map.of()).values();
+            switch (outcome) {
+                case NodeClient.Answered<NodeBulkResponse> answered -> {
+                    crashes.onResponse(node);
+                    onResponse(shards, answered.response());
+                }
+                case NodeClient.Failed<NodeBulkResponse> failed -> onNodeFailure(node, shards, failed.failure());
+            }
+        });
     }
 
     private NodeBulkRequest request(Map<ShardKey, List<RoutedItem>> shards) {
@@ -193,6 +192,7 @@ final class BulkAttempt {
             IndexMetadata index = items.getFirst().index();
             ShardBulk.Builder shard = request.addShardsBuilder()
                     .setShard(ShardKey.id(index, key.number()))
+                    .setMaxDiffBytes(log.maxDiffBytes(index.getName()))
                     .setWaitForActiveShards(options.activeCopies(index));
             items.forEach(item -> shard.addOperations(item.operation()));
         });
@@ -205,7 +205,8 @@ final class BulkAttempt {
     }
 
     private void onResponse(Collection<List<RoutedItem>> shards, NodeBulkResponse response) {
-        answers.add(response);
+        answers.add(response.toBuilder().clearShards().build());
+        boolean isWatched = log.watchesWrites() || log.watchesReads();
         int at = 0;
         for (List<RoutedItem> items : shards) {
             ShardBulkResult result = response.getShards(at++);
@@ -221,6 +222,11 @@ final class BulkAttempt {
                 crashes.onAnswered(item::fingerprint);
                 if (!keepSource(item, result.getResults(i))) {
                     continue;
+                }
+                if (isWatched) {
+                    // The diff of a repeated write may lack the change of the first attempt.
+                    String diff = item.maybeApplied() ? "" : result.getDiffsOrDefault(i, "");
+                    log.onWrite(item.index().getName(), item.operation(), result.getResults(i), diff);
                 }
                 responses[item.position()] = new BulkItemResponse(
                         item.item(),

@@ -5,7 +5,6 @@ import io.diagon.cluster.ClusterBlocks;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
-import io.diagon.coordinator.core.access.ComplianceLog;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CrashingRequests;
 import io.diagon.coordinator.core.cluster.MasterClient;
@@ -139,11 +138,6 @@ public final class BulkExecutor {
             send(embedded, responses, options);
             for (BulkItemResponse response : responses) {
                 metrics.recordWrite(response.result().getOutcome());
-            }
-            ComplianceLog log = options.access().compliance();
-            if (log.watchesWrites() || log.watchesReads()) {
-                routed.forEach(item ->
-                        log.onWrite(item.index().getName(), item.operation(), responses[item.position()].result()));
             }
             repeatUnparsedQueries(routed, responses, options);
         }

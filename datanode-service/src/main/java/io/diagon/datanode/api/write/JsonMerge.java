@@ -54,7 +54,7 @@ final class JsonMerge {
     }
 
     /** An upper bound for the tree, the buffers of the parser, and the result. Small documents are not scanned. */
-    private static long heapBytes(ByteString json) {
+    static long heapBytes(ByteString json) {
         long values = json.size() / 2;
         if (json.size() > SMALL_BYTES) {
             values = 0;
@@ -69,6 +69,11 @@ final class JsonMerge {
     /** Another spelling could be another keyword, or turn a decimal into an integer. */
     private static Object exactNumber(JsonParser json) {
         return new JsonMaps.SpelledNumber(json.getString());
+    }
+
+    /** Throws {@link JacksonException} if the JSON is malformed. */
+    Map<String, @Nullable Object> object(ByteString json) {
+        return object(json, factory);
     }
 
     private static Map<String, @Nullable Object> object(ByteString json, JsonFactory factory) {

@@ -14,6 +14,7 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.Update;
@@ -24,9 +25,11 @@ import io.diagon.protocol.write.WriteResult;
 import io.diagon.tracing.Trace;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +61,8 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     private final UpdateTranslator updates;
     private final List<WriteOperation> operations;
     private final @Nullable WriteResult[] results;
+    private final int maxDiffBytes;
+    private final Map<Integer, String> diffs = new HashMap<>();
     private List<WriteOperation> applied = new ArrayList<>();
     private final Runnable checkAllowed;
     private final RequestBreaker breaker;
@@ -77,7 +82,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
             WorkerPool pool,
             DynamicMappingWriter writes,
             UpdateTranslator updates,
-            List<WriteOperation> operations,
+            ShardBulk bulk,
             RequestBreaker breaker,
             MemoryAccount response,
             Runnable checkAllowed) {
@@ -90,7 +95,8 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         this.pool = pool;
         this.writes = writes;
         this.updates = updates;
-        this.operations = operations;
+        this.operations = bulk.getOperationsList();
+        this.maxDiffBytes = bulk.getMaxDiffBytes();
         this.results = new WriteResult[operations.size()];
     }
 
@@ -182,6 +188,11 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         return Arrays.asList(results);
     }
 
+    /** By the position of the operation, if the request asks for them. */
+    Map<Integer, String> diffs() {
+        return diffs;
+    }
+
     @Override
     public List<WriteOperation> applied() {
         return applied;
@@ -205,7 +216,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         int to = from;
         while (to < operations.size()) {
             WriteOperation operation = operations.get(to);
-            if (!ids.add(operation.getId()) && operation.getType() == WriteOperation.Type.UPDATE) {
+            if (!ids.add(operation.getId()) && readsDocument(operation)) {
                 return to;
             }
             to++;
@@ -232,11 +243,13 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         int end = from;
         for (; end < to; end++) {
             WriteOperation operation = operations.get(end);
-            if (isUpdate(operation) && !documents.hasNext()) {
+            if (readsDocument(operation) && !documents.hasNext()) {
                 break;
             }
-            WriteOperation translated = isUpdate(operation) ? translate(end, documents.next()) : operation;
-            if (translated != null) {
+            GetResponse.Document current =
+                    readsDocument(operation) ? documents.next() : GetResponse.Document.getDefaultInstance();
+            WriteOperation translated = isUpdate(operation) ? translate(end, current) : operation;
+            if (translated != null && (maxDiffBytes == 0 || addDiff(end, current, translated))) {
                 positions.add(end);
                 batch.add(translated);
             }
@@ -251,14 +264,35 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         return operation.getType() == WriteOperation.Type.UPDATE;
     }
 
-    /** The documents of the first updates in the range; at least one if it begins with an update. */
+    private boolean readsDocument(WriteOperation operation) {
+        return isUpdate(operation) || maxDiffBytes > 0;
+    }
+
+    /** Returns false if the operation has failed, because the response has no room for its diff. */
+    private boolean addDiff(int position, GetResponse.Document current, WriteOperation write) {
+        try (RequestMemory trees = breaker.open()) {
+            if (!current.getFound() || !current.getSource().isEmpty()) {
+                DocumentDiff.of(current.getSource(), write.getSource(), maxDiffBytes, trees)
+                        .ifPresent(diff -> {
+                            response.add(4L * diff.length(), "<diff>");
+                            diffs.put(position, diff);
+                        });
+            }
+            return true;
+        } catch (SearchException full) {
+            results[position] = DynamicMappingWriter.failed(full.toFailure());
+            return false;
+        }
+    }
+
+    /** The first documents that the range reads; at least one if its first operation reads one. */
     private List<GetResponse.Document> read(int from, int to) {
         GetRequest.Builder request = readRequest(from, to);
         if (request.getDocumentsCount() == 0) {
             return List.of();
         }
         GetResponse response = pool.call(() -> engine.get(request.build()));
-        if (response.getDocumentsCount() == 0 && isUpdate(operations.get(from))) {
+        if (response.getDocumentsCount() == 0 && readsDocument(operations.get(from))) {
             part.add(2 * response.getNextSourceBytes(), LABEL);
             request.setMaxSourceBytes(response.getNextSourceBytes());
             response = pool.call(() -> engine.get(request.build()));
@@ -269,7 +303,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     private GetRequest.Builder readRequest(int from, int to) {
         GetRequest.Builder request = GetRequest.newBuilder().setRealtime(true).setMaxSourceBytes(PART_BYTES);
         operations.subList(from, to).stream()
-                .filter(PrimaryBatch::isUpdate)
+                .filter(this::readsDocument)
                 .forEach(update ->
                         request.addDocumentsBuilder().setId(update.getId()).setSource(true));
         return request;

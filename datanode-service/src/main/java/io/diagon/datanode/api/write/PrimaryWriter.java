@@ -100,7 +100,7 @@ public final class PrimaryWriter {
                     pool.orRemote(shard.remote().mayWait()),
                     writes,
                     new UpdateTranslator(scripts, bulk.getShard().getIndexName()),
-                    bulk.getOperationsList(),
+                    bulk,
                     breaker,
                     memory,
                     () -> {
@@ -173,6 +173,7 @@ public final class PrimaryWriter {
         }
         return ShardBulkResult.newBuilder()
                 .addAllResults(batch.results())
+                .putAllDiffs(batch.diffs())
                 .setForcedRefresh(forced)
                 .setTotalCopies(group.totalCopies())
                 .setSuccessfulCopies(copies)

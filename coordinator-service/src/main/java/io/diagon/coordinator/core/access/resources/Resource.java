@@ -109,15 +109,17 @@ public sealed interface Resource
     record Compliance(
             boolean enabled,
             boolean internalConfig,
+            boolean externalConfig,
             boolean readMetadataOnly,
             Map<String, List<String>> readWatchedFields,
             List<String> readIgnoreUsers,
             boolean writeMetadataOnly,
+            boolean writeLogDiffs,
             List<String> writeWatchedIndices,
             List<String> writeIgnoreUsers)
             implements Resource {
         public static final Compliance OFF =
-                new Compliance(false, false, true, Map.of(), List.of(), true, List.of(), List.of());
+                new Compliance(false, false, false, true, Map.of(), List.of(), true, false, List.of(), List.of());
     }
 
     /**
