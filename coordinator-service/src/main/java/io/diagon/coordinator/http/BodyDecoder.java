@@ -4,12 +4,15 @@ import io.diagon.dsl.json.DocumentJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.HeapArrays;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
@@ -53,10 +56,25 @@ record BodyDecoder(String encoding, ContentFormat format) {
         }
     }
 
-    /** @param otherType a media type that the route takes as it is; null: none */
-    static BodyDecoder of(HttpRequest request, int bodyBytes, @Nullable String otherType) {
-        if (bodyBytes == 0) {
-            return NONE;
+    /**
+     * Fills an empty body from the URL parameter {@code source}.
+     *
+     * @param otherType a media type that the route takes as it is; null: none
+     */
+    static BodyDecoder of(
+            HttpRequest request, Map<String, String> query, RequestBodies.Body body, @Nullable String otherType) {
+        if (body.size() == 0) {
+            String source = query.get(GlobalParameters.SOURCE.name());
+            if (source == null) {
+                return NONE;
+            }
+            String type = query.getOrDefault(GlobalParameters.SOURCE_TYPE.name(), "application/json");
+            ContentFormat format = ContentFormat.ofMediaType(type);
+            if (format == null) {
+                throw SearchException.invalid("Unknown value for source_content_type [" + type + "]");
+            }
+            body.add(Unpooled.wrappedBuffer(source.getBytes(StandardCharsets.UTF_8)));
+            return new BodyDecoder(IDENTITY, format);
         }
         String encoding = request.headers()
                 .get(HttpHeaderNames.CONTENT_ENCODING, IDENTITY)

@@ -12,6 +12,8 @@ public final class GlobalParameters {
     /** The body, for clients that can not send one. */
     static final Parameter<String> SOURCE = Parameter.text("source");
 
+    static final Parameter<String> SOURCE_TYPE = Parameter.text("source_content_type");
+
     public static final ParameterSet ALL = ParameterSet.of(
             FORMAT,
             HUMAN,
@@ -19,7 +21,7 @@ public final class GlobalParameters {
             FILTER_PATH,
             SOURCE,
             Parameter.withoutEffect("error_trace", "Errors have no stack traces."),
-            Parameter.withoutEffect("source_content_type", "The parameter `source` is always JSON."));
+            SOURCE_TYPE);
 
     private GlobalParameters() {}
 }

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.http;
 
-import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.cluster.PendingResult;
@@ -135,8 +134,7 @@ final class RestDispatcher {
                     respond(notFoundOrNotAllowed(match, method, uri, out));
                     return;
                 }
-                // As in OpenSearch, a URL parameter may name the indices in place of the path.
-                RestRoute route = query.containsKey("index") ? routes.withIndex(ofPath) : ofPath;
+                RestRoute route = routes.withVariables(ofPath, query.keySet());
                 api = route.api();
                 route.checkParameters(path, query);
                 Map<String, String> parameters = new HashMap<>(query);
@@ -148,7 +146,7 @@ final class RestDispatcher {
                 route.requests().increment();
                 trace = tracing.begin(() -> method + " " + route.path(), request.headers()::get);
                 parameters.computeIfPresent("index", (_, indices) -> access.inTenant(indices));
-                BodyDecoder decoder = BodyDecoder.of(request, body.size(), route.otherContentType());
+                BodyDecoder decoder = BodyDecoder.of(request, query, body, route.otherContentType());
                 if (login.isGuest() && decoder.isNeeded()) {
                     throw SearchException.invalid("a request without a login must have plain JSON");
                 }
@@ -270,13 +268,12 @@ final class RestDispatcher {
 
         private RestResponse call(RestRoute route, BodyDecoder decoder, Target target) {
             decoder.decode(body);
-            ByteString content = bodyOrSource(target.parameters(), body);
             return route.handler()
                     .handle(new RestRequest(
                             target.method(),
                             target.path(),
                             new ParameterValues(target.parameters()),
-                            content,
+                            body.content(),
                             body.memory(),
                             target.access(),
                             login.peer()));
@@ -361,14 +358,6 @@ final class RestDispatcher {
             parameters.put(route.variables().get(i), values.get(i));
         }
         parameters.computeIfPresent("index", (_, names) -> DateMathNames.resolve(names, System.currentTimeMillis()));
-    }
-
-    private static ByteString bodyOrSource(Map<String, String> parameters, RequestBodies.Body body) {
-        if (body.size() == 0) {
-            String source = parameters.get(GlobalParameters.SOURCE.name());
-            return source == null ? ByteString.EMPTY : ByteString.copyFromUtf8(source);
-        }
-        return body.content();
     }
 
     /** Decodes the elements after splitting the path, because they may contain encoded slashes. */

@@ -105,9 +105,21 @@ public final class RestRoutes {
                 .collect(Collectors.toUnmodifiableMap(Parameter::name, parameter -> parameter));
     }
 
-    /** The same route with a variable for indices at either end of its path; itself if there is none. */
-    RestRoute withIndex(RestRoute route) {
-        return Stream.of("/{index}" + route.path(), route.path() + "/{index}")
+    /** As in OpenSearch, a URL parameter may replace a variable of the path: the indices, or any of a {@code GET}. */
+    RestRoute withVariables(RestRoute ofPath, Set<String> parameters) {
+        RestRoute route = parameters.contains("index") ? withVariable(ofPath, "index") : ofPath;
+        for (String name : parameters) {
+            if (route.method() == RestMethod.GET && !route.accepts(name)) {
+                route = withVariable(route, name);
+            }
+        }
+        return route;
+    }
+
+    /** The same route with this variable at either end of its path; itself if there is none. */
+    private RestRoute withVariable(RestRoute route, String name) {
+        String variable = "/{" + name + "}";
+        return Stream.of(variable + route.path(), route.path() + variable)
                 .map(path -> byName.get(route.method() + " " + path))
                 .filter(other -> other != null && other.action() == route.action())
                 .findFirst()

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.http;
 
+import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.settings.ActiveShardCount;
 import java.time.Duration;
 
@@ -28,12 +29,11 @@ public final class TimeoutParameters {
     /** For a request that waits for shards after its change. */
     public static final ParameterSet CHANGE_OF_SHARDS = ParameterSet.of(MASTER, TIMEOUT, ACTIVE_SHARDS);
 
-    public static final Parameter<Void> UNUSED_TIMEOUT = Parameter.withoutEffect("timeout", OWN_STATE);
-
     public static final ParameterSet UNUSED_MASTER = ParameterSet.withoutEffect(OWN_STATE, MASTER);
 
     /** For a request that does not wait for the master. */
-    public static final ParameterSet UNUSED = ParameterSet.of(UNUSED_TIMEOUT, UNUSED_MASTER);
+    public static final ParameterSet UNUSED =
+            ParameterSet.of(Parameter.withoutEffect("timeout", OWN_STATE), UNUSED_MASTER);
 
     public static final Parameter<Void> LOCAL =
             Parameter.withoutEffect("local", "The coordinator always reads its own copy of the cluster state.");
@@ -50,5 +50,10 @@ public final class TimeoutParameters {
     /** How long to wait after that, until the nodes have applied the change. */
     public static Duration nodes(RestRequest request) {
         return request.get(TIMEOUT, DEFAULT);
+    }
+
+    /** How long to wait for the statistics of other nodes; always positive. */
+    public static Duration statistics(RestRequest request) {
+        return request.find(TIMEOUT).filter(Duration::isPositive).orElse(StatsCollector.TIMEOUT);
     }
 }

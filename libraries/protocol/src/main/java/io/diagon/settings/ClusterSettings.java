@@ -245,10 +245,10 @@ public final class ClusterSettings {
         groups.put(
                 Pattern.compile(Pattern.quote(FORCED_AWARENESS) + ".+\\.values"),
                 name -> Setting.dynamic(name, "", ValueType.list()));
-        // Without effect: notes of the operator, and loggers and caches of OpenSearch.
+        // Without effect: notes of the operator, and loggers, thread pools and caches of OpenSearch.
         groups.put(
-                Pattern.compile(
-                        "(cluster\\.metadata|logger|script\\.context|cluster_manager\\.throttling\\.thresholds)\\..+"),
+                Pattern.compile("(cluster\\.(metadata|thread_pool)|logger|script\\.context|"
+                        + "cluster_manager\\.throttling\\.thresholds)\\..+"),
                 name -> Setting.dynamic(name, "", ValueType.text()));
         return groups;
     }

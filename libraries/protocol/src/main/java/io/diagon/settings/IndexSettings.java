@@ -132,7 +132,7 @@ public final class IndexSettings {
     public static final Setting<String> CODEC = ALL.fixed(
             "index.codec",
             "default",
-            ValueType.choice("default", "lz4", "best_compression", "zlib", "zstd", "zstd_no_dict"),
+            ValueType.choice("default", "lucene_default", "lz4", "best_compression", "zlib", "zstd", "zstd_no_dict"),
             "`best_compression` or `zlib` compresses `_source` in larger blocks than `default` or `lz4`: "
                     + "a little smaller, and slower to fetch. `zstd` and `zstd_no_dict` use "
                     + "`index.codec.compression_level`");

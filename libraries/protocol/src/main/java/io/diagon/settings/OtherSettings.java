@@ -63,7 +63,7 @@ final class OtherSettings {
             String name, ValueType<T> type, boolean isDynamic, String defaultText, String heading) {
         T defaultValue = type.parse(defaultText, name);
         ValueType<T> onlyDefault = (text, setting) -> {
-            if (!type.parse(text, setting).equals(defaultValue)) {
+            if (!type.parse(text, setting).equals(defaultValue) && !text.equalsIgnoreCase(defaultText)) {
                 throw SearchException.invalid(heading.substring(ONLY_DEFAULT.length()) + " The setting [" + name
                         + "] only takes its default [" + defaultText + "], not [" + text + "]");
             }

@@ -30,11 +30,33 @@ class UrlParametersTest extends SharedClusterTest {
             _search?phase_took                                       | /phase_took/expand             | 0
             _explain/1?q=*&stored_fields=n                           | /get/fields/n/0                | 7
             _validate/query?explain&all_shards                       | /explanations/0/shard          | 0
+            _count?source_content_type=application/yaml&source=query:%0A+term:%0A++n:+7 | /count | 1
             _termvectors/1?version=1                                 | /found                         | true
             _mtermvectors?ids=1&version=2 | /docs/0/error/type | version_conflict_engine_exception
             """)
     void aParameterChangesTheResponse(String request, String pointer, String value) {
         assertThat(rest.get("/words/" + request).at(pointer).asString("")).isEqualTo(value);
+    }
+
+    @Test
+    void theUrlMayHaveTheRoutingOrAVariableOfThePath() {
+        rest.put("/_template/children?template=children", "{\"mappings\": {\"_routing\": {\"required\": true}}}");
+        rest.put("/children", "{\"settings\": {\"number_of_shards\": 2}}");
+        rest.put("/children/_doc/1?routing=p&refresh", "{}");
+
+        assertThat(rest.get("/_template?name=children")
+                        .at("/children/index_patterns/0")
+                        .asString())
+                .isEqualTo("children");
+        assertThat(rest.get("/children/_explain/1?q=*&parent=1&routing=p")
+                        .get("matched")
+                        .asBoolean())
+                .isTrue();
+        assertThat(rest.post("/children/_msearch?routing=p", "{}\n{}\n")
+                        .at("/responses/0/_shards/total")
+                        .asInt())
+                .isOne();
+        assertThat(rest.text("GET", "/_cat/count/words?q=n:7&h=count", "")).isEqualTo("1\n");
     }
 
     @Test

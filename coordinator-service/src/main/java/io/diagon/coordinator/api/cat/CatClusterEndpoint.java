@@ -112,7 +112,8 @@ final class CatClusterEndpoint implements RestEndpoint {
                 this::pendingTasks,
                 CatResponse.TABLE,
                 TimeoutParameters.LOCAL,
-                TimeoutParameters.MASTER);
+                TimeoutParameters.MASTER,
+                Parameter.withoutEffect("timeout", "The request waits only for the master."));
         routes.get("/_cat/templates", Action.STATE, this::templates, CatResponse.PARAMETERS);
         routes.get("/_cat/templates/{name}", Action.STATE, this::templates, CatResponse.PARAMETERS);
     }

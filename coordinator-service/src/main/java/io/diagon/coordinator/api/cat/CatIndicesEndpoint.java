@@ -13,6 +13,7 @@ import io.diagon.coordinator.core.search.model.SearchOptions;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
+import io.diagon.coordinator.http.QueryStringParameters;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
@@ -75,8 +76,8 @@ final class CatIndicesEndpoint implements RestEndpoint {
             routes.get("/_cat" + path, Action.INDEX_STATS, this::indices, parameters, indices);
             routes.get("/_list" + path, Action.INDEX_STATS, this::page, ListPage.PARAMETERS, indices);
         }
-        routes.get("/_cat/count", Action.SEARCH, this::count, parameters);
-        routes.get("/_cat/count/{index}", Action.SEARCH, this::count, parameters);
+        routes.get("/_cat/count", Action.SEARCH, this::count, parameters, QueryStringParameters.ALL);
+        routes.get("/_cat/count/{index}", Action.SEARCH, this::count, parameters, QueryStringParameters.ALL);
     }
 
     private RestResponse indices(RestRequest request) {
@@ -138,7 +139,11 @@ final class CatIndicesEndpoint implements RestEndpoint {
         long count = searches.search(
                         request.newCaller(),
                         request.variable("index", ""),
-                        (body, _) -> body.getShardBuilder().setSize(0).setTrackTotalHitsUpTo(Long.MAX_VALUE),
+                        (body, context) -> {
+                            body.getShardBuilder().setSize(0).setTrackTotalHitsUpTo(Long.MAX_VALUE);
+                            QueryStringParameters.parse(request.parameters(), context)
+                                    .ifPresent(body.getShardBuilder()::setQuery);
+                        },
                         SearchOptions.ALL_SHARDS
                                 .withIndices(IndexParameters.read(request, IndexParameters.OPEN))
                                 .withPipeline(PipelineChoice.NONE))

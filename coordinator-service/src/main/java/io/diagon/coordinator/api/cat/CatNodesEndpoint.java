@@ -16,6 +16,7 @@ import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.index.Wildcards;
 import io.diagon.memory.ThreadPoolStats;
 import io.diagon.protocol.cluster.Node;
@@ -128,7 +129,7 @@ final class CatNodesEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.get("/_cat/nodes", Action.NODES_STATS, this::nodes, CatResponse.PARAMETERS, FULL_ID);
+        routes.get("/_cat/nodes", Action.NODES_STATS, this::nodes, CatResponse.WITH_TIMEOUT, FULL_ID);
         routes.get("/_cat/nodeattrs", Action.NODES_INFO, this::attributes, CatResponse.PARAMETERS);
         routes.get("/_cat/fielddata", Action.NODES_STATS, this::fielddata, CatResponse.PARAMETERS, FIELDS);
         routes.get("/_cat/fielddata/{fields}", Action.NODES_STATS, this::fielddata, CatResponse.PARAMETERS);
@@ -143,9 +144,12 @@ final class CatNodesEndpoint implements RestEndpoint {
     private RestResponse nodes(RestRequest request) {
         ClusterState state = watcher.current();
         Map<Node, JvmAndHost> hosts = new HashMap<>();
-        Map<Node, NodeStats> answers = stats.ofNodes(state.nodes().values()).nodes();
+        Map<Node, NodeStats> answers = stats.within(TimeoutParameters.statistics(request))
+                .ofNodes(state.nodes().values())
+                .nodes();
         answers.forEach((node, own) -> hosts.put(node, own.getHost()));
-        hosts.putAll(CoordinatorHosts.collect(peers, state.nodes().values(), stats.ownId()));
+        hosts.putAll(CoordinatorHosts.collect(
+                peers, state.nodes().values(), stats.ownId(), TimeoutParameters.statistics(request)));
         var sums = ShardColumns.sums();
         CatTable table = new CatTable(
                 Stream.concat(NODES.stream(), sums.keySet().stream()).toList());

@@ -36,6 +36,10 @@ final class CatResponse {
     /** For a table that does not need the master. */
     static final ParameterSet PARAMETERS = ParameterSet.of(TABLE, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
 
+    /** The same, if the handler reads {@code timeout}. */
+    static final ParameterSet WITH_TIMEOUT =
+            ParameterSet.of(TABLE, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED_MASTER, TimeoutParameters.TIMEOUT);
+
     private CatResponse() {}
 
     static RestResponse of(RestRequest request, CatTable table) {

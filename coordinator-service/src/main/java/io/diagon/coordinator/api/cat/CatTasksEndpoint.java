@@ -50,8 +50,8 @@ final class CatTasksEndpoint implements RestEndpoint {
         routes.get(
                 "/_cat/tasks",
                 Action.LIST_TASKS,
-                request -> registry.call("cluster:monitor/tasks/lists", "", json -> {}, task -> list(request)),
-                CatResponse.PARAMETERS,
+                request -> registry.call(ClusterTasks.LIST_ACTION, "", json -> {}, task -> list(request)),
+                CatResponse.WITH_TIMEOUT,
                 ClusterTasks.SELECTION);
     }
 

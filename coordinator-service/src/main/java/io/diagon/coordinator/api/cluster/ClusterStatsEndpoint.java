@@ -25,6 +25,7 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.ShardStats;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.DoubleSummaryStatistics;
@@ -79,7 +80,7 @@ final class ClusterStatsEndpoint implements RestEndpoint {
                     "/_cluster/stats" + path,
                     Action.CLUSTER_STATS,
                     this::stats,
-                    TimeoutParameters.UNUSED_TIMEOUT,
+                    TimeoutParameters.TIMEOUT,
                     Parameter.withoutEffect("flat_settings", "The response has no settings."));
         }
     }
@@ -98,10 +99,13 @@ final class ClusterStatsEndpoint implements RestEndpoint {
         }
         ClusterState state = watcher.current();
         List<Node> nodes = NodeWriter.select(state, request.variableList("node"), stats.ownId());
-        StatsCollector.Collected collected = isWanted.test("indices") ? stats.ofNodes(nodes) : stats.ofProcesses(nodes);
-        Map<Node, JvmAndHost> hosts = new HashMap<>(CoordinatorHosts.collect(peers, nodes, stats.ownId()));
+        Duration timeout = TimeoutParameters.statistics(request);
+        StatsCollector.Collected collected = isWanted.test("indices")
+                ? stats.within(timeout).ofNodes(nodes)
+                : stats.within(timeout).ofProcesses(nodes);
+        Map<Node, JvmAndHost> hosts = new HashMap<>(CoordinatorHosts.collect(peers, nodes, stats.ownId(), timeout));
         collected.nodes().forEach((node, own) -> hosts.put(node, own.getHost()));
-        List<Json> ingest = isWanted.test("ingest") ? ingestStats(hosts.keySet()) : List.of();
+        List<Json> ingest = isWanted.test("ingest") ? ingestStats(hosts.keySet(), timeout) : List.of();
         ClusterHealth health =
                 ClusterHealth.of(state, List.copyOf(state.indices().values()));
         return RestResponse.object(json -> {
@@ -124,9 +128,11 @@ final class ClusterStatsEndpoint implements RestEndpoint {
     }
 
     /** The entries of {@code _nodes/stats/ingest} of the coordinators among the nodes. */
-    private List<Json> ingestStats(Set<Node> nodes) {
+    private List<Json> ingestStats(Set<Node> nodes, Duration timeout) {
         List<Json> entries = new ArrayList<>();
-        peers.entries(nodes, stats.ownId(), "stats/ingest").values().forEach(entry -> entry.ifPresent(entries::add));
+        peers.entries(nodes, stats.ownId(), "stats/ingest", timeout)
+                .values()
+                .forEach(entry -> entry.ifPresent(entries::add));
         if (nodes.stream().anyMatch(node -> node.getId().equals(stats.ownId()))) {
             byte[] own = RawJson.bytes(json -> {
                 IngestStatsWriter.writeStats(pipelines.total(), pipelines.used(), json.writeStartObject());

@@ -51,7 +51,12 @@ final class NodesEndpoint implements RestEndpoint {
     private static final ParameterSet STATS = ParameterSet.of(
             LEVEL,
             ShardStatsWriter.SELECTION,
-            TimeoutParameters.UNUSED_TIMEOUT,
+            TimeoutParameters.TIMEOUT,
+            ParameterSet.withoutEffect(
+                    "They select details of `shard_indexing_pressure`, but a node has one limit for all shards.",
+                    Parameter.flag("include_all"),
+                    Parameter.flag("top")),
+            Parameter.withoutEffect("detailed", "The file cache has no tiers that could be listed."),
             Parameter.withoutEffect("types", "Indices have no mapping types."));
 
     private final ClusterStateWatcher watcher;
@@ -106,13 +111,17 @@ final class NodesEndpoint implements RestEndpoint {
         ClusterState state = watcher.current();
         ClusterState view = request.view(state);
         List<Node> nodes = NodeWriter.select(state, request.variableList("node"), stats.ownId());
-        StatsCollector.Collected collected = stats.ofNodes(nodes);
+        StatsCollector.Collected collected =
+                stats.within(TimeoutParameters.statistics(request)).ofNodes(nodes);
         Map<Node, Optional<Json>> ofPeers = peers.entries(
                 nodes,
                 stats.ownId(),
                 "stats/%s/%s?level=%s&human=%s"
-                        .formatted(inPath(metrics), inPath(selection.metrics()), level, selection.human()));
-        Map<Node, SearchStats> searchStats = isWanted.test("search_backpressure") ? searches.collect(nodes) : Map.of();
+                        .formatted(inPath(metrics), inPath(selection.metrics()), level, selection.human()),
+                TimeoutParameters.statistics(request));
+        Map<Node, SearchStats> searchStats = isWanted.test("search_backpressure")
+                ? searches.collect(collected.nodes().keySet())
+                : Map.of();
         String backpressure = BackpressureSettings.MODE.in(state.settings());
         List<Node> answered = NodeWriter.answered(nodes, collected, ofPeers);
         return RestResponse.object(json -> {

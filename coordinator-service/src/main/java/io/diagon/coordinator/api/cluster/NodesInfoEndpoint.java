@@ -100,7 +100,7 @@ final class NodesInfoEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String path : List.of("/_nodes", "/_nodes/{node}", "/_nodes/{node}/{metric}")) {
-            routes.get(path, Action.NODES_INFO, this::nodes, FLAT_SETTINGS, TimeoutParameters.UNUSED_TIMEOUT);
+            routes.get(path, Action.NODES_INFO, this::nodes, FLAT_SETTINGS, TimeoutParameters.TIMEOUT);
         }
         for (String path : List.of(
                 "/_nodes/hot_threads",
@@ -116,7 +116,7 @@ final class NodesInfoEndpoint implements RestEndpoint {
                     SNAPSHOTS,
                     IGNORE_IDLE_THREADS,
                     TYPE,
-                    TimeoutParameters.UNUSED_TIMEOUT);
+                    TimeoutParameters.TIMEOUT);
         }
     }
 
@@ -133,12 +133,15 @@ final class NodesInfoEndpoint implements RestEndpoint {
         List<Node> asked = Collections.disjoint(sections, Set.of("settings", "os", "process", "jvm", "thread_pool"))
                 ? List.of()
                 : nodes;
-        Map<Node, NodeStats> processes = stats.ofProcesses(asked).nodes();
+        Map<Node, NodeStats> processes = stats.within(TimeoutParameters.statistics(request))
+                .ofProcesses(asked)
+                .nodes();
         Map<Node, Optional<Json>> ofPeers = peers.entries(
                 asked,
                 stats.ownId(),
                 String.join(",", sections) + "?flat_settings=" + flat + "&human="
-                        + request.get(GlobalParameters.HUMAN, false));
+                        + request.get(GlobalParameters.HUMAN, false),
+                TimeoutParameters.statistics(request));
         return RestResponse.object(json -> {
             NodeWriter.writeHeader(state, nodes.size(), 0, json);
             NodeWriter.writeEntries(nodes, ofPeers, json, node -> {
@@ -297,7 +300,8 @@ final class NodesInfoEndpoint implements RestEndpoint {
                 .setIgnoreIdleThreads(request.get(IGNORE_IDLE_THREADS, true))
                 .build();
         StringBuilder text = new StringBuilder();
-        stats.hotThreads(NodeWriter.select(watcher.current(), request.variableList("node"), stats.ownId()), asked)
+        stats.within(TimeoutParameters.statistics(request))
+                .hotThreads(NodeWriter.select(watcher.current(), request.variableList("node"), stats.ownId()), asked)
                 .nodes()
                 .forEach((node, answer) -> text.append("::: {" + node.getName() + "}{" + node.getId() + "}{"
                         + node.getHost() + "}\n" + answer.getHotThreads() + "\n"));

@@ -48,7 +48,7 @@ final class NodesUsageEndpoint implements RestEndpoint {
                     "/_nodes" + path,
                     Action.NODES_USAGE,
                     request -> usage(request, routes.usage()),
-                    TimeoutParameters.UNUSED_TIMEOUT);
+                    TimeoutParameters.TIMEOUT);
         }
     }
 
@@ -56,10 +56,11 @@ final class NodesUsageEndpoint implements RestEndpoint {
         Set<String> metrics = ShardStatsWriter.Selection.metrics(request, "metric", METRICS);
         ClusterState state = watcher.current();
         List<Node> nodes = NodeWriter.select(state, request.variableList("node"), stats.ownId());
-        StatsCollector.Collected collected = stats.ofProcesses(nodes);
+        StatsCollector.Collected collected =
+                stats.within(TimeoutParameters.statistics(request)).ofProcesses(nodes);
         long now = System.currentTimeMillis();
-        Map<Node, Optional<Json>> ofPeers =
-                peers.entries(nodes, stats.ownId(), "usage/" + NodesEndpoint.inPath(metrics));
+        Map<Node, Optional<Json>> ofPeers = peers.entries(
+                nodes, stats.ownId(), "usage/" + NodesEndpoint.inPath(metrics), TimeoutParameters.statistics(request));
         List<Node> answered = NodeWriter.answered(nodes, collected, ofPeers);
         return RestResponse.object(json -> {
             NodeWriter.writeHeader(state, nodes.size(), nodes.size() - answered.size(), json);

@@ -32,6 +32,7 @@ final class RerouteEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> RETRY_FAILED = Parameter.flag("retry_failed");
     private static final Parameter<List<String>> METRIC = Parameter.list("metric");
 
+    private static final Parameter<Boolean> FLAT_SETTINGS = Parameter.flag("flat_settings");
     private static final List<String> METRICS =
             List.of("version", "master_node", "cluster_manager_node", "nodes", "routing_table");
 
@@ -53,6 +54,7 @@ final class RerouteEndpoint implements RestEndpoint {
                 EXPLAIN,
                 RETRY_FAILED,
                 METRIC,
+                FLAT_SETTINGS,
                 TimeoutParameters.CHANGE);
     }
 
@@ -77,7 +79,11 @@ final class RerouteEndpoint implements RestEndpoint {
             if (!metrics.equals(List.of("none"))) {
                 json.writeObjectPropertyStart("state");
                 ClusterStateEndpoint.write(
-                        newState, List.copyOf(newState.indices().values()), metrics, false, json);
+                        newState,
+                        List.copyOf(newState.indices().values()),
+                        metrics,
+                        request.get(FLAT_SETTINGS, false),
+                        json);
                 json.writeEndObject();
             }
             if (command.getExplain()) {

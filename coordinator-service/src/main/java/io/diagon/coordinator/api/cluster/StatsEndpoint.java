@@ -11,6 +11,7 @@ import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
@@ -35,6 +36,7 @@ final class StatsEndpoint implements RestEndpoint {
             IndexParameters.OPTIONS,
             ShardStatsWriter.SELECTION,
             LEVEL,
+            TimeoutParameters.TIMEOUT,
             FORBID_CLOSED_INDICES,
             Parameter.withoutEffect("include_unloaded_segments", "All segments are loaded."));
 
@@ -65,7 +67,8 @@ final class StatsEndpoint implements RestEndpoint {
         ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(
                 state, request, IndexParameters.OPEN.allowingClosed(!request.get(FORBID_CLOSED_INDICES, true)));
-        StatsCollector.Collected collected = stats.ofIndices(state, indices);
+        StatsCollector.Collected collected =
+                stats.within(TimeoutParameters.statistics(request)).ofIndices(state, indices);
         Map<String, List<ShardStats>> shards = collected.byIndex();
         List<ShardStats> all = shards.values().stream().flatMap(List::stream).toList();
         String level = request.get(LEVEL, "indices");

@@ -58,7 +58,7 @@ final class VectorStatsEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String path : List.of("/stats", "/stats/{stats}", "/{nodes}/stats", "/{nodes}/stats/{stats}")) {
-            routes.get("/_plugins/_knn" + path, Action.KNN_STATS, this::vectors, TimeoutParameters.UNUSED_TIMEOUT);
+            routes.get("/_plugins/_knn" + path, Action.KNN_STATS, this::vectors, TimeoutParameters.TIMEOUT);
         }
         routes.get("/_plugins/_ml/stats", Action.EMBEDDING_STATS, _ -> embeddings());
     }
@@ -76,8 +76,10 @@ final class VectorStatsEndpoint implements RestEndpoint {
         List<Node> selected = NodeResolver.resolve(state, request.variableList("nodes"), collector.ownId()).stream()
                 .filter(node -> node.getRolesList().contains(NodeRole.DATA))
                 .toList();
-        Map<Node, NodeStats> nodes =
-                new LinkedHashMap<>(collector.ofNodes(state.nodes().values()).nodes());
+        Map<Node, NodeStats> nodes = new LinkedHashMap<>(collector
+                .within(TimeoutParameters.statistics(request))
+                .ofNodes(state.nodes().values())
+                .nodes());
         nodes.keySet().retainAll(selected);
         return RestResponse.object(json -> {
             NodeWriter.writeHeader(state, selected.size(), selected.size() - nodes.size(), json);

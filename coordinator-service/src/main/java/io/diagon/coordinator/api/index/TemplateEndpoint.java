@@ -32,6 +32,7 @@ import tools.jackson.core.JsonGenerator;
 final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
     private static final Parameter<Long> ORDER = Parameter.number("order");
     private static final Parameter<List<String>> INDEX_PATTERNS = Parameter.list("index_patterns");
+    private static final Parameter<List<String>> OLD_INDEX_PATTERNS = Parameter.list("template");
     private static final Parameter<Boolean> CREATE = Parameter.flag("create");
     private static final Parameter<Boolean> FLAT_SETTINGS = Parameter.flag("flat_settings");
 
@@ -84,7 +85,8 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
 
     private void register(RestRoutes routes, String path, Kind kind, Action put, Action get, Action delete) {
         String named = path + "/{name}";
-        ParameterSet parameters = kind == Kind.LEGACY ? ParameterSet.of(PUT, ORDER, INDEX_PATTERNS) : PUT;
+        ParameterSet parameters =
+                kind == Kind.LEGACY ? ParameterSet.of(PUT, ORDER, INDEX_PATTERNS, OLD_INDEX_PATTERNS) : PUT;
         routes.put(named, put, request -> put(kind, request), parameters);
         routes.post(named, put, request -> put(kind, request), parameters);
         ParameterSet flat = kind == Kind.LEGACY
@@ -112,9 +114,9 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
 
     private RestResponse put(Kind kind, RestRequest request) {
         Json body = request.json();
-        if (request.has(INDEX_PATTERNS) && body.find("index_patterns").isEmpty()) {
-            List<Json> patterns =
-                    request.list(INDEX_PATTERNS).stream().map(Json::of).toList();
+        List<String> inUrl = request.get(OLD_INDEX_PATTERNS, request.list(INDEX_PATTERNS));
+        if (!inUrl.isEmpty() && body.find("index_patterns").isEmpty()) {
+            List<Json> patterns = inUrl.stream().map(Json::of).toList();
             body = body.with("index_patterns", Json.array(patterns));
         }
         IndexTemplate template = TemplateJson.parse(kind, request.variable("name"), body);

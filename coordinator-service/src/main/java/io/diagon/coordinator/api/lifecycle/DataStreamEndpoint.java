@@ -13,6 +13,7 @@ import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.index.IndexResolver.Names;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
@@ -39,6 +40,8 @@ import org.springframework.stereotype.Component;
 /** {@code _data_stream}. */
 @Component
 final class DataStreamEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> FORBID_CLOSED = Parameter.flag("forbid_closed_indices");
+
     private final IndexCommands commands;
     private final StatsCollector stats;
     private final LatestTimestamps timestamps;
@@ -60,7 +63,7 @@ final class DataStreamEndpoint implements RestEndpoint {
         routes.delete("/_data_stream/{index}", Action.DELETE_DATA_STREAM, this::delete, TimeoutParameters.CHANGE);
         for (String path : List.of("/_data_stream", "/_data_stream/{index}")) {
             routes.get(path, Action.GET_DATA_STREAM, this::get, TimeoutParameters.UNUSED);
-            routes.get(path + "/_stats", Action.DATA_STREAM_STATS, this::stats);
+            routes.get(path + "/_stats", Action.DATA_STREAM_STATS, this::stats, IndexParameters.OPTIONS, FORBID_CLOSED);
         }
     }
 
@@ -143,7 +146,9 @@ final class DataStreamEndpoint implements RestEndpoint {
     }
 
     private RestResponse stats(RestRequest request) {
-        SortedMap<String, List<IndexMetadata>> streams = select(request, IndexParameters.OPEN_OR_NAMED, Names.ALL);
+        IndexOptions options = IndexParameters.read(
+                request, IndexParameters.OPEN_OR_NAMED.allowingClosed(!request.get(FORBID_CLOSED, false)));
+        SortedMap<String, List<IndexMetadata>> streams = select(request, options, Names.ALL);
         ClusterState state = commands.state();
         List<IndexMetadata> all =
                 streams.values().stream().flatMap(List::stream).toList();

@@ -8,6 +8,7 @@ import io.diagon.coordinator.core.search.SourceFiltering;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.model.SearchRequest;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.QueryStringParameters;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -36,7 +37,8 @@ final class ExplainEndpoint implements RestEndpoint {
             SearchParameters.ROUTING,
             SearchParameters.PREFERENCE,
             SearchUrl.SOURCE_FILTER,
-            SearchUrl.STORED_FIELDS);
+            SearchUrl.STORED_FIELDS,
+            Parameter.withoutEffect("parent", "Only `routing` selects the shard, as in OpenSearch."));
 
     private final ClusterStateWatcher watcher;
     private final Searches searches;

@@ -56,8 +56,8 @@ class MultiSearchEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        ParameterSet parameters =
-                ParameterSet.of(SearchParameters.SHARED, IndexParameters.OPTIONS, MAX_CONCURRENT_SEARCHES);
+        ParameterSet parameters = ParameterSet.of(
+                SearchParameters.SHARED, SearchParameters.ROUTING, IndexParameters.OPTIONS, MAX_CONCURRENT_SEARCHES);
         for (String path : List.of("/_msearch", "/{index}/_msearch")) {
             routes.getOrPost(path, Action.MULTI_SEARCH, request -> search(request, false), parameters);
             routes.getOrPost(path + "/template", Action.MULTI_SEARCH, request -> search(request, true), parameters);

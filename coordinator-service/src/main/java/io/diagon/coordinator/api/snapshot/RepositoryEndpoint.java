@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.snapshot;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
@@ -41,8 +42,12 @@ final class RepositoryEndpoint implements RestEndpoint {
     public void register(RestRoutes routes) {
         routes.put(PATH, Action.PUT_REPOSITORY, this::put, TimeoutParameters.CHANGE, VERIFY);
         routes.post(PATH, Action.PUT_REPOSITORY, this::put, TimeoutParameters.CHANGE, VERIFY);
-        routes.get("/_snapshot", Action.GET_REPOSITORY, this::get, TimeoutParameters.UNUSED, TimeoutParameters.LOCAL);
-        routes.get(PATH, Action.GET_REPOSITORY, this::get, TimeoutParameters.UNUSED, TimeoutParameters.LOCAL);
+        ParameterSet reads = ParameterSet.of(
+                TimeoutParameters.UNUSED,
+                TimeoutParameters.LOCAL,
+                Parameter.withoutEffect("flat_settings", "The settings of a repository are always flat."));
+        routes.get("/_snapshot", Action.GET_REPOSITORY, this::get, reads);
+        routes.get(PATH, Action.GET_REPOSITORY, this::get, reads);
         routes.delete(PATH, Action.DELETE_REPOSITORY, this::delete, TimeoutParameters.CHANGE);
         routes.post(PATH + "/_verify", Action.VERIFY_REPOSITORY, this::verify, TimeoutParameters.UNUSED);
         routes.post(PATH + "/_verify_integrity", Action.VERIFY_REPOSITORY, this::verifyIntegrity);

@@ -14,6 +14,7 @@ import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
@@ -25,6 +26,7 @@ import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.ShardRecovery;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,10 +47,16 @@ public final class ClusterTasks {
     public static final Parameter<Boolean> DETAILED = Parameter.flag("detailed");
     private static final Parameter<String> PARENT_TASK_ID = Parameter.text("parent_task_id");
 
+    public static final String LIST_ACTION = "cluster:monitor/tasks/lists";
+
+    /** A task on another coordinator can only be polled. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    static final ParameterSet WAIT = ParameterSet.of(TaskRunner.WAIT_FOR_COMPLETION, TimeoutParameters.TIMEOUT);
     static final ParameterSet FILTER = ParameterSet.of(ACTIONS, PARENT_TASK_ID);
 
     /** The URL parameters of {@link #select}. */
-    public static final ParameterSet SELECTION = ParameterSet.of(NODES, DETAILED, FILTER);
+    public static final ParameterSet SELECTION = ParameterSet.of(NODES, DETAILED, FILTER, WAIT);
 
     private final ClusterStateWatcher watcher;
     private final TaskRegistry tasks;
@@ -87,7 +95,36 @@ public final class ClusterTasks {
         if (!request.list(ACTIONS).isEmpty() || cancels) {
             byNode.values().removeIf(Map::isEmpty);
         }
+        long start = System.nanoTime();
+        byNode.values()
+                .forEach(own -> own.forEach((id, task) -> {
+                    // The list contains its own task, and two lists would wait for each other.
+                    if (!task.required("action").asText().equals(LIST_ACTION)) {
+                        await(id, request, start);
+                    }
+                }));
         return byNode;
+    }
+
+    /** With {@code wait_for_completion}, waits until the task has ended. */
+    void await(String id, RestRequest request, long startNanos) {
+        long end = startNanos + TimeoutParameters.nodes(request).toNanos();
+        while (request.get(TaskRunner.WAIT_FOR_COMPLETION, false) && find(id) != null) {
+            if (System.nanoTime() - end >= 0) {
+                throw new SearchException(
+                        ErrorCode.RECEIVE_TIMEOUT, "Timed out waiting for completion of [" + id + "]");
+            }
+            pause();
+        }
+    }
+
+    private static void pause() {
+        try {
+            Thread.sleep(POLL_INTERVAL);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while waiting for a task", interrupted);
+        }
     }
 
     private Map<String, Json> select(Node node, RestRequest request, boolean cancels) {

@@ -9,24 +9,22 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.http.Parameter;
-import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
-import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -34,12 +32,6 @@ import tools.jackson.core.JsonGenerator;
 @Component
 final class TaskEndpoint implements RestEndpoint {
     private static final Parameter<String> GROUP_BY = Parameter.text("group_by");
-
-    private static final ParameterSet WAIT = ParameterSet.of(TaskRunner.WAIT_FOR_COMPLETION, TimeoutParameters.TIMEOUT);
-    private static final String LIST_ACTION = "cluster:monitor/tasks/lists";
-
-    /** A task on another coordinator can only be polled. */
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final ClusterStateWatcher watcher;
     private final TaskRegistry registry;
@@ -58,28 +50,26 @@ final class TaskEndpoint implements RestEndpoint {
         routes.get(
                 "/_tasks",
                 Action.LIST_TASKS,
-                request -> registry.call(LIST_ACTION, "", json -> {}, task -> {
+                request -> registry.call(ClusterTasks.LIST_ACTION, "", json -> {}, task -> {
                     task.track(request.memory());
                     return list(request, false);
                 }),
                 ClusterTasks.SELECTION,
-                GROUP_BY,
-                WAIT);
+                GROUP_BY);
         routes.post(
                 "/_tasks/_cancel",
                 Action.CANCEL_TASKS,
                 request -> list(request, true),
                 ClusterTasks.SELECTION,
-                GROUP_BY,
-                WAIT);
-        routes.get("/_tasks/{task_id}", Action.GET_TASK, this::get, WAIT);
+                GROUP_BY);
+        routes.get("/_tasks/{task_id}", Action.GET_TASK, this::get, ClusterTasks.WAIT);
         routes.post(
                 "/_tasks/{task_id}/_cancel",
                 Action.CANCEL_TASKS,
                 this::cancel,
                 ClusterTasks.FILTER,
                 GROUP_BY,
-                WAIT,
+                ClusterTasks.WAIT,
                 Parameter.withoutEffect("nodes", "The id of the task names its node."));
         for (String run : List.of("/_reindex", "/_update_by_query", "/_delete_by_query")) {
             routes.post(
@@ -102,14 +92,6 @@ final class TaskEndpoint implements RestEndpoint {
     private RestResponse list(RestRequest request, boolean cancels) {
         String grouping = grouping(request);
         Map<Node, Map<String, Json>> byNode = tasks.select(request, cancels);
-        long start = System.nanoTime();
-        byNode.values()
-                .forEach(own -> own.forEach((id, task) -> {
-                    // The list contains its own task, and two lists would wait for each other.
-                    if (!task.required("action").asText().equals(LIST_ACTION)) {
-                        await(id, request, start);
-                    }
-                }));
         return RestResponse.object(json -> write(watcher.current(), byNode, grouping, json));
     }
 
@@ -163,21 +145,9 @@ final class TaskEndpoint implements RestEndpoint {
         RawJson.copy(json.writeName(name), value.toBytes());
     }
 
-    /** With {@code wait_for_completion}, waits until the task has ended. */
-    private void await(String id, RestRequest request, long startNanos) {
-        long end = startNanos + TimeoutParameters.nodes(request).toNanos();
-        while (request.get(TaskRunner.WAIT_FOR_COMPLETION, false) && tasks.find(id) != null) {
-            if (System.nanoTime() - end >= 0) {
-                throw new SearchException(
-                        ErrorCode.RECEIVE_TIMEOUT, "Timed out waiting for completion of [" + id + "]");
-            }
-            pause();
-        }
-    }
-
     private RestResponse get(RestRequest request) {
         String id = request.variable("task_id");
-        await(id, request, System.nanoTime());
+        tasks.await(id, request, System.nanoTime());
         Json task = tasks.find(id);
         if (task != null) {
             return RestResponse.object(json -> {
@@ -192,31 +162,25 @@ final class TaskEndpoint implements RestEndpoint {
         return RestResponse.json(json -> RawJson.copy(json, result));
     }
 
-    private static void pause() {
-        try {
-            Thread.sleep(POLL_INTERVAL);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while waiting for a task", interrupted);
-        }
-    }
-
     private RestResponse cancel(RestRequest request) {
-        String id = request.variable("task_id");
-        String grouping = grouping(request);
-        Json task = tasks.cancel(id, request);
-        Node node = watcher.current().node(nodeId(id));
-        if (task == null || node == null) {
-            throw missing(id);
-        }
-        await(id, request, System.nanoTime());
-        return RestResponse.object(json -> write(watcher.current(), Map.of(node, Map.of(id, task)), grouping, json));
+        return change(request, id -> {
+            Json task = tasks.cancel(id, request);
+            if (task == null) {
+                throw new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "task [" + id + "] is not found");
+            }
+            tasks.await(id, request, System.nanoTime());
+            return task;
+        });
     }
 
-    /** As in OpenSearch, the status is 200 also if the task has ended. */
     private RestResponse rethrottle(RestRequest request) {
         double rate = request.find(TaskRunner.REQUESTS_PER_SECOND)
                 .orElseThrow(() -> SearchException.invalid("requests_per_second is a required parameter"));
+        return change(request, id -> tasks.rethrottle(id, rate));
+    }
+
+    /** As in OpenSearch, the status is 200 also if the task has ended or does not take the change. */
+    private RestResponse change(RestRequest request, Function<String, Json> change) {
         String grouping = grouping(request);
         String id = request.variable("task_id");
         ClusterState state = watcher.current();
@@ -225,7 +189,7 @@ final class TaskEndpoint implements RestEndpoint {
             if (node == null) {
                 throw missing(id);
             }
-            Json task = tasks.rethrottle(id, rate);
+            Json task = change.apply(id);
             return RestResponse.object(json -> write(state, Map.of(node, Map.of(id, task)), grouping, json));
         } catch (SearchException failure) {
             return RestResponse.object(json -> {

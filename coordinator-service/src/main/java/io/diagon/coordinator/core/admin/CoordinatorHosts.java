@@ -4,6 +4,7 @@ import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.JvmAndHost;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,11 +17,12 @@ public final class CoordinatorHosts {
     private CoordinatorHosts() {}
 
     /** Leaves out other nodes, and coordinators that do not answer. Blocks. */
-    public static Map<Node, JvmAndHost> collect(CoordinatorClient peers, Collection<Node> nodes, String ownId) {
+    public static Map<Node, JvmAndHost> collect(
+            CoordinatorClient peers, Collection<Node> nodes, String ownId, Duration timeout) {
         Map<Node, JvmAndHost> hosts = new HashMap<>();
-        peers.entries(nodes, ownId, "stats/" + METRICS)
+        peers.entries(nodes, ownId, "stats/" + METRICS, timeout)
                 .forEach((node, entry) -> entry.ifPresent(stats -> hosts.put(node, host(stats))));
-        peers.entries(hosts.keySet(), ownId, METRICS)
+        peers.entries(hosts.keySet(), ownId, METRICS, timeout)
                 .forEach((node, entry) ->
                         entry.ifPresent(info -> hosts.computeIfPresent(node, (_, host) -> withVersions(host, info))));
         return hosts;

@@ -42,18 +42,31 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the statistics of shards and nodes from the data nodes. */
 public final class StatsCollector {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /** How long a node may take, unless the request says otherwise. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(10);
+
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 
     private final NodeClient client;
     private final String ownId;
     private final RequestBreaker breaker;
+    private final Duration waitForNodes;
 
     /** @param ownId the id of this node, whose own statistics need no request */
     public StatsCollector(NodeClient client, String ownId, RequestBreaker breaker) {
+        this(client, ownId, breaker, TIMEOUT);
+    }
+
+    private StatsCollector(NodeClient client, String ownId, RequestBreaker breaker, Duration waitForNodes) {
+        this.waitForNodes = waitForNodes;
         this.breaker = breaker;
         this.client = client;
         this.ownId = ownId;
+    }
+
+    /** A collector that waits this long for the statistics of nodes and indices. */
+    public StatsCollector within(Duration wait) {
+        return new StatsCollector(client, ownId, breaker, wait);
     }
 
     /** The id of this node. */
@@ -105,7 +118,7 @@ public final class StatsCollector {
         ShardBroadcast.shardsByNode(state, indices, ShardBroadcast.Copies.ACTIVE)
                 .forEach((node, shards) -> requests.put(
                         node, NodeStatsRequest.newBuilder().addAllShards(shards).build()));
-        Collected collected = collect(requests, TIMEOUT);
+        Collected collected = collect(requests, waitForNodes);
         collected.nodes().replaceAll((_, stats) -> withMappedFields(stats, state));
         return collected;
     }
@@ -167,7 +180,7 @@ public final class StatsCollector {
                 .filter(node -> node.getRolesList().contains(NodeRole.DATA)
                         || node.getRolesList().contains(NodeRole.MASTER))
                 .forEach(node -> requests.put(node, request));
-        Collected collected = collect(requests, TIMEOUT);
+        Collected collected = collect(requests, waitForNodes);
         nodes.stream()
                 .filter(node -> node.getId().equals(ownId))
                 .forEach(node -> collected.nodes().put(node, own.get()));
@@ -246,13 +259,12 @@ public final class StatsCollector {
     private Collected collect(Map<Node, NodeStatsRequest> requests, Duration timeout) {
         Map<Node, NodeStats> nodes = new LinkedHashMap<>();
         Map<String, SearchException> failures = new TreeMap<>();
-        client.callAll(requests, ShardAdminServiceGrpc.getStatsMethod(), timeout)
-                .forEach((node, outcome) -> {
-                    switch (outcome) {
-                        case NodeClient.Answered<NodeStats> answered -> nodes.put(node, answered.response());
-                        case NodeClient.Failed<NodeStats> failed -> failures.put(node.getName(), failed.failure());
-                    }
-                });
+        client.askAll(requests, ShardAdminServiceGrpc.getStatsMethod(), timeout).forEach((node, outcome) -> {
+            switch (outcome) {
+                case NodeClient.Answered<NodeStats> answered -> nodes.put(node, answered.response());
+                case NodeClient.Failed<NodeStats> failed -> failures.put(node.getName(), failed.failure());
+            }
+        });
         return new Collected(nodes, failures);
     }
 

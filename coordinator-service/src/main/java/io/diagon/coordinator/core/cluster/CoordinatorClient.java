@@ -54,7 +54,7 @@ public final class CoordinatorClient {
      *
      * @param api follows the node in the URI, such as {@code stats/jvm}
      */
-    public Map<Node, Optional<Json>> entries(Collection<Node> nodes, String ownId, String api) {
+    public Map<Node, Optional<Json>> entries(Collection<Node> nodes, String ownId, String api, Duration timeout) {
         String path = "/_nodes/_local/" + api;
         return nodes.stream()
                 .filter(node -> node.getRolesList().contains(NodeRole.COORDINATOR)
@@ -63,7 +63,7 @@ public final class CoordinatorClient {
                         nodes.size() + 1,
                         node -> Map.entry(
                                 node,
-                                Optional.ofNullable(ask(node, "GET", path))
+                                Optional.ofNullable(ask(node, "GET", path, timeout))
                                         .flatMap(answer -> answer.find("nodes"))
                                         .flatMap(all -> all.find(node.getId())))))
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
@@ -71,9 +71,13 @@ public final class CoordinatorClient {
 
     /** Returns null if the coordinator does not answer. Blocks. */
     public @Nullable Json ask(Node node, String method, String path) {
+        return ask(node, method, path, TIMEOUT);
+    }
+
+    private @Nullable Json ask(Node node, String method, String path, Duration timeout) {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create(scheme + node.getHost() + ':' + node.getHttpPort() + path))
-                .timeout(TIMEOUT)
+                .timeout(timeout)
                 .header("Authorization", authorization.apply(path))
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();

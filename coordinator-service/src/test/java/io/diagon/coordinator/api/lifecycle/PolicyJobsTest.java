@@ -2,6 +2,8 @@ package io.diagon.coordinator.api.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.cluster.ClusterState;
+import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.settings.SettingLevels;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -24,5 +26,21 @@ class PolicyJobsTest {
                         .mapToObj(i -> PolicyJobs.delay(settings, "index" + i).toMinutes()))
                 .containsOnly(0L, 1L, 2L);
         assertThat(PolicyJobs.delay(Map.of(), "index")).isZero();
+    }
+
+    @Test
+    void policiesCanWaitWhileTheClusterIsRed() {
+        ClusterStateMessage.Builder red = ClusterStateMessage.newBuilder();
+        red.addIndicesBuilder()
+                .setName("lost")
+                .setUuid("u")
+                .setNumberOfShards(1)
+                .getManagedBuilder()
+                .getPolicyBuilder()
+                .setName("p");
+        assertThat(PolicyJobs.managed(ClusterState.of(red.build()))).containsExactly("lost");
+
+        red.putPersistentSettings("plugins.index_state_management.allow_running_on_red_cluster", "false");
+        assertThat(PolicyJobs.managed(ClusterState.of(red.build()))).isEmpty();
     }
 }

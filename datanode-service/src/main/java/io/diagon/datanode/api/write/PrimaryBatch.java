@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Small updates can rewrite large documents. So {@link #run} ends after a part, which the caller replicates before
  * it runs the next.
+ *
+ * <p>This is one file, because the reads, translations and writes of a run share its positions and its memory.
  */
 final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     /**
