@@ -76,7 +76,7 @@ class SettingsTest {
         "index.routing.rebalance.enable, x, Illegal rebalance.enable value [X]",
         "index.routing.allocation.require._ip, a_b, invalid IP address [a_b] for "
                 + "[index.routing.allocation.require._ip]",
-        "index.codec, foo, 'unknown value for [index.codec] must be one of [default, lz4, "
+        "index.codec, foo, 'unknown value for [index.codec] must be one of [default, lucene_default, lz4, "
                 + "best_compression, zlib, zstd, zstd_no_dict] but was: foo'",
     })
     void rejectsIndexSetting(String name, String value, String why) {
