@@ -5,6 +5,7 @@ import io.diagon.dsl.json.RawJson;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,7 @@ public record Result(List<Column> columns, List<Object[]> rows, long total, Stri
             case null -> json.writeNull();
             case Boolean flag -> json.writeBoolean(flag);
             case Long number -> json.writeNumber(number);
+            case BigInteger number -> json.writeNumber(number);
             case Float number -> json.writeNumber(number);
             case Number number -> json.writeNumber(number.doubleValue());
             case List<?> several -> {

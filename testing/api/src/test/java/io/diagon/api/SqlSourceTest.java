@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -32,6 +33,19 @@ class SqlSourceTest extends SharedClusterTest {
         }
     }
 
+    @Test
+    void theEngineWidensAFloatToTheDigitsThatWereSent() throws Exception {
+        send("PUT", "/floats", "{\"mappings\": {\"properties\": {\"d\": {\"type\": \"double\"}}}}");
+        int count = Suite.volume(100, 5000);
+        rest.bulk(
+                "/floats/_bulk?refresh",
+                Stream.generate(() -> Math.scalb(pick(1f, random.nextFloat(-1, 1)), random.nextInt(-50, 50)))
+                        .limit(count)
+                        .map("{\"index\": {}}\n{\"f\": %1$s, \"d\": %1$s}\n"::formatted)
+                        .collect(Collectors.joining()));
+        check("SELECT count(*) FROM floats WHERE CAST($ AS double) = d", "f", Stream.of(List.of(count)));
+    }
+
     /** A small window makes pages of hits. */
     private void fillIndex() throws Exception {
         send("PUT", "/odd", """
@@ -44,7 +58,9 @@ class SqlSourceTest extends SharedClusterTest {
             for (int i = 0; i < 8; i++) {
                 OddDocuments.Value document = odd.document(documents.size());
                 documents.add(document.shown());
-                bulk.append("{\"index\": {}}\n").append(document.sent()).append('\n');
+                bulk.append("{\"index\": {\"_id\": \"" + documents.size() + "\"}}\n")
+                        .append(document.sent())
+                        .append('\n');
             }
             rest.bulk("/odd/_bulk?refresh", bulk.toString());
         }
@@ -65,7 +81,7 @@ class SqlSourceTest extends SharedClusterTest {
                                 "SELECT a.id, b.$ FROM odd a JOIN odd b ON a.id = b.id",
                                 "source=odd | fields id, $",
                                 "source=odd | dedup id | eval v = $ | fields id, v"),
-                        any,
+                        any.endsWith("txt") ? any + pick("", ".raw") : any,
                         documents.stream().map(each -> List.of(each.get("id"), at(each, any))));
             }
             case 2 ->
@@ -104,7 +120,9 @@ class SqlSourceTest extends SharedClusterTest {
                         groups(documents.stream().flatMap(each -> values(each, path).stream()), name));
             case 6 ->
                 check(
-                        stats("count($), count() by id"),
+                        pick(
+                                stats("count($), count() by id"),
+                                "source=odd | eventstats count($) as a, count() as c by id | fields a, c, id"),
                         path + "." + name,
                         documents.stream()
                                 .map(each -> List.of(
@@ -138,9 +156,15 @@ class SqlSourceTest extends SharedClusterTest {
         }
     }
 
-    /** The coordinator aggregates after a limit, a window or a join. */
+    /** The coordinator aggregates after a limit, a window, a join or a union. */
     private String stats(String aggregates) {
-        return "source=odd" + pick("", " | head 99", " | dedup id", " | join id [ source=odd | fields id ]")
+        return "source=odd"
+                + pick(
+                        "",
+                        " | head 99",
+                        " | dedup id",
+                        " | join id [ source=odd | fields id ]",
+                        " | where id < 7 | append [ source=odd | where id >= 7 ]")
                 + " | stats " + aggregates;
     }
 

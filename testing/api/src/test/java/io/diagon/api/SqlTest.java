@@ -48,12 +48,16 @@ class SqlTest extends SharedClusterTest {
         fill("many", 0, 2500);
         send("PUT", "/odd", """
             {"mappings": {"_source": {"excludes": ["price"]}, "properties": {"ip": {"type": "ip"}, \
-            "zero": {"type": "double"}, "k": {"type": "keyword"},
+            "zero": {"type": "double"}, "k": {"type": "keyword", "copy_to": "every"},
+             "every": {"type": "keyword", "fields": {"raw": {"type": "keyword"}}},
+             "team": {"type": "alias", "path": "k"},
+             "line": {"type": "text", "fields": {"words": {"type": "token_count", "analyzer": "standard"}}},
              "state": {"type": "keyword", "null_value": "none"},
              "at": {"type": "geo_point"}, "huge": {"type": "unsigned_long"}, \
             "price": {"type": "scaled_float", "scaling_factor": 100}}}}""");
         index("odd", """
-            {"ip": "10.0.0.1", "zero": -0.0, "k": "ı", "at": [2, 1], "huge": 18446744073709551615, "price": 1.5}
+            {"every": ["z", "a", "z"], "line": "a b", \
+            "ip": "10.0.0.1", "zero": -0.0, "k": "ı", "at": [2, 1], "huge": 18446744073709551615, "price": 1.5}
             {"ip": "9.0.0.1", "zero": 0.0, "k": "I", "state": null}
             """.lines().toList());
         send("PUT", "/bare", "{}");
@@ -111,7 +115,19 @@ class SqlTest extends SharedClusterTest {
         SELECT min(ip), max(ip) FROM odd => [["9.0.0.1","10.0.0.1"]]
         SELECT count(*) FROM odd WHERE zero = 0 AND zero >= 0 AND NOT zero < 0 => [[2]]
         SELECT k LIKE 'i', at, huge FROM odd ORDER BY ip \
-        => [[true,null,null],[false,{"lat":1,"lon":2},1.8446744073709552E19]]
+        => [[true,null,null],[false,{"lat":1,"lon":2},18446744073709551615]]
+        SELECT huge % 10, huge - 1, huge = 18446744073709551614 FROM odd WHERE huge > 1 \
+        => [[5,18446744073709551614,false]]
+        SELECT CAST(pay AS double), pay * 2.0, coalesce(pay, 0.5) FROM staff WHERE pay + 0.0 = 1.1 => [[1.1,2.2,1.1]]
+        SELECT CAST(pay AS double), sum(pay * 2.0) FROM staff WHERE pay > 1 GROUP BY 1 => [[1.1,2.2]]
+        SELECT every, every.raw FROM odd WHERE zero = 0 ORDER BY ip => [["I","I"],[["z","a","z","ı"],["z","a","z","ı"]]]
+        SELECT team FROM `odd,staff` WHERE team < 'b' ORDER BY 1 => [["I"],["a"],["a"]]
+        SELECT id FROM carts WHERE match(item.name, 'tea') AND NOT query_string('item.name:ja*') => [[2]]
+        SELECT sum(item.n * length(item.name)) OVER (), count(item.n) OVER (ORDER BY id DESC) FROM carts \
+        => [[15,0],[15,1],[15,3]]
+        SELECT k, sum(n) FROM (SELECT item.name AS k, item.n AS n FROM carts UNION ALL SELECT 'tea', 9) t GROUP BY k \
+        => [["jam",2],["tea",12]]
+        SELECT count(*) OVER (PARTITION BY array(0, id)) FROM carts => [[1],[1],[1]]
         SELECT CAST(1.256 AS decimal(10, 2)), CAST('abc' AS varchar(2)), sum(CAST(age / 2.0 AS int)) FROM staff \
         => [[1.26,"ab",47]]
         SELECT id FROM teams WHERE EXISTS (SELECT 1 FROM staff WHERE team = id LIMIT 1 OFFSET 1) => [["a"]]
@@ -151,6 +167,8 @@ class SqlTest extends SharedClusterTest {
         SELECT CAST(pay AS string), json_array(pay), take(pay, 1) FROM staff WHERE pay > 1 GROUP BY pay \
         => [["1.1","[1.1]",[1.1]]]
         SELECT state FROM odd WHERE state = 'none' => [[null]]
+        SELECT `extra.k` FROM staff WHERE match(extra.k, 'v') => [["v"]]
+        SELECT line.words FROM odd WHERE line.words > 1 => [[2]]
         SELECT * FROM bare => []
         SELECT count(*) FROM (SELECT DISTINCT * FROM bare UNION SELECT * FROM bare) t, teams WHERE floor = 0 => [[0]]
         SELECT * FROM bare a, bare b => []
@@ -185,6 +203,9 @@ class SqlTest extends SharedClusterTest {
         SELECT grouping(age) FROM staff GROUP BY ROLLUP(team) => [grouping] takes keys of GROUP BY
         SELECT 'a' LIKE 'a' ESCAPE '!!' => ESCAPE takes one character
         SELECT date_format(since, 'ddd') FROM staff => repeats a letter too often [ddd]
+        SELECT sum(item.n) OVER (PARTITION BY item.name) FROM carts => several partitions
+        SELECT k, sum(n) FROM (SELECT item.name AS k, item.n AS n FROM carts UNION SELECT 'tea', 9) t GROUP BY k \
+        => only UNION ALL
         DELETE FROM staff => expected SELECT
         """)
     void aMistakeIsNamed(String query, String details) {

@@ -4,6 +4,7 @@ import io.diagon.sql.value.Times;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.LocalDateTime;
@@ -84,6 +85,9 @@ public final class Buckets {
     private static Object floor(Object value, Object width) {
         if (value instanceof Long number && width instanceof Long size) {
             return Math.subtractExact(number, Math.floorMod(number, size));
+        }
+        if (value instanceof BigInteger number && width instanceof Long size) {
+            return number.subtract(number.mod(BigInteger.valueOf(size)));
         }
         return Math.floor(Values.toDouble(value) / Values.toDouble(width)) * Values.toDouble(width);
     }

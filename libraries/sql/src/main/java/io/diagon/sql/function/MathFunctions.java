@@ -3,6 +3,7 @@ package io.diagon.sql.function;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.Random;
@@ -19,21 +20,31 @@ final class MathFunctions {
     private MathFunctions() {}
 
     static void define(Functions.Chapter table) {
-        table.function("add(a, b)", MathFunctions::numeric)
+        table.function("add(a, b)", MathFunctions::exact)
                 .example("2 + 3", "5")
-                .body(arithmetic(Math::addExact, Double::sum));
-        table.function("subtract(a, b)", MathFunctions::numeric)
+                .body(arithmetic(Math::addExact, BigInteger::add, Double::sum));
+        table.function("subtract(a, b)", MathFunctions::exact)
                 .example("2 - 3", "-1")
-                .body(arithmetic(Math::subtractExact, (a, b) -> a - b));
-        table.function("multiply(a, b)", MathFunctions::numeric)
+                .body(arithmetic(Math::subtractExact, BigInteger::subtract, (a, b) -> a - b));
+        table.function("multiply(a, b)", MathFunctions::exact)
                 .example("2 * 3", "6")
-                .body(arithmetic(Math::multiplyExact, (a, b) -> a * b));
-        table.function("divide(a, b)", MathFunctions::numeric)
+                .body(arithmetic(Math::multiplyExact, BigInteger::multiply, (a, b) -> a * b));
+        table.function("divide(a, b)", MathFunctions::exact)
                 .example("7 / 2", "3")
-                .body(arithmetic((a, b) -> b == 0 ? null : Math.divideExact(a, b), (a, b) -> a / b));
-        table.function("mod, modulus(a, b)", MathFunctions::numeric)
+                .body(arithmetic(
+                        (a, b) -> b == 0 ? null : Math.divideExact(a, b),
+                        (a, b) -> b.signum() == 0 ? null : a.divide(b),
+                        (a, b) -> a / b));
+        table.function("mod, modulus(a, b)", MathFunctions::exact)
                 .example("7 % 4", "3")
-                .body(arithmetic((a, b) -> b == 0 ? null : a % b, (a, b) -> a % b));
+                .body(arithmetic(
+                        (a, b) -> b == 0 ? null : a % b,
+                        (a, b) -> b.signum() == 0 ? null : a.remainder(b),
+                        (a, b) -> a % b));
+        table.function("decimal mod(a, b)", MathFunctions::numeric)
+                .body(call -> call.real(1) == 0
+                        ? null
+                        : Values.toDecimal(call.get(0)).remainder(Values.toDecimal(call.get(1))));
         table.function("div(a, b)", Type.LONG)
                 .example("7.5 DIV 2", "3")
                 .body(call -> call.real(1) == 0
@@ -55,10 +66,10 @@ final class MathFunctions {
                 .body(rounding(RoundingMode.DOWN));
         table.function("ceil, ceiling(number)", Type.LONG)
                 .example("ceil(1.2)", "2")
-                .body(call -> isWhole(call, 0) ? call.get(0) : Math.ceil(call.real(0)));
+                .body(call -> Values.isExact(call.get(0)) ? call.get(0) : Math.ceil(call.real(0)));
         table.function("floor(number)", Type.LONG)
                 .example("floor(-1.2)", "-2")
-                .body(call -> isWhole(call, 0) ? call.get(0) : Math.floor(call.real(0)));
+                .body(call -> Values.isExact(call.get(0)) ? call.get(0) : Math.floor(call.real(0)));
         table.function("sign, signum(number)", Type.INTEGER)
                 .example("sign(-7)", "-1")
                 .body(call -> Math.signum(call.real(0)));
@@ -135,14 +146,30 @@ final class MathFunctions {
         return widest == Type.FLOAT ? widest : widest.compareTo(Type.LONG) <= 0 ? Type.LONG : Type.DOUBLE;
     }
 
+    private static Type exact(List<Type> types) {
+        return Type.widest(types) == Type.UNSIGNED_LONG ? Type.UNSIGNED_LONG : numeric(types);
+    }
+
     private static Type likeFirst(List<Type> types) {
         return numeric(types.subList(0, 1));
     }
 
-    private static Scalar.Body arithmetic(BiFunction<Long, Long, @Nullable Long> whole, DoubleBinaryOperator real) {
-        return call -> isWhole(call, 0) && isWhole(call, 1)
-                ? (Object) whole.apply(call.whole(0), call.whole(1))
-                : (Object) real.applyAsDouble(call.real(0), call.real(1));
+    private static Scalar.Body arithmetic(
+            BiFunction<Long, Long, @Nullable Long> whole,
+            BiFunction<BigInteger, BigInteger, @Nullable BigInteger> unsigned,
+            DoubleBinaryOperator real) {
+        return call -> {
+            if (isWhole(call, 0) && isWhole(call, 1)) {
+                return whole.apply(call.whole(0), call.whole(1));
+            } else if (!Values.isExact(call.get(0)) || !Values.isExact(call.get(1))) {
+                return real.applyAsDouble(call.real(0), call.real(1));
+            }
+            BigInteger result = unsigned.apply(new BigInteger(call.text(0)), new BigInteger(call.text(1)));
+            if (result != null && result.bitLength() > Long.SIZE) {
+                throw new ArithmeticException();
+            }
+            return result;
+        };
     }
 
     private static Scalar.Body byType(Scalar.Body whole, Scalar.Body real) {

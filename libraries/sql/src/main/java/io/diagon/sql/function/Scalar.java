@@ -43,6 +43,11 @@ public record Scalar(
         return new Scalar(name, 0, Integer.MAX_VALUE, _ -> result, false, false, body);
     }
 
+    /** The same function with another type of its result. */
+    public Scalar returning(Type type) {
+        return new Scalar(name, minArguments, maxArguments, _ -> type, takesNulls, takesArrays, body);
+    }
+
     /** Returns a value of this type in the form in which {@link #call} takes it. */
     public @Nullable Object argument(@Nullable Object value, Type type) {
         return Values.printable(takesArrays ? value : Values.unwrap(value), type);

@@ -3,6 +3,7 @@ package io.diagon.sql.plan;
 import com.google.common.hash.Hashing;
 import io.diagon.error.SearchException;
 import io.diagon.sql.function.Functions;
+import io.diagon.sql.function.Lambda;
 import io.diagon.sql.function.Scalar;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
@@ -44,7 +45,8 @@ public final class Expressions {
     }
 
     /** Folds a call with constant arguments. If its evaluation fails, the call stays and fails at run time. */
-    public static RexNode call(Scalar function, List<RexNode> arguments) {
+    public static RexNode call(Scalar function, List<RexNode> given) {
+        List<RexNode> arguments = widenFloats(function, given);
         RexNode call = function.of(arguments);
         if (arguments.stream().allMatch(RexLiteral.class::isInstance)
                 && (!arguments.isEmpty() || RexUtil.isDeterministic(call))) {
@@ -72,6 +74,22 @@ public final class Expressions {
             }
         }
         return call;
+    }
+
+    /** A function of doubles gets a float with its decimal digits, as from a cast. */
+    private static List<RexNode> widenFloats(Scalar function, List<RexNode> arguments) {
+        List<Type> types = arguments.stream().map(RelTypes::typeOf).toList();
+        boolean widens = types.contains(Type.FLOAT)
+                && !function.takesArrays()
+                && arguments.stream()
+                        .map(Scalar::of)
+                        .noneMatch(each -> each != null && each.name().equals(Lambda.FUNCTION))
+                && (types.contains(Type.DOUBLE) || function.result().apply(types) == Type.DOUBLE);
+        return widens
+                ? arguments.stream()
+                        .map(each -> RelTypes.typeOf(each) == Type.FLOAT ? convert(each, Type.DOUBLE) : each)
+                        .toList()
+                : arguments;
     }
 
     /** Applies a cast function, or returns the same node if it has the type already. */
@@ -138,14 +156,16 @@ public final class Expressions {
      * compared with a float.
      */
     private static RexNode adapt(RexLiteral constant, Type type, boolean isEquality) {
-        Object value = RelTypes.valueOf(constant);
+        Object value = RelTypes.typeOf(constant) == Type.FLOAT
+                ? RelTypes.constant(convert(constant, Type.DOUBLE))
+                : RelTypes.valueOf(constant);
         if (value == null || type == Type.STRUCT || type == Type.UNDEFINED) {
             return constant;
         }
         if (type == Type.KEYWORD) {
             return isEquality && value instanceof Long ? literal(value.toString()) : constant;
         }
-        if (type.isWhole()) {
+        if (type.isWhole() || type == Type.UNSIGNED_LONG) {
             Number number = Values.toNumber(value);
             return literal(
                     number instanceof Double real && real == (double) real.intValue()

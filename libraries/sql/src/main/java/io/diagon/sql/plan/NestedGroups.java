@@ -30,7 +30,7 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 final class NestedGroups {
 
     /** They choose the value of one row. */
-    private static final Set<String> OF_ROWS = Set.of("EARLIEST", "LATEST", "SINGLE_VALUE");
+    static final Set<String> OF_ROWS = Set.of("EARLIEST", "LATEST", "SINGLE_VALUE");
 
     private final LogicalAggregate aggregate;
     private RelNode rows;
@@ -119,8 +119,7 @@ final class NestedGroups {
         List<Integer> arguments = Stream.concat(
                         Stream.of(columns.size()), call.getArgList().stream().skip(1))
                 .toList();
-        columns.add(ofEachObject(
-                isCount(call) ? onlyIf(exists(argument(call)), Expressions.literal(1L)) : argument(call), -1));
+        columns.add(valuesOfObjects(argument(call), isCount(call)));
         return isCount(call)
                 ? AggregateCall.create(
                         Aggregate.SUM.operator(Type.LONG),
@@ -135,6 +134,11 @@ final class NestedGroups {
                         RelTypes.of(Type.LONG),
                         null)
                 : call.withArgList(arguments).withFilter(-1);
+    }
+
+    /** An array with the value of each object, or for a count with a 1 for each object that has a value. */
+    static RexNode valuesOfObjects(RexNode value, boolean isCount) {
+        return ofEachObject(isCount ? onlyIf(exists(value), Expressions.literal(1L)) : value, -1);
     }
 
     /** @param variable negative, unlike those of the query */

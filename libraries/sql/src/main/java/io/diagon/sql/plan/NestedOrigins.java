@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.SetOp;
 import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rel.logical.LogicalJoin;
 import org.apache.calcite.rel.logical.LogicalProject;
@@ -42,6 +43,8 @@ public record NestedOrigins(RelNode rows, List<RexNode> columns) {
 
     /** Marks a value that a filter requires not to be null. */
     static final Scalar REQUIRED = marker("required value");
+
+    static final String ADVICE = "first make a row for each object, with [expand] or [FROM t, t.path]";
 
     /** Substitution can double the size of an expression at each step. */
     private static final int MAX_NODES = 2000;
@@ -76,9 +79,11 @@ public record NestedOrigins(RelNode rows, List<RexNode> columns) {
 
     /** A function of arrays reads the values of all objects, so the markers in it do not count. */
     static boolean readsAllObjects(RexCall call) {
-        return !OBJECT.equals(Scalar.of(call))
-                && !REQUIRED.equals(Scalar.of(call))
-                && ArrayFunctions.readsElements(call);
+        return !isMarker(call) && ArrayFunctions.readsElements(call);
+    }
+
+    static boolean isMarker(RexCall call) {
+        return OBJECT.equals(Scalar.of(call)) || REQUIRED.equals(Scalar.of(call));
     }
 
     /** Returns the calls of a marker, the inner ones first. */
@@ -102,20 +107,24 @@ public record NestedOrigins(RelNode rows, List<RexNode> columns) {
     static Optional<NestedOrigins> of(RelNode node) {
         return switch (node) {
             case LogicalTableScan scan -> ofScan(scan);
-            case LogicalProject project ->
-                of(project.getInput())
-                        .or(() -> Optional.of(project.getInput())
-                                .filter(_ -> project.getProjects().stream().anyMatch(NestedOrigins::isNested))
-                                .map(NestedOrigins::plain))
-                        .flatMap(input -> input.project(project.getProjects()));
+            case LogicalProject project -> ofInput(project).flatMap(input -> input.project(project.getProjects()));
             case LogicalFilter _, LogicalSort _, Expansion _ ->
                 of(node.getInput(0)).map(input -> input.through(node));
+            case SetOp union -> NestedUnion.origins(union);
             case LogicalJoin join -> ofJoin(join);
             default -> Optional.empty();
         };
     }
 
-    private static NestedOrigins plain(RelNode node) {
+    /** Returns empty if neither the input nor the expressions read a nested object. */
+    static Optional<NestedOrigins> ofInput(LogicalProject project) {
+        return of(project.getInput())
+                .or(() -> Optional.of(project.getInput())
+                        .filter(_ -> project.getProjects().stream().anyMatch(NestedOrigins::isNested))
+                        .map(NestedOrigins::plain));
+    }
+
+    static NestedOrigins plain(RelNode node) {
         return new NestedOrigins(node, new ArrayList<>(RelTypes.REX.identityProjects(node.getRowType())));
     }
 
@@ -160,7 +169,8 @@ public record NestedOrigins(RelNode rows, List<RexNode> columns) {
         return new NestedOrigins(step.copy(step.getTraitSet(), List.of(rows)), after);
     }
 
-    private Optional<NestedOrigins> project(List<RexNode> expressions) {
+    /** Returns an expression over the columns of the plan as one over the rows. */
+    RexNode substitute(RexNode expression) {
         RexShuttle substitution = new RexShuttle() {
             @Override
             public RexNode visitInputRef(RexInputRef column) {
@@ -172,6 +182,14 @@ public record NestedOrigins(RelNode rows, List<RexNode> columns) {
                 return readsAllObjects(call) ? call : super.visitCall(call);
             }
         };
+        RexNode origin = expression.accept(substitution);
+        if (origin.nodeCount() - expression.nodeCount() > MAX_NODES) {
+            throw SearchException.invalid("an expression of nested fields has at most [" + MAX_NODES + "] parts");
+        }
+        return origin;
+    }
+
+    private Optional<NestedOrigins> project(List<RexNode> expressions) {
         List<RexNode> values = new ArrayList<>(expressions);
         Map<RexNode, RexNode> appended = new HashMap<>();
         RexShuttle overValues = new RexShuttle() {
@@ -185,10 +203,7 @@ public record NestedOrigins(RelNode rows, List<RexNode> columns) {
         };
         List<RexNode> after = new ArrayList<>();
         for (RexNode expression : expressions) {
-            RexNode origin = expression.accept(substitution);
-            if (origin.nodeCount() - expression.nodeCount() > MAX_NODES) {
-                throw SearchException.invalid("an expression of nested fields has at most [" + MAX_NODES + "] parts");
-            }
+            RexNode origin = substitute(expression);
             boolean isNested = !RexOver.containsOver(expression) && isNested(origin);
             after.add(isNested ? origin.accept(overValues) : new RexInputRef(after.size(), expression.getType()));
         }

@@ -67,7 +67,8 @@ public record OperatorPlanner(Pushdown pushdown) {
         }
         return switch (node) {
             case LogicalFilter filter -> new Filter(operator(filter.getInput()), filter.getCondition());
-            case LogicalProject project -> project(project, maxRows);
+            case LogicalProject project when project.containsOver() -> windows(project);
+            case LogicalProject project -> new Project(operator(project.getInput(), maxRows), project.getProjects());
             case LogicalSort sort -> sort(sort, maxRows);
             case LogicalAggregate aggregate ->
                 NestedGroups.rewrite(aggregate)
@@ -140,10 +141,9 @@ public record OperatorPlanner(Pushdown pushdown) {
     }
 
     /** Each window function appends a column. */
-    private Operator project(LogicalProject project, int maxRows) {
-        if (!project.containsOver()) {
-            return new Project(operator(project.getInput(), maxRows), project.getProjects());
-        }
+    private Operator windows(LogicalProject written) {
+        Optional<LogicalProject> overObjects = NestedWindows.rewrite(written);
+        LogicalProject project = overObjects.orElse(written);
         List<Integer> used =
                 RelOptUtil.InputFinder.bits(project.getProjects(), null).asList();
         RelDataType input = project.getInput().getRowType();
@@ -160,10 +160,11 @@ public record OperatorPlanner(Pushdown pushdown) {
                 return new RexInputRef(used.size() + windows.size() - 1, call.getType());
             }
         }.apply(project.getProjects());
-        Operator rows = operator(Relation.project(
+        RelNode needed = Relation.project(
                 project.getInput(),
                 used.stream().<RexNode>map(i -> RexInputRef.of(i, input)).toList(),
-                Set.of()));
+                Set.of());
+        Operator rows = operator(overObjects.isPresent() ? Trimmer.trimAll(needed) : needed);
         for (RexOver window : windows) {
             rows = RunningWindow.supports(window) ? new RunningWindow(rows, window) : new Window(rows, window);
         }

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * The columns that the expressions of one query can name: those of its input, and then those of the queries around it.
  */
 public final class Scope {
+    private static final int MAX_PARTS = 64;
+
     private final Planning planning;
     private final List<Relation.Column> columns;
     private final RelDataType rowType;
@@ -109,8 +111,9 @@ public final class Scope {
 
     /** A member of an object that has no column of its own, such as one of a {@code flat_object}. */
     private Optional<RexNode> member(Expr.Name name) {
-        for (int length = name.parts().size() - 1; length > 0; length--) {
-            int column = find(new Expr.Name(name.parts().subList(0, length), name.offset()));
+        List<String> parts = List.of(name.toString().split("\\.", MAX_PARTS)); // backticks may enclose the whole path
+        for (int length = parts.size() - 1; length > 0; length--) {
+            int column = find(new Expr.Name(parts.subList(0, length), name.offset()));
             // An object of an index has a column for each of its fields, so another member is a mistake.
             String prefix = column < 0 ? "" : columns.get(column).name() + ".";
             if (column >= 0
@@ -120,8 +123,7 @@ public final class Scope {
                     && RelTypes.typeOf(reference(column)) == Type.STRUCT
                     && columns.stream()
                             .noneMatch(each -> !each.isInStar() && each.name().startsWith(prefix))) {
-                String path = String.join(
-                        ".", name.parts().subList(length, name.parts().size()));
+                String path = String.join(".", parts.subList(length, parts.size()));
                 return Optional.of(Expressions.member(reference(column), path));
             }
         }

@@ -2,6 +2,7 @@ package io.diagon.sql.ppl;
 
 import io.diagon.settings.QuerySettings;
 import io.diagon.sql.function.Functions;
+import io.diagon.sql.function.Scalar;
 import io.diagon.sql.plan.Dialect;
 import io.diagon.sql.plan.ExpressionPlanner;
 import io.diagon.sql.plan.Expressions;
@@ -42,6 +43,15 @@ record PplDialect(Lambdas lambdas) implements Dialect {
                     case "replace" -> planner.plan(new Expr.Call("regexp_replace", arguments, call.offset()));
                     case "regexp" -> planner.plan(new Expr.Call("regexp_match", arguments, call.offset()));
                     case "like", "ilike", "contains" -> like(planner, call);
+                    case "modulus" -> operator(planner, new Expr.Call("mod", arguments, call.offset()));
+                    case "floor", "ceil", "ceiling" -> {
+                        planner.checkArguments(call, 1, 1);
+                        RexNode number = asNumber(planner.plan(arguments.getFirst()));
+                        Type type = RelTypes.typeOf(number);
+                        yield Expressions.call(
+                                Functions.get(call.name()).returning(type.isNumeric() ? type : Type.DOUBLE),
+                                List.of(number));
+                    }
                     case "cast" -> cast(planner, call);
                     case "case" -> {
                         planner.checkArguments(call, 2, Integer.MAX_VALUE);
@@ -90,6 +100,9 @@ record PplDialect(Lambdas lambdas) implements Dialect {
                             .map(each -> Expressions.convert(each, Type.DOUBLE))
                             .toList());
         }
+        if (call.name().equals("mod") && operands.size() == 2) {
+            return remainder(operands.stream().map(PplDialect::asNumber).toList());
+        }
         Optional<List<RexNode>> keys = ARITHMETIC.contains(call.name())
                 ? Optional.empty()
                 : planner.addresses().keys(call, operands);
@@ -108,10 +121,19 @@ record PplDialect(Lambdas lambdas) implements Dialect {
         return planner.scalar(
                 call,
                 operands.stream()
-                        .map(each -> needsNumbers && RelTypes.typeOf(each) == Type.KEYWORD
-                                ? Expressions.call("tonumber", each)
-                                : each)
+                        .map(each -> needsNumbers ? asNumber(each) : each)
                         .toList());
+    }
+
+    private static RexNode asNumber(RexNode value) {
+        return RelTypes.typeOf(value) == Type.KEYWORD ? Expressions.call("tonumber", value) : value;
+    }
+
+    /** As in OpenSearch, it has the wider type of both operands, and {@code 3.1 % 2} is 1.1. */
+    private static RexNode remainder(List<RexNode> operands) {
+        Type type = Type.widest(operands.stream().map(RelTypes::typeOf).toList());
+        Scalar function = Functions.get(type == Type.FLOAT || type == Type.DOUBLE ? "decimal mod" : "mod");
+        return Expressions.call(type.isNumeric() ? function.returning(type) : function, operands);
     }
 
     private static boolean isLegacy(ExpressionPlanner planner) {

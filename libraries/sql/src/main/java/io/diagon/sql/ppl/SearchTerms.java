@@ -4,6 +4,7 @@ import io.diagon.sql.search.Relevance;
 import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.syntax.Tokens;
 import io.diagon.sql.value.Type;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -97,6 +98,7 @@ record SearchTerms(Pipelines query, boolean endsAtSource) {
     private Function<Pipe, Expr> comparison(Expr.Name field, String operator) {
         String value = value();
         boolean isNegated = operator.equals("!=");
+        String positive = isNegated ? "=" : operator;
         return pipe -> {
             Type type = pipe.type(field);
             boolean isPattern = operator.matches("!?=") && (value.contains("*") || value.contains("?"));
@@ -107,13 +109,10 @@ record SearchTerms(Pipelines query, boolean endsAtSource) {
                                 "like",
                                 field,
                                 PplDialect.escapeLike(value).replace('*', '%').replace('?', '_'))
-                        : pipe.call(
-                                isNegated ? "=" : operator,
-                                field,
-                                type.isTemporal()
-                                        ? query.tokens.text.located(
-                                                field.offset(), () -> RelativeTimes.parse(value, query.planning))
-                                        : value);
+                        : type.isTemporal()
+                                ? query.tokens.text.located(
+                                        field.offset(), () -> compareTime(pipe, field, positive, value))
+                                : pipe.call(positive, field, value);
                 return pipe.call("and", pipe.call("isnotnull", field), isNegated ? pipe.call("not", test) : test);
             }
             String name = escape(field.toString());
@@ -126,6 +125,18 @@ record SearchTerms(Pipelines query, boolean endsAtSource) {
                         default -> name + (operator.equals(">") ? ":{" : ":[") + phrase(value) + " TO *]";
                     });
         };
+    }
+
+    private Expr compareTime(Pipe pipe, Expr field, String operator, String text) {
+        LocalDateTime start = RelativeTimes.parse(text, query.planning);
+        return RelativeTimes.end(text, query.planning)
+                .map(end -> switch (operator) {
+                    case "<=" -> pipe.call("<", field, end);
+                    case ">" -> pipe.call(">=", field, end);
+                    case "=" -> pipe.call("and", pipe.call(">=", field, start), pipe.call("<", field, end));
+                    default -> null;
+                })
+                .orElseGet(() -> pipe.call(operator, field, start));
     }
 
     /** Whether the rows are still those of an index. */

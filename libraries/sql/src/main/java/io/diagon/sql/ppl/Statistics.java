@@ -5,9 +5,12 @@ import io.diagon.sql.ppl.Pipe.Named;
 import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.syntax.Tokens;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.calcite.sql.validate.SqlValidatorUtil;
 
 /** The commands that aggregate groups and windows. */
 final class Statistics {
@@ -21,6 +24,10 @@ final class Statistics {
         List<Named> results = pipe.tokens().list(() -> Aggregates.withFilter(pipe, Aggregates.one(pipe)));
         List<Named> keys = Aggregates.keys(pipe);
         results.addAll(keys);
+        // As in OpenSearch, a repeated name gets a number.
+        Set<String> names = new HashSet<>();
+        results.replaceAll(each -> new Named(
+                SqlValidatorUtil.uniquify(each.name(), names, SqlValidatorUtil.EXPR_SUGGESTER), each.value()));
         return pipe.where(Aggregates.hasGroup(
                         pipe, keys, options.read().flag("bucket_nullable", pipe.setting(QuerySettings.LEGACY_SYNTAX))))
                 .group(results);

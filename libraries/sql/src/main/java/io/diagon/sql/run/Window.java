@@ -34,11 +34,14 @@ public record Window(Operator input, RexOver call) implements Operator.Unary {
         // An entry has the keys of the partition, those of the order, the arguments, and then the row.
         RexWindow window = call.getWindow();
         List<RexNode> parts = new ArrayList<>(window.partitionKeys);
-        List<RelFieldCollation> keys = new ArrayList<>(
-                IntStream.range(0, parts.size()).mapToObj(Sort::ascending).toList());
-        Comparator<Object[]> byPartition = Sort.order(List.copyOf(keys), execution);
+        List<RelFieldCollation> keys =
+                IntStream.range(0, parts.size()).mapToObj(Sort::ascending).toList();
+        // A sort sees only the least of several values, and a partition has the rows with the same array.
+        Comparator<Object[]> byPartition =
+                Sort.order(keys, execution).thenComparing(entry -> arrays(entry, window.partitionKeys.size()));
+        List<RelFieldCollation> orderKeys = new ArrayList<>();
         for (RexFieldCollation key : window.orderKeys) {
-            keys.add(new RelFieldCollation(parts.size(), key.getDirection(), key.getNullDirection()));
+            orderKeys.add(new RelFieldCollation(parts.size(), key.getDirection(), key.getNullDirection()));
             parts.add(key.left);
         }
         parts.addAll(call.getOperands());
@@ -49,15 +52,25 @@ public record Window(Operator input, RexOver call) implements Operator.Unary {
             entry[formulas.length] = Arrays.copyOf(row, row.length + 1);
             return entries.add(execution.keep(entry, "window"));
         });
-        Comparator<Object[]> order = Sort.order(keys, execution);
+        Comparator<Object[]> order = byPartition.thenComparing(Sort.order(orderKeys, execution));
         List<Object[]> result = window.orderKeys.isEmpty() ? List.copyOf(entries) : entries;
         entries.sort(order);
         for (int start = 0; start < entries.size(); ) {
             int end = endOfEqual(entries, start, byPartition);
-            fill(entries.subList(start, end), keys.size(), order, execution);
+            fill(entries.subList(start, end), keys.size() + orderKeys.size(), order, execution);
             start = end;
         }
         Operator.emit(execution, result, entry -> sink.test((Object[]) entry[formulas.length]));
+    }
+
+    private static String arrays(Object[] entry, int keys) {
+        String text = "";
+        for (int i = 0; i < keys; i++) {
+            if (Values.unwrap(entry[i]) instanceof List<?> several) {
+                text += i + several.toString();
+            }
+        }
+        return text;
     }
 
     private static int endOfEqual(List<Object[]> entries, int start, Comparator<Object[]> order) {

@@ -40,7 +40,8 @@ record ColumnPages(Search search, List<Field> columns) {
         // An array of the source has an order and duplicates, which its column lacks. So a shard refuses it.
         columns.forEach(field -> table.addKeysBuilder()
                 .setStep(Computations.of(field).addTo(steps))
-                .setEachValue(field.origin() == Field.Origin.DOC_VALUES));
+                .setEachValue(field.origin() == Field.Origin.DOC_VALUES
+                        && field.copiedFrom().isEmpty()));
         return table.setProgram(Program.newBuilder().addAllSteps(steps.keySet()));
     }
 

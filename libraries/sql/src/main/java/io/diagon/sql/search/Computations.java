@@ -214,7 +214,11 @@ final class Computations {
                         .toLong()
                         .with(Op.MULTIPLY, 1L << Integer.SIZE)
                         .with(Op.DIVIDE, 1L << Integer.SIZE);
-            case LONG, FLOAT, DOUBLE -> as(type, number(expression));
+            case LONG, FLOAT -> as(type, number(expression));
+            case DOUBLE ->
+                RelTypes.typeOf(expression) == Type.FLOAT
+                        ? Computation.of(Op.FROM_FLOAT, number(expression))
+                        : as(type, number(expression));
             case TIMESTAMP -> time(expression);
             case DATE -> millis(expression).floorTo(TimeComputations.DAY);
             default -> UNSUPPORTED;

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.calcite.rex.RexCall;
@@ -85,6 +86,9 @@ record Conditions(Search search) {
         if (function == null || call.getOperands().isEmpty()) {
             return Optional.empty();
         }
+        if (function.equals(Relevance.FUNCTION)) {
+            return relevance(call.getOperands()).map(query -> wanted ? query : not(query));
+        }
         Optional<Field> address = search.orderedAddress(call.getOperands().getFirst());
         Field field =
                 address.or(() -> search.field(call.getOperands().getFirst())).orElse(null);
@@ -99,12 +103,7 @@ record Conditions(Search search) {
             }
             values.add(address.isEmpty() ? value : field.encoding().decode(ByteString.fromHex(Values.toText(value))));
         }
-        if (function.equals(Relevance.FUNCTION)) {
-            Query query = search.table()
-                    .cluster()
-                    .parseQuery(search.table().getName(), Relevance.query(field.name(), values));
-            return Optional.of(wanted ? query : not(query));
-        }
+
         boolean isEquality = function.name().equals("=") || function.name().equals("in");
         if (isEquality && wanted) {
             return isOneOf(field, values);
@@ -123,6 +122,28 @@ record Conditions(Search search) {
                 .map(query -> wanted
                         ? query
                         : bool(BoolQuery.newBuilder().addFilter(exists(field)).addMustNot(query)));
+    }
+
+    private Optional<Query> relevance(List<RexNode> operands) {
+        IndexTable table = search.table();
+        List<Object> arguments = operands.stream()
+                .skip(1)
+                .map(each -> Objects.requireNonNull(RelTypes.constant(each)))
+                .toList();
+        return searchedName(operands.getFirst())
+                .map(name -> table.cluster().parseQuery(table.getName(), Relevance.query(name, arguments)))
+                .map(query -> NestedQueries.rewrite(table, query));
+    }
+
+    /** The name of a field, or the path of a key in a {@code flat_object}. */
+    private Optional<String> searchedName(RexNode operand) {
+        return operand instanceof RexCall member
+                        && member.getOperator().getName().equals("member of")
+                ? search.field(member.getOperands().getFirst())
+                        .filter(field -> field.label().equals("flat_object"))
+                        .map(field -> field.name() + "."
+                                + RelTypes.constant(member.getOperands().getLast()))
+                : search.field(operand).map(Field::name);
     }
 
     /** Also works for a twin that lacks long values, if the wanted ones are short. */

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param form of the values of the twin
  * @param maxLength the twin lacks longer values
  * @param isInStar whether {@code *} selects it
+ * @param copiedFrom the paths in the source that give the order of {@link Origin#DOC_VALUES}
  */
 public record Field(
         String name,
@@ -30,9 +31,10 @@ public record Field(
         String twin,
         Encoding.Form form,
         int maxLength,
-        boolean isInStar) {
+        boolean isInStar,
+        List<String> copiedFrom) {
     public enum Origin {
-        /** The source lacks its values, as those of a multi-field. Several are sorted, and texts have no duplicates. */
+        /** The source lacks its values, or has them at other paths, as those of a multi-field. */
         DOC_VALUES,
         /** The source. The doc values are the same, unless the source has an array. */
         SOURCE_OR_DOC_VALUES,
@@ -63,15 +65,24 @@ public record Field(
 
     private static Field ofHit(String name, Type type) {
         return new Field(
-                name, type, type.toString(), Origin.HIT, name, "", Encoding.Form.PLAIN, Integer.MAX_VALUE, false);
+                name,
+                type,
+                type.toString(),
+                Origin.HIT,
+                name,
+                "",
+                Encoding.Form.PLAIN,
+                Integer.MAX_VALUE,
+                false,
+                List.of());
     }
 
     /**
      * @param path of the values in the source. A multi-field has that of its parent
-     * @param isPlain whether its place in the source alone gives the field its values: it is in no nested object, and
-     *     no other field is copied to it
+     * @param copiedFrom the paths of its values, if it is a multi-field or a target of {@code copy_to}
      */
-    static Field of(String name, String path, FieldMapping mapping, boolean isNested, boolean isPlain) {
+    static Field of(String name, String path, FieldMapping mapping, boolean isNested, List<String> copiedFrom) {
+        boolean isPlain = !isNested && copiedFrom.isEmpty();
         Type type = typeOf(mapping);
         String label =
                 switch (mapping.getType()) {
@@ -93,7 +104,7 @@ public record Field(
             Origin origin = !isPlain || mapping.getType() == FieldType.CONSTANT_KEYWORD
                     ? Origin.DOC_VALUES
                     : mapping.hasNullValue() ? Origin.SOURCE_WITH_NULLS : Origin.SOURCE_OR_DOC_VALUES;
-            return new Field(name, type, label, origin, name, twin, form, Integer.MAX_VALUE, isInStar);
+            return new Field(name, type, label, origin, name, twin, form, Integer.MAX_VALUE, isInStar, copiedFrom);
         }
 
         Optional<FieldMapping> twin = Stream.concat(Stream.of(mapping), mapping.getFieldsList().stream())
@@ -113,7 +124,8 @@ public record Field(
                 twin.map(FieldMapping::getIgnoreAbove)
                         .filter(limit -> limit > 0)
                         .orElse(Integer.MAX_VALUE),
-                isInStar);
+                isInStar,
+                List.of());
     }
 
     /** Whether the field has doc values that lose no digits. */
@@ -143,7 +155,8 @@ public record Field(
             case LONG -> Type.LONG;
             case INTEGER, SHORT, BYTE -> Type.INTEGER;
             case FLOAT, HALF_FLOAT -> Type.FLOAT;
-            case DOUBLE, SCALED_FLOAT, UNSIGNED_LONG -> Type.DOUBLE;
+            case UNSIGNED_LONG -> Type.UNSIGNED_LONG;
+            case DOUBLE, SCALED_FLOAT -> Type.DOUBLE;
             case BOOLEAN -> Type.BOOLEAN;
             case DATE, DATE_NANOS -> DateTypes.of(mapping.getFormat());
             default -> Type.STRUCT;
@@ -159,6 +172,16 @@ public record Field(
         };
     }
 
+    /** The parts of the source that a hit needs for this column. */
+    List<String> sourcePaths() {
+        return origin.readsSource() ? List.of(path) : copiedFrom;
+    }
+
+    /** Whether a shard finds the arrays of the source, for which it looks at the twin and its parents. */
+    boolean isCopiedOnlyFromParents() {
+        return copiedFrom.stream().allMatch(each -> twin.startsWith(each + "."));
+    }
+
     Encoding encoding() {
         return new Encoding(type, form, 1);
     }
@@ -166,8 +189,8 @@ public record Field(
     /** The same field in an index whose source lacks it. */
     Field withoutSource() {
         return origin.hasDocValues()
-                ? new Field(name, type, label, Origin.DOC_VALUES, path, twin, form, maxLength, isInStar)
-                : new Field(name, type, label, Origin.EXCLUDED, path, twin, form, maxLength, false);
+                ? new Field(name, type, label, Origin.DOC_VALUES, path, twin, form, maxLength, isInStar, List.of())
+                : new Field(name, type, label, Origin.EXCLUDED, path, twin, form, maxLength, false, List.of());
     }
 
     Field asAlias(String alias) {
@@ -180,7 +203,8 @@ public record Field(
                 twin,
                 form,
                 maxLength,
-                alias.indexOf('.') < 0 && origin != Origin.EXCLUDED);
+                alias.indexOf('.') < 0 && origin != Origin.EXCLUDED,
+                copiedFrom);
     }
 
     /**
@@ -191,10 +215,13 @@ public record Field(
         if (equals(other)) {
             return this;
         }
-        Type wider = type.widest(other.type);
+        // A float would lose digits of the whole numbers.
+        Type wider =
+                type != other.type && type.widest(other.type) == Type.FLOAT ? Type.DOUBLE : type.widest(other.type);
         boolean isExcluded = origin == Origin.EXCLUDED || other.origin == Origin.EXCLUDED;
         Set<Origin> origins = EnumSet.of(origin, other.origin);
-        boolean areAlike = (type == other.type || wider == Type.TIMESTAMP)
+        boolean areAlike = path.equals(other.path)
+                && (type == other.type || wider == Type.TIMESTAMP)
                 && origins.stream().allMatch(Origin::hasDocValues);
         Origin common = isExcluded
                 ? Origin.EXCLUDED
@@ -206,14 +233,25 @@ public record Field(
         return new Field(
                 name,
                 wider,
-                type == other.type ? label : wider.toString(),
+                other.label.equals("nested")
+                        ? other.label
+                        : type == other.type && (!label.equals("ip") || label.equals(other.label))
+                                ? label
+                                : wider.toString(),
                 common,
-                path,
+                path.equals(other.path) ? path : name,
                 (label.equals(other.label) || wider == Type.TIMESTAMP) && twin.equals(other.twin) && form == other.form
                         ? twin
                         : "",
                 form,
                 Math.min(maxLength, other.maxLength),
-                isInStar && !isExcluded);
+                isInStar && !isExcluded,
+                common == Origin.DOC_VALUES
+                                && !sourcePaths().isEmpty()
+                                && !other.sourcePaths().isEmpty()
+                        ? Stream.concat(sourcePaths().stream(), other.sourcePaths().stream())
+                                .distinct()
+                                .toList()
+                        : List.of());
     }
 }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the columns of hits. Not thread-safe. */
@@ -26,29 +27,42 @@ final class HitValues {
 
     private final IndexTable table;
     private final List<Field> columns;
-    private final Set<String> roots;
-    private final Map<String, SourceReader> readers = new HashMap<>();
+    private final Map<String, IndexSources> indices = new HashMap<>();
+
+    /** @param paths of each column in the sources of one index */
+    private record IndexSources(SourceReader reader, List<List<String>> paths, Set<String> roots) {}
 
     HitValues(IndexTable table, List<Field> columns) {
         this.table = table;
         this.columns = columns;
-        this.roots = columns.stream()
-                .filter(field -> field.origin().readsSource())
-                .map(field -> SourceReader.root(field.path()))
-                .collect(Collectors.toSet());
+    }
+
+    private IndexSources sourcesOf(String index) {
+        SourceReader reader = table.sourceReader(index);
+        List<List<String>> paths = columns.stream()
+                .map(field -> field.sourcePaths().stream()
+                        .map(reader::resolve)
+                        .distinct()
+                        .toList())
+                .toList();
+        return new IndexSources(
+                reader,
+                paths,
+                paths.stream().flatMap(List::stream).map(SourceReader::root).collect(Collectors.toSet()));
     }
 
     Object[] row(Cluster.Hit hit) {
-        Object source = roots.isEmpty()
+        IndexSources index = indices.computeIfAbsent(hit.index(), this::sourcesOf);
+        Object source = index.roots.isEmpty()
                 ? Map.of()
-                : readers.computeIfAbsent(hit.index(), table::sourceReader)
-                        .read(hit.document().getSource(), roots);
+                : index.reader.read(hit.document().getSource(), index.roots);
         Object[] row = new Object[columns.size()];
         for (int i = 0; i < row.length; i++) {
             Field field = columns.get(i);
             row[i] = switch (field.origin()) {
-                case DOC_VALUES -> fetched(hit, field);
-                case SOURCE, SOURCE_OR_DOC_VALUES, SOURCE_WITH_NULLS -> fromSource(source, field);
+                case DOC_VALUES -> asSent(fetched(hit, field), field.type(), source, index.paths.get(i));
+                case SOURCE, SOURCE_OR_DOC_VALUES, SOURCE_WITH_NULLS ->
+                    Values.convert(JsonValues.at(source, index.paths.get(i).getFirst()), field.type());
                 case EXCLUDED ->
                     throw SearchException.invalid(
                             "the mapping excludes a field from _source, and the query cannot use doc values for it ["
@@ -88,8 +102,28 @@ final class HitValues {
         };
     }
 
-    private static @Nullable Object fromSource(Object source, Field field) {
-        return Values.convert(JsonValues.at(source, field.path()), field.type());
+    /**
+     * Gives doc values the order, the duplicates and the nulls of the source. They stay sorted if it lacks one of them,
+     * as after a normalizer.
+     */
+    private static @Nullable Object asSent(@Nullable Object indexed, Type type, Object source, List<String> paths) {
+        List<Object> parts = paths.stream()
+                .flatMap(path -> Stream.ofNullable(JsonValues.at(source, path)))
+                .toList();
+        Object sent = parts.size() == 1 ? parts.getFirst() : Values.each(parts).toList();
+        if (parts.isEmpty() || !(sent instanceof List)) {
+            return indexed;
+        }
+        Map<String, Object> byText = new HashMap<>();
+        Values.each(indexed).forEach(value -> byText.put(String.valueOf(Values.printable(value, type)), value));
+        Object ordered = replaceEach(sent, byText);
+        return Values.each(ordered).distinct().count() == byText.size() ? ordered : indexed;
+    }
+
+    private static @Nullable Object replaceEach(@Nullable Object sent, Map<String, Object> byText) {
+        return sent instanceof List<?> array
+                ? array.stream().map(each -> replaceEach(each, byText)).toList()
+                : sent == null ? null : byText.get(sent.toString());
     }
 
     private static @Nullable Object ofHit(Cluster.Hit hit, String name) {

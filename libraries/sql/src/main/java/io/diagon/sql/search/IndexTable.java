@@ -20,6 +20,7 @@ import io.diagon.sql.run.Cluster;
 import io.diagon.sql.value.RelTypes;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -109,10 +110,13 @@ public final class IndexTable extends RelOptAbstractTable {
     private static List<Field> merge(List<IndexMapping> mappings) {
         Map<String, Field> all = new TreeMap<>();
         mappings.forEach(mapping -> {
-            Set<String> copyTargets = new HashSet<>();
+            Map<String, List<String>> copyTargets = new HashMap<>();
             Map<String, String> aliases = new HashMap<>();
             FieldCatalog.forEachField(mapping, (name, field) -> {
-                copyTargets.addAll(field.getCopyToList());
+                field.getCopyToList()
+                        .forEach(target -> copyTargets
+                                .computeIfAbsent(target, _ -> new ArrayList<>(List.of(target)))
+                                .add(name));
                 if (field.getType() == FieldType.ALIAS) {
                     aliases.put(name, field.getAliasPath());
                 }
@@ -147,15 +151,20 @@ public final class IndexTable extends RelOptAbstractTable {
             String prefix,
             List<FieldMapping> mappings,
             boolean isNested,
-            Set<String> copyTargets,
+            Map<String, List<String>> copyTargets,
             Map<String, Field> fields) {
         for (FieldMapping mapping : mappings) {
             String name = prefix + mapping.getName();
-            fields.put(name, Field.of(name, name, mapping, isNested, !isNested && !copyTargets.contains(name)));
+            fields.put(name, Field.of(name, name, mapping, isNested, copyTargets.getOrDefault(name, List.of())));
             for (FieldMapping multiField : mapping.getFieldsList()) {
                 fields.put(
                         name + "." + multiField.getName(),
-                        Field.of(name + "." + multiField.getName(), name, multiField, isNested, false));
+                        Field.of(
+                                name + "." + multiField.getName(),
+                                name,
+                                isNested ? multiField : asNumber(multiField),
+                                isNested,
+                                copyTargets.getOrDefault(name, List.of(name))));
             }
             addFields(
                     name + ".",
@@ -164,6 +173,13 @@ public final class IndexTable extends RelOptAbstractTable {
                     copyTargets,
                     fields);
         }
+    }
+
+    /** Such a multi-field has a number that the index computes from the text of its parent. */
+    private static FieldMapping asNumber(FieldMapping multiField) {
+        boolean isComputed = multiField.getType() == FieldType.TOKEN_COUNT
+                && (!multiField.hasDocValues() || multiField.getDocValues());
+        return isComputed ? multiField.toBuilder().setType(FieldType.INTEGER).build() : multiField;
     }
 
     /** In the order of the columns: the mapped fields, and then the metadata fields of hits. */

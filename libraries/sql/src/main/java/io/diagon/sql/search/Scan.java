@@ -97,6 +97,7 @@ public record Scan(Search search, List<Field> columns) implements Operator {
                 && columns.stream()
                         .allMatch(field -> !field.twin().isEmpty()
                                 && field.origin() != Field.Origin.SOURCE_WITH_NULLS
+                                && field.isCopiedOnlyFromParents()
                                 && (takesTwins || field.origin().hasDocValues()))
                 && columns.stream().allMatch(search::hasCompleteTwin);
     }
@@ -113,11 +114,12 @@ public record Scan(Search search, List<Field> columns) implements Operator {
         for (Field field : columns) {
             FieldAndFormat named =
                     FieldAndFormat.newBuilder().setField(field.path()).build();
-            if (field.origin().readsSource()) {
-                fetch.setSource(true).getSourceFilterBuilder().addIncludes(field.path());
-            } else if (field.origin() == Field.Origin.DOC_VALUES && fetch.getDocvalueFieldsCount() < maxDocValues) {
+            field.sourcePaths()
+                    .forEach(path ->
+                            fetch.setSource(true).getSourceFilterBuilder().addIncludes(path));
+            if (field.origin() == Field.Origin.DOC_VALUES && fetch.getDocvalueFieldsCount() < maxDocValues) {
                 fetch.addDocvalueFields(named);
-            } else if (field.origin() != Field.Origin.HIT) {
+            } else if (field.origin() != Field.Origin.HIT && !field.origin().readsSource()) {
                 fetch.addFields(named);
             }
         }

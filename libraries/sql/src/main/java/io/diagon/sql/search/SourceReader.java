@@ -11,6 +11,7 @@ import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.script.runtime.JsonMaps;
 import io.diagon.sql.value.Type;
+import io.diagon.sql.value.Values;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -48,6 +49,15 @@ final class SourceReader {
 
     static SourceReader of(IndexMapping mapping) {
         return READERS.getUnchecked(mapping);
+    }
+
+    /** The path of the values of an alias or a multi-field, which may be another one in each index. */
+    String resolve(String path) {
+        FieldMapping field = types.getOrDefault(path, UNMAPPED).mapping();
+        String parent = path.substring(0, Math.max(0, path.lastIndexOf('.')));
+        return field.getType() == FieldType.ALIAS
+                ? resolve(field.getAliasPath())
+                : types.getOrDefault(parent, UNMAPPED).mapping().getFieldsList().contains(field) ? parent : path;
     }
 
     /** The part of a path before its first dot. */
@@ -126,9 +136,9 @@ final class SourceReader {
 
     private static Number number(JsonParser json) {
         Number number = json.getNumberValue();
-        return number instanceof Integer || number instanceof Long
+        return number instanceof Integer
                 ? (Number) number.longValue()
-                : (Number) number.doubleValue();
+                : Values.isExact(number) ? number : (Number) number.doubleValue();
     }
 
     /** Dotted keys can name a field twice. Two objects then become one, and other values an array. */

@@ -35,15 +35,18 @@ record SourceType(FieldMapping mapping, Type type) {
         return switch (type) {
             case BOOLEAN ->
                 text.equals("true") ? Boolean.TRUE : text.equals("false") || text.isEmpty() ? Boolean.FALSE : null;
-            case INTEGER, LONG, FLOAT, DOUBLE -> number(text);
+            case INTEGER, LONG, UNSIGNED_LONG, FLOAT, DOUBLE -> number(text);
             case DATE, TIME, TIMESTAMP -> Values.convert(time(text), type);
-            default ->
-                mapping.getType() != FieldType.IP
-                        ? text
-                        : InetAddresses.isInetAddress(text)
-                                ? InetAddresses.toAddrString(InetAddresses.forString(text))
-                                : null;
+            default -> mapping.getType() == FieldType.IP ? address(text) : text;
         };
+    }
+
+    /** Drops a zone, as the index does. */
+    private static @Nullable String address(String text) {
+        String address = text.contains(":") ? text.split("%", 2)[0] : text;
+        return InetAddresses.isInetAddress(address)
+                ? InetAddresses.toAddrString(InetAddresses.forString(address))
+                : null;
     }
 
     /** An array of a longitude and a latitude is one point. */
@@ -70,6 +73,8 @@ record SourceType(FieldMapping mapping, Type type) {
                     case SHORT -> whole == (short) whole;
                     case INTEGER -> whole == (int) whole;
                     case LONG -> number instanceof Long || Math.abs(number.doubleValue()) < 0x1p63;
+                    case UNSIGNED_LONG ->
+                        number.doubleValue() > -1 && (Values.isExact(number) || number.doubleValue() < 0x1p64);
                     case FLOAT, HALF_FLOAT -> Float.isFinite(number.floatValue());
                     default -> true;
                 };

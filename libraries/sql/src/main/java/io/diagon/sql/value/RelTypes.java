@@ -3,6 +3,7 @@ package io.diagon.sql.value;
 import com.google.common.collect.ImmutableBiMap;
 import com.google.common.collect.Maps;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
@@ -30,29 +31,35 @@ import org.jspecify.annotations.Nullable;
 /** Types and constants in the form of Calcite. */
 public final class RelTypes {
     private static final int NANO_DIGITS = 9;
-    private static final Map<Type, SqlTypeName> NAMES = new EnumMap<>(Map.of(
-            Type.BOOLEAN, SqlTypeName.BOOLEAN,
-            Type.INTEGER, SqlTypeName.INTEGER,
-            Type.LONG, SqlTypeName.BIGINT,
-            Type.FLOAT, SqlTypeName.REAL,
-            Type.DOUBLE, SqlTypeName.DOUBLE,
-            Type.KEYWORD, SqlTypeName.VARCHAR,
-            Type.DATE, SqlTypeName.DATE,
-            Type.TIME, SqlTypeName.TIME,
-            Type.TIMESTAMP, SqlTypeName.TIMESTAMP,
-            Type.UNDEFINED, SqlTypeName.NULL));
+    private static final int UNSIGNED_DIGITS = 20;
+    private static final Map<Type, SqlTypeName> NAMES = new EnumMap<>(Map.ofEntries(
+            Map.entry(Type.BOOLEAN, SqlTypeName.BOOLEAN),
+            Map.entry(Type.INTEGER, SqlTypeName.INTEGER),
+            Map.entry(Type.LONG, SqlTypeName.BIGINT),
+            Map.entry(Type.UNSIGNED_LONG, SqlTypeName.DECIMAL),
+            Map.entry(Type.FLOAT, SqlTypeName.REAL),
+            Map.entry(Type.DOUBLE, SqlTypeName.DOUBLE),
+            Map.entry(Type.KEYWORD, SqlTypeName.VARCHAR),
+            Map.entry(Type.DATE, SqlTypeName.DATE),
+            Map.entry(Type.TIME, SqlTypeName.TIME),
+            Map.entry(Type.TIMESTAMP, SqlTypeName.TIMESTAMP),
+            Map.entry(Type.UNDEFINED, SqlTypeName.NULL)));
 
     /** Thread-safe, like {@link #REX}. */
     public static final RelDataTypeFactory FACTORY =
             new SqlTypeFactoryImpl(new RelDataTypeSystemImpl() {
                 @Override
                 public int getMaxPrecision(SqlTypeName name) {
-                    return hasFraction(name) ? NANO_DIGITS : super.getMaxPrecision(name);
+                    return hasFraction(name)
+                            ? NANO_DIGITS
+                            : name == SqlTypeName.DECIMAL ? UNSIGNED_DIGITS : super.getMaxPrecision(name);
                 }
 
                 @Override
                 public int getDefaultPrecision(SqlTypeName name) {
-                    return hasFraction(name) ? NANO_DIGITS : super.getDefaultPrecision(name);
+                    return hasFraction(name)
+                            ? NANO_DIGITS
+                            : name == SqlTypeName.DECIMAL ? UNSIGNED_DIGITS : super.getDefaultPrecision(name);
                 }
             }) {
                 @Override
@@ -103,6 +110,7 @@ public final class RelTypes {
                     case Object _ when type == Type.STRUCT -> null;
                     case Boolean flag -> REX.makeLiteral(flag);
                     case Long number -> REX.makeExactLiteral(BigDecimal.valueOf(number), relType);
+                    case BigInteger number -> REX.makeExactLiteral(new BigDecimal(number), relType);
                     case Double number -> REX.makeApproxLiteral(number, relType);
                     case String text ->
                         StandardCharsets.UTF_8.newEncoder().canEncode(text)
@@ -131,6 +139,7 @@ public final class RelTypes {
             default ->
                 switch (typeOf(literal)) {
                     case INTEGER, LONG -> literal.getValueAs(Long.class);
+                    case UNSIGNED_LONG -> Values.convert(literal.getValueAs(BigDecimal.class), Type.UNSIGNED_LONG);
                     case DATE -> Values.convert(String.valueOf(literal.getValueAs(DateString.class)), Type.DATE);
                     case TIME -> Values.convert(String.valueOf(literal.getValueAs(TimeString.class)), Type.TIME);
                     case TIMESTAMP -> Times.toTimestamp(String.valueOf(literal.getValueAs(TimestampString.class)));

@@ -1,5 +1,6 @@
 package io.diagon.sql.value;
 
+import java.math.BigInteger;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -18,6 +19,8 @@ public enum Type {
     /** A {@link Long}, like {@link #LONG}. */
     INTEGER,
     LONG,
+    /** A {@link BigInteger} of at most 64 bits and a sign, because a difference may be negative. */
+    UNSIGNED_LONG,
     /** A {@link Double} that a float can hold. */
     FLOAT,
     DOUBLE,
@@ -38,7 +41,7 @@ public enum Type {
 
     /** True for whole and floating-point numbers, but not for BOOLEAN. */
     public boolean isNumeric() {
-        return isWhole() || this == FLOAT || this == DOUBLE;
+        return isWhole() || this == UNSIGNED_LONG || this == FLOAT || this == DOUBLE;
     }
 
     /** True for DATE, TIME and TIMESTAMP. */
@@ -67,6 +70,7 @@ public enum Type {
             case null -> UNDEFINED;
             case Boolean _ -> BOOLEAN;
             case Long number -> number == number.intValue() ? INTEGER : LONG;
+            case BigInteger _ -> UNSIGNED_LONG;
             case Float _ -> FLOAT;
             case Double _ -> DOUBLE;
             case String _ -> KEYWORD;

@@ -2,6 +2,7 @@ package io.diagon.sql.value;
 
 import io.diagon.error.SearchException;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
@@ -19,6 +20,8 @@ public final class Values {
     private static final int MAX_QUOTED = 100;
     private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d++\\.?+\\d*+|\\.\\d++)([eE][-+]?\\d++)?");
 
+    private static final Pattern UNSIGNED = Pattern.compile("\\d{19,20}");
+
     private Values() {}
 
     static SearchException notA(Object value, Type type) {
@@ -31,7 +34,7 @@ public final class Values {
 
     /**
      * Converts each of several values. The result is never -0.0, as in the engine. So equal numbers are equal in sets
-     * too.
+     * too. A {@link Float} keeps its decimal digits.
      */
     public static @Nullable Object convert(@Nullable Object value, Type type) {
         if (value == null || type == Type.STRUCT || type == Type.UNDEFINED) {
@@ -44,7 +47,9 @@ public final class Values {
             case BOOLEAN -> toBoolean(value);
             case INTEGER, LONG -> toLong(value);
             case FLOAT -> (float) toDouble(value) + 0.0;
-            case DOUBLE -> toDouble(value) + 0.0;
+            case DOUBLE ->
+                (value instanceof Float number ? Double.parseDouble(number.toString()) : toDouble(value)) + 0.0;
+            case UNSIGNED_LONG -> toDecimal(value).toBigInteger();
             case DATE -> Times.toTimestamp(value).toLocalDate();
             case TIME -> Times.toTimestamp(value).toLocalTime();
             case TIMESTAMP -> Times.toTimestamp(value);
@@ -101,7 +106,7 @@ public final class Values {
         };
     }
 
-    /** A number stays, and any other value becomes a {@link Long} or a {@link Double}. */
+    /** A number stays, and any other value becomes a {@link Long}, an unsigned long or a {@link Double}. */
     public static Number toNumber(Object value) {
         return switch (value) {
             case Number number -> number;
@@ -114,7 +119,8 @@ public final class Values {
                     if (Double.isInfinite(Double.parseDouble(text))) {
                         throw notA(value, Type.DOUBLE);
                     }
-                    yield Double.valueOf(text);
+                    BigInteger whole = UNSIGNED.matcher(text).matches() ? new BigInteger(text) : null;
+                    yield whole != null && whole.bitLength() <= Long.SIZE ? whole : Double.valueOf(text);
                 }
             }
             default -> throw notA(value, Type.DOUBLE);
@@ -128,7 +134,11 @@ public final class Values {
 
     /** Drops the decimals. */
     public static long toLong(Object value) {
-        return toNumber(value).longValue();
+        Number number = toNumber(value);
+        if (number instanceof BigInteger whole && whole.bitLength() >= Long.SIZE) {
+            throw notA(value, Type.LONG);
+        }
+        return number.longValue();
     }
 
     /** Accepts numbers, numeric texts, and booleans as 1 and 0. */
@@ -165,7 +175,15 @@ public final class Values {
                 || (one instanceof String && other instanceof Boolean)) {
             return Boolean.compare(toBoolean(one), toBoolean(other));
         }
+        if (isExact(one) && isExact(other)) {
+            return toDecimal(one).compareTo(toDecimal(other));
+        }
         return Double.compare(toDouble(one) + 0.0, toDouble(other) + 0.0); // the sum makes -0.0 equal to 0.0
+    }
+
+    /** True for a long and for an unsigned long. */
+    public static boolean isExact(Object value) {
+        return value instanceof Long || value instanceof BigInteger;
     }
 
     private static int compareCodePoints(String one, String other) {
@@ -200,7 +218,7 @@ public final class Values {
             }
             case Collection<?> several -> 40 + bytes(several.toArray());
             case Map<?, ?> object -> 40L * object.size() + bytes(object.keySet()) + bytes(object.values());
-            case LocalDateTime _ -> 76;
+            case LocalDateTime _, BigInteger _ -> 76;
             default -> 28;
         };
     }
