@@ -86,8 +86,8 @@ final class CatClusterEndpoint implements RestEndpoint {
 
     private final ClusterStateWatcher watcher;
     private final MasterClient masters;
-    private final List<String> components = new ArrayList<>(
-            List.of("opensearch-index-management", "opensearch-knn", "opensearch-neural-search", "opensearch-sql"));
+    private final List<String> components =
+            new ArrayList<>(List.of("opensearch-index-management", "opensearch-knn", "opensearch-sql"));
 
     CatClusterEndpoint(ClusterStateWatcher watcher, MasterClient masters, Optional<RestSecurity> security) {
         security.ifPresent(_ -> components.add("opensearch-security"));

@@ -90,7 +90,7 @@ final class NodeStatsWriter {
         if (isWanted.test("script_cache")) {
             JsonMembers.writeObject(json, "script_cache", () -> writeScripts("sum", host, json));
         }
-        if (host.getPublishedStates() > 0 && isWanted.test("discovery")) {
+        if (host.getPublishedStates() + host.getPublishedDiffs() > 0 && isWanted.test("discovery")) {
             writeDiscovery(host, json);
         }
         if (isWanted.test("indexing_pressure")) {
