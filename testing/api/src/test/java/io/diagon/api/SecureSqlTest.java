@@ -64,6 +64,19 @@ class SecureSqlTest extends SecureClusterTest {
     }
 
     @Test
+    void aHiddenNestedFieldMatchesNothing() {
+        ADMIN.ok("PUT", "/parts", "{\"mappings\": {\"properties\": {\"p\": {\"type\": \"nested\"}}}}");
+        ADMIN.ok(
+                "PUT",
+                "/parts/_doc/1?refresh",
+                "{\"id\": 1, \"t\": [\"b\", \"a\"], \"p\": {\"open\": 1, \"secret\": 1}}");
+        Client user = user("parts", ROLE.replace("whole", "parts").replace("~secret", "~p.secret"));
+        String text = "SELECT t.keyword, p FROM parts WHERE query_string('p.open:1 AND NOT p.secret:1')";
+        assertThat(query(user, SqlTest.body(text)).path("datarows")).hasToString("[[[\"b\",\"a\"],[{\"open\":1}]]]");
+        assertThat(query(ADMIN, SqlTest.body(text)).path("datarows")).hasToString("[]");
+    }
+
+    @Test
     void aCursorBelongsToItsUser() {
         JsonNode cursor = query(ADMIN, SqlTest.body("SELECT id FROM whole").put("fetch_size", 2))
                 .asObject()
