@@ -67,6 +67,9 @@ class Shard {
   bool release_files(const v1::ShardView& uploaded);
   // Makes the newest remote segment local. Returns whether there was one.
   bool download_file();
+  // Opens the segments again that have fielddata of this field, or of any if it is empty. All their fielddata ends with
+  // the snapshots that still use it.
+  void clear_fielddata(const std::string& field);
 
   // Runs one merge that is due, and returns whether there was one. Beside another merge, also a forced one, it runs
   // only a much smaller one. With only_small it never begins a large one.

@@ -1,4 +1,5 @@
-// Moves the segments of a shard between its directory and a bucket. Their content and their deletions stay the same.
+// Moves the segments of a shard between its directory and a bucket, or opens them again. Their content and their
+// deletions stay the same.
 
 #include "shard/commit.h"
 #include "shard/remote_segment.h"
@@ -41,6 +42,27 @@ bool Shard::download_file() {
     throw;
   }
   return true;
+}
+
+void Shard::clear_fielddata(const std::string& field) {
+  auto is_loaded = [&field](const SegmentFields& fields) {
+    const auto loaded = fields.fielddata_bytes();
+    return field.empty() ? !loaded.empty() : loaded.contains(field);
+  };
+  const auto before = view();
+  for (const Segment& segment : before->segments) {
+    const SegmentCore& old = *segment.core();
+    if (!is_loaded(old.fields()) && std::ranges::none_of(old.nested(), is_loaded, &NestedDocuments::fields)) continue;
+    auto core = segment.is_remote() ? open_remote(cache_, describe(old)) : nullptr;  // may wait for a bucket
+    const std::lock_guard installing(install_mutex_);
+    check_open();
+    const auto current = view();
+    if (std::ranges::count(current->segments, segment.core(), &Segment::core) == 0) continue;
+    if (core == nullptr)
+      core = std::make_shared<const SegmentCore>(old.name(), SectionFile::map(segment_path(directory_, old.name())));
+    if (old.committed()) core->mark_committed({});  // the next commit writes its deletions again
+    replace_core(core);
+  }
 }
 
 std::string Shard::download_copy(const SegmentCore& remote) const {

@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 15
+#define DIAGON_ABI_VERSION 17
 
 #ifdef __cplusplus
 extern "C" {
@@ -114,6 +114,9 @@ DIAGON_API int32_t diagon_shard_analyze(diagon_shard shard, const uint8_t* reque
 DIAGON_API int32_t diagon_analyze(const uint8_t* request, int64_t request_length, diagon_buffer* out) DIAGON_NOEXCEPT;
 /* -> EngineStats */
 DIAGON_API int32_t diagon_shard_stats(diagon_shard shard, diagon_buffer* out) DIAGON_NOEXCEPT;
+/* Frees the fielddata of a field, or of all fields if the name is empty. */
+DIAGON_API int32_t diagon_shard_clear_fielddata(diagon_shard shard, const uint8_t* field,
+                                                int64_t field_length) DIAGON_NOEXCEPT;
 /* Reads the codes and graphs of all vectors into the page cache. If cached is 0, asks to drop them from it. */
 DIAGON_API int32_t diagon_shard_cache_vectors(diagon_shard shard, int32_t cached) DIAGON_NOEXCEPT;
 

@@ -252,6 +252,14 @@ public final class NativeShardEngine implements ShardEngine {
     }
 
     @Override
+    public void clearFielddata(String field) {
+        try (NativeCall call = new NativeCall()) {
+            NativeCall.Argument name = call.argument(field);
+            NativeCall.check(DiagonLibrary.diagon_shard_clear_fielddata(shard, name.address(), name.length()));
+        }
+    }
+
+    @Override
     public void cacheVectors(boolean cached) {
         NativeCall.check(DiagonLibrary.diagon_shard_cache_vectors(shard, cached ? 1 : 0));
     }

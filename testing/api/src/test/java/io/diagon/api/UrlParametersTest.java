@@ -3,6 +3,8 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -257,5 +259,33 @@ class UrlParametersTest extends SharedClusterTest {
     void theUrlHasDefaultsForALegacyTemplate() {
         rest.put("/_template/by-url?index_patterns=a-*,b-*&order=1", "{\"order\": 2}");
         assertThat(rest.get("/_template/by-url").toString()).contains("\"order\":2", "[\"a-*\",\"b-*\"]");
+    }
+
+    @Test
+    void onlyTheSelectedCachesAreCleared() throws Exception {
+        rest.put("/cached", """
+    {"settings": {"refresh_interval": -1},
+     "mappings": {"properties": {"text": {"type": "text", "fielddata": true}}}}""");
+        fill("cached", 0, 100);
+        rest.ok("DELETE", "/cached/_doc/1?refresh", "");
+        rest.post("/cached/_flush", "");
+        String terms = "{\"size\": 0, \"aggs\": {\"words\": {\"terms\": {\"field\": \"text\"}}}}";
+        JsonNode words = rest.search("cached", terms).get("aggregations");
+
+        assertThat(cachesAfter("query")).containsExactly("fielddata", "request_cache");
+        assertThat(cachesAfter("fielddata&fields=other")).containsExactly("fielddata", "request_cache");
+        assertThat(cachesAfter("request")).containsExactly("fielddata");
+        assertThat(cachesAfter("fields=text")).isEmpty();
+        assertThat(rest.search("cached", terms).get("aggregations")).isEqualTo(words);
+        assertThat(cachesAfter("")).isEmpty();
+        List.of("_flush", "_close", "_open").forEach(step -> rest.post("/cached/" + step, ""));
+        assertThat(rest.get("/cached/_count").get("count").asInt()).isEqualTo(99);
+    }
+
+    private static Stream<String> cachesAfter(String selection) {
+        rest.post("/cached/_cache/clear?" + selection, "");
+        JsonNode stats = rest.get("/cached/_stats").at("/_all/total");
+        return Stream.of("fielddata", "request_cache")
+                .filter(cache -> stats.get(cache).get("memory_size_in_bytes").asLong() > 0);
     }
 }

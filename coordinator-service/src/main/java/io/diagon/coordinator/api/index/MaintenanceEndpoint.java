@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -46,12 +47,10 @@ final class MaintenanceEndpoint implements RestEndpoint {
 
     private static final ParameterSet UPGRADE = ParameterSet.withoutEffect(
             "No segment needs an upgrade.", Parameter.flag("only_ancient_segments"), TaskRunner.WAIT_FOR_COMPLETION);
-    private static final ParameterSet CACHES = ParameterSet.withoutEffect(
-            "Without `file`, the request clears the request cache, and no other.",
-            Parameter.flag("request"),
-            Parameter.flag("query"),
-            Parameter.flag("fielddata"),
-            Parameter.list("fields"));
+    private static final Parameter<Boolean> REQUEST = Parameter.flag("request");
+    private static final Parameter<Boolean> QUERY = Parameter.flag("query");
+    private static final Parameter<Boolean> FIELDDATA = Parameter.flag("fielddata");
+    private static final Parameter<List<String>> FIELDS = Parameter.list("fields");
     private static final Parameter<Boolean> FILE = Parameter.flag("file");
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -101,7 +100,16 @@ final class MaintenanceEndpoint implements RestEndpoint {
                     PRIMARY_ONLY,
                     TaskRunner.WAIT_FOR_COMPLETION);
             routes.post(prefix + "/_upgrade", Action.UPGRADE, this::upgrade, indices, UPGRADE);
-            routes.post(prefix + "/_cache/clear", Action.CLEAR_CACHE, this::clearCache, indices, CACHES, FILE);
+            routes.post(
+                    prefix + "/_cache/clear",
+                    Action.CLEAR_CACHE,
+                    this::clearCache,
+                    indices,
+                    REQUEST,
+                    QUERY,
+                    FIELDDATA,
+                    FIELDS,
+                    FILE);
         }
     }
 
@@ -116,12 +124,23 @@ final class MaintenanceEndpoint implements RestEndpoint {
         return run(request, ShardAdminServiceGrpc.getFlushMethod());
     }
 
+    /** There is no query cache, so {@code query} only keeps the others. */
     private RestResponse clearCache(RestRequest request) {
-        return run(
-                request,
-                request.get(FILE, false)
-                        ? ShardAdminServiceGrpc.getClearFileCacheMethod()
-                        : ShardAdminServiceGrpc.getClearCacheMethod());
+        List<String> fields = request.list(FIELDS);
+        boolean clearsAll = fields.isEmpty()
+                && Stream.of(REQUEST, QUERY, FIELDDATA, FILE).noneMatch(cache -> request.get(cache, false));
+        ShardsRequest caches = ShardsRequest.newBuilder()
+                .setKeepsRequestCache(!clearsAll && !request.get(REQUEST, false))
+                .addAllFielddata(
+                        fields.isEmpty() && (clearsAll || request.get(FIELDDATA, false)) ? List.of("") : fields)
+                .build();
+        RestResponse cleared = run(
+                resolve(request),
+                false,
+                shards -> caches.toBuilder().addAllShards(shards).build(),
+                ShardAdminServiceGrpc.getClearCacheMethod(),
+                TIMEOUT);
+        return request.get(FILE, false) ? run(request, ShardAdminServiceGrpc.getClearFileCacheMethod()) : cleared;
     }
 
     private RestResponse reloadAnalyzers(RestRequest request) {

@@ -131,7 +131,13 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void clearCache(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
-        answerEach(observer, request, pools.admin(), cache::clear);
+        answerEach(observer, request.getShardsList(), shard -> {
+            request.getFielddataList()
+                    .forEach(field -> pools.warmer().run(() -> shard.engine().clearFielddata(field)));
+            if (!request.getKeepsRequestCache()) {
+                pools.admin().run(() -> cache.clear(shard));
+            }
+        });
     }
 
     @Override

@@ -187,6 +187,11 @@ public final class JournaledEngines implements EngineProvider {
         }
 
         @Override
+        public void clearFielddata(String field) {
+            calls.run(Phase.OTHER, () -> engine.clearFielddata(field));
+        }
+
+        @Override
         public void cacheVectors(boolean cached) {
             calls.run(Phase.OTHER, () -> engine.cacheVectors(cached));
         }

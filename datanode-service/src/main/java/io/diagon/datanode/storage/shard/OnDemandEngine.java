@@ -335,6 +335,11 @@ public final class OnDemandEngine implements ShardEngine {
     }
 
     @Override
+    public void clearFielddata(String field) {
+        runIfOpen(engine -> engine.clearFielddata(field));
+    }
+
+    @Override
     public void cacheVectors(boolean cached) {
         run(engine -> engine.cacheVectors(cached));
     }
