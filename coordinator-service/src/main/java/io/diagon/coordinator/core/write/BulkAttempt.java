@@ -19,6 +19,7 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.node.NodeBulkRequest;
 import io.diagon.protocol.node.NodeBulkResponse;
+import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.write.WriteResult;
@@ -64,6 +65,9 @@ final class BulkAttempt {
     private final List<RoutedItem> toRetry = new ArrayList<>();
     private final List<NodeBulkResponse> answers = new ArrayList<>();
     private final ComplianceLog log;
+    /** These nodes get no further part, because each would wait as long. */
+    private final Map<Node, SearchException> timeouts = new HashMap<>();
+
     private boolean hasLostNode;
     /** Set when the returned sources have used up the memory. Then no further item is sent. */
     private @Nullable SearchException outOfMemory;
@@ -126,6 +130,7 @@ final class BulkAttempt {
 
             List<RoutedItem> part = new ArrayList<>();
             long total = 0;
+            boolean hasDiffs = false;
             for (; next < items.size() && total < CALL_BYTES; next++) {
                 RoutedItem item = items.get(next);
                 if (outOfMemory != null) {
@@ -135,11 +140,15 @@ final class BulkAttempt {
                 } else {
                     part.add(item);
                     total += OPERATION_BYTES + item.operation().getSerializedSize();
-                    total += isWatched ? log.maxDiffBytes(item.index().getName()) : 0;
+                    int diffBytes = isWatched ? log.maxDiffBytes(item.index().getName()) : 0;
+                    total += diffBytes;
+                    hasDiffs |= diffBytes > 0;
                 }
             }
             int retriesBefore = toRetry.size();
-            send(part);
+            // Diffs make many small parts, and each would wait for another refresh.
+            boolean forcesRefresh = hasDiffs && next < items.size() && options.refresh() == RefreshPolicy.WAIT_FOR;
+            send(part, forcesRefresh ? RefreshPolicy.IMMEDIATE : options.refresh());
             toRetry.subList(retriesBefore, toRetry.size()).forEach(item -> waiting.add(shardOf(item)));
         }
     }
@@ -148,7 +157,7 @@ final class BulkAttempt {
         return new ShardKey(item.index().getUuid(), item.shard());
     }
 
-    private void send(List<RoutedItem> items) {
+    private void send(List<RoutedItem> items, RefreshPolicy refresh) {
         Map<ShardKey, ActiveCopies> copies = new HashMap<>();
         Map<Node, Map<ShardKey, List<RoutedItem>>> itemsByNode = new LinkedHashMap<>();
         for (RoutedItem item : items) {
@@ -160,6 +169,8 @@ final class BulkAttempt {
                 fail(item, SearchException.noSuchIndex(item.index().getName()));
             } else if (primary == null || !active.areEnough(options.activeCopies(item.index()))) {
                 toRetry.add(item);
+            } else if (!timeouts.isEmpty() && timeouts.containsKey(primary)) {
+                fail(item, timeouts.get(primary));
             } else {
                 itemsByNode
                         .computeIfAbsent(primary, node -> new LinkedHashMap<>())
@@ -168,7 +179,7 @@ final class BulkAttempt {
             }
         }
         Map<Node, NodeBulkRequest> requests = new LinkedHashMap<>();
-        itemsByNode.forEach((node, byShard) -> requests.put(node, request(byShard)));
+        itemsByNode.forEach((node, byShard) -> requests.put(node, request(byShard, refresh)));
         client.bulk(requests, ANSWER_TIME).forEach((node, outcome) -> {
             Collection<List<RoutedItem>> shards =
                     itemsByNode.getOrDefault(node, Map.of()).values();
@@ -182,10 +193,10 @@ final class BulkAttempt {
         });
     }
 
-    private NodeBulkRequest request(Map<ShardKey, List<RoutedItem>> shards) {
+    private NodeBulkRequest request(Map<ShardKey, List<RoutedItem>> shards, RefreshPolicy refresh) {
         NodeBulkRequest.Builder request = NodeBulkRequest.newBuilder()
                 .setUser(CurrentUser.name())
-                .setRefresh(options.refresh())
+                .setRefresh(refresh)
                 .setTimeoutMillis(Math.max(MIN_TIMEOUT_MILLIS, timeout.toMillis()))
                 .setWriteTimeoutMillis(options.writeTimeout().toMillis());
         shards.forEach((key, items) -> {
@@ -290,6 +301,9 @@ final class BulkAttempt {
     private void onNodeFailure(Node node, Collection<List<RoutedItem>> shards, SearchException cause) {
         boolean isDisconnected = cause.code() == ErrorCode.NODE_NOT_CONNECTED;
         hasLostNode |= isDisconnected;
+        if (cause.code() == ErrorCode.RECEIVE_TIMEOUT) {
+            timeouts.put(node, cause);
+        }
         boolean wasNotSent =
                 cause.code() == ErrorCode.CIRCUIT_OPEN || (isDisconnected && ConnectionLoss.beforeConnecting(cause));
         for (List<RoutedItem> items : shards) {

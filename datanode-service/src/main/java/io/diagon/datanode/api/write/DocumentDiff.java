@@ -31,9 +31,10 @@ final class DocumentDiff {
     }
 
     /** A missing document has no bytes. The result is empty if a document is malformed or too large for the memory. */
-    static Optional<String> of(ByteString before, ByteString after, int maxBytes, MemoryAccount memory) {
+    static Optional<String> of(
+            ByteString before, ByteString after, int maxBytes, MemoryAccount trees, MemoryAccount response) {
         try {
-            memory.add(JsonMerge.heapBytes(before) + JsonMerge.heapBytes(after), "<diff>");
+            trees.add(JsonMerge.heapBytes(before) + JsonMerge.heapBytes(after), "<diff>");
             DocumentDiff diff = new DocumentDiff(maxBytes);
             diff.compare(
                     before.isEmpty() ? Map.of() : PARSER.object(before),

@@ -251,7 +251,8 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
             GetResponse.Document current =
                     readsDocument(operation) ? documents.next() : GetResponse.Document.getDefaultInstance();
             WriteOperation translated = isUpdate(operation) ? translate(end, current) : operation;
-            if (translated != null && (maxDiffBytes == 0 || addDiff(end, current, translated))) {
+            if (translated != null) {
+                addDiff(end, current, translated);
                 positions.add(end);
                 batch.add(translated);
             }
@@ -270,20 +271,12 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         return isUpdate(operation) || maxDiffBytes > 0;
     }
 
-    /** Returns false if the operation has failed, because the response has no room for its diff. */
-    private boolean addDiff(int position, GetResponse.Document current, WriteOperation write) {
-        try (RequestMemory trees = breaker.open()) {
-            if (!current.getFound() || !current.getSource().isEmpty()) {
-                DocumentDiff.of(current.getSource(), write.getSource(), maxDiffBytes, trees)
-                        .ifPresent(diff -> {
-                            response.add(4L * diff.length(), "<diff>");
-                            diffs.put(position, diff);
-                        });
+    private void addDiff(int position, GetResponse.Document current, WriteOperation write) {
+        if (maxDiffBytes > 0 && !(current.getFound() && current.getSource().isEmpty())) {
+            try (RequestMemory trees = breaker.open()) {
+                DocumentDiff.of(current.getSource(), write.getSource(), maxDiffBytes, trees, response)
+                        .ifPresent(diff -> diffs.put(position, diff));
             }
-            return true;
-        } catch (SearchException full) {
-            results[position] = DynamicMappingWriter.failed(full.toFailure());
-            return false;
         }
     }
 
