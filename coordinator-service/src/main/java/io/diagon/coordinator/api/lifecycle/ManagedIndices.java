@@ -11,6 +11,7 @@ import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.Split;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.PolicySettings;
+import io.diagon.sql.function.Patterns;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -121,7 +122,12 @@ public final class ManagedIndices {
     }
 
     static boolean isRestricted(ClusterState state, IndexMetadata index) {
-        return index.getName().matches(PolicySettings.RESTRICTED_INDICES.in(state.settings()));
+        try {
+            return Patterns.matcher(PolicySettings.RESTRICTED_INDICES.in(state.settings()), index.getName())
+                    .matches();
+        } catch (SearchException tooComplex) {
+            return true; // a policy may delete, so it needs proof that the index is not protected
+        }
     }
 
     /** Takes steps until the index has to wait. */

@@ -40,8 +40,9 @@ final class DocumentDiff {
                     before.isEmpty() ? Map.of() : PARSER.object(before),
                     after.isEmpty() ? Map.of() : PARSER.object(after));
             ByteString json = JsonMaps.write(diff.steps);
-            return Optional.of(
-                    json.substring(0, Math.min(json.size(), maxBytes)).toStringUtf8());
+            int bytes = Math.min(json.size(), maxBytes);
+            response.add(4L * bytes, "<diff>");
+            return Optional.of(json.substring(0, bytes).toStringUtf8());
         } catch (JacksonException | SearchException unreadable) {
             return Optional.empty();
         }
