@@ -65,6 +65,7 @@ class PplTest extends SharedClusterTest {
         | stats cont() => unknown aggregate [cont] did you mean [count]?
         | dedup host keepemty=true => unknown option [keepemty] did you mean [keepempty]?
         | fields id | where ms > 1 => unknown field [ms]
+        | stats count(eval(ms)) => must be a boolean
         | head 1 2 => expected | or the end of the query
         | kmeans centroids=3 => the command [kmeans] is not supported
         source=prometheus.query_range('up', 1, 2, 3) => external data sources are not supported

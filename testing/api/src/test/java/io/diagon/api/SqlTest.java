@@ -52,13 +52,16 @@ class SqlTest extends SharedClusterTest {
              "every": {"type": "keyword", "fields": {"raw": {"type": "keyword"}}},
              "team": {"type": "alias", "path": "k"},
              "line": {"type": "text", "fields": {"words": {"type": "token_count", "analyzer": "standard"}}},
-             "state": {"type": "keyword", "null_value": "none"},
+             "state": {"type": "keyword", "null_value": "none"}, "log": {"enabled": false},
+             "code": {"type": "keyword", "fields": {"n": {"type": "integer", "ignore_malformed": true},
+              "low": {"type": "keyword", "normalizer": "lowercase"}}},
              "at": {"type": "geo_point"}, "huge": {"type": "unsigned_long"}, \
             "price": {"type": "scaled_float", "scaling_factor": 100}}}}""");
         index("odd", """
             {"every": ["z", "a", "z"], "line": "a b", \
             "ip": "10.0.0.1", "zero": -0.0, "k": "ı", "at": [2, 1], "huge": 18446744073709551615, "price": 1.5}
-            {"ip": "9.0.0.1", "zero": 0.0, "k": "I", "state": null}
+            {"ip": "9.0.0.1", "zero": 0.0, "k": "I", "state": null, "f": 1073741824.0, "n": 1073741824, \
+            "code": ["X", "2", "1", "01", "x"], "log": {"a.b.c": 1, "d": 2, "d.e": 3, "f..g": 4}, "log.a.h": 5}
             """.lines().toList());
         send("PUT", "/bare", "{}");
         send("PUT", "/carts", "{\"mappings\": {\"properties\": {\"item\": {\"type\": \"nested\"}}}}");
@@ -169,6 +172,15 @@ class SqlTest extends SharedClusterTest {
         SELECT state FROM odd WHERE state = 'none' => [[null]]
         SELECT `extra.k` FROM staff WHERE match(extra.k, 'v') => [["v"]]
         SELECT line.words FROM odd WHERE line.words > 1 => [[2]]
+        SELECT f = n, f IN (SELECT n FROM odd) FROM odd WHERE f = n => [[true,true]]
+        SELECT count(*) FROM odd a JOIN odd b ON a.f = b.n => [[1]]
+        SELECT code.n, code.low FROM odd WHERE n > 0 => [[[null,2,1,1,null],["x","2","1","01","x"]]]
+        SELECT log, log.a.b, log.d.e FROM odd WHERE n > 0 \
+        => [[{"d":2,"d.e":3,"f..g":4,"a":{"h":5,"b":{"c":1}}},{"c":1},3]]
+        SELECT huge DIV 1, floor(huge) = huge, ceil(huge) = huge, huge DIV 0, 1.5 DIV 0 FROM odd WHERE huge > 1 \
+        => [[18446744073709551615,true,true,null,null]]
+        SELECT count(*) FROM odd WHERE ip < 'fe80::1%eth9' AND ip <> 'fe80::1%eth9' => [[2]]
+        SELECT count(*) OVER (PARTITION BY split(if(floor = 1, 'a;b;c', 'a;b, c'), ';')) FROM teams => [[1],[1]]
         SELECT * FROM bare => []
         SELECT count(*) FROM (SELECT DISTINCT * FROM bare UNION SELECT * FROM bare) t, teams WHERE floor = 0 => [[0]]
         SELECT * FROM bare a, bare b => []
@@ -206,6 +218,7 @@ class SqlTest extends SharedClusterTest {
         SELECT sum(item.n) OVER (PARTITION BY item.name) FROM carts => several partitions
         SELECT k, sum(n) FROM (SELECT item.name AS k, item.n AS n FROM carts UNION SELECT 'tea', 9) t GROUP BY k \
         => only UNION ALL
+        SELECT 1e30 DIV 1 => out of range
         DELETE FROM staff => expected SELECT
         """)
     void aMistakeIsNamed(String query, String details) {

@@ -40,6 +40,14 @@ final class Conversions {
                 return call.get(0);
             });
         }
+        // A cast takes the shortest digits of a float, so it makes 1073741800 of 1073741824.
+        table.function("to exact double(float)", Type.DOUBLE)
+                .takingArrays()
+                .body(call -> Values.convert(call.get(0), Type.FLOAT));
+        table.function("boolean or null(text)", Type.BOOLEAN)
+                .body(call -> Values.unwrap(Values.each(call.get(0))
+                        .map(text -> Values.parseBoolean(text.toString()))
+                        .toList()));
         table.function("number or null(value)", Type.STRUCT)
                 .body(call -> call.get(0) instanceof List ? call.get(0) : number(call.text(0)));
         table.function("tonumber(text, base?)", Type.DOUBLE)

@@ -1,5 +1,6 @@
 package io.diagon.sql.function;
 
+import com.google.common.math.DoubleMath;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.math.BigDecimal;
@@ -31,10 +32,7 @@ final class MathFunctions {
                 .body(arithmetic(Math::multiplyExact, BigInteger::multiply, (a, b) -> a * b));
         table.function("divide(a, b)", MathFunctions::exact)
                 .example("7 / 2", "3")
-                .body(arithmetic(
-                        (a, b) -> b == 0 ? null : Math.divideExact(a, b),
-                        (a, b) -> b.signum() == 0 ? null : a.divide(b),
-                        (a, b) -> a / b));
+                .body(division((a, b) -> a / b));
         table.function("mod, modulus(a, b)", MathFunctions::exact)
                 .example("7 % 4", "3")
                 .body(arithmetic(
@@ -45,13 +43,10 @@ final class MathFunctions {
                 .body(call -> call.real(1) == 0
                         ? null
                         : Values.toDecimal(call.get(0)).remainder(Values.toDecimal(call.get(1))));
-        table.function("div(a, b)", Type.LONG)
+        table.function("div(a, b)", MathFunctions::whole)
                 .example("7.5 DIV 2", "3")
-                .body(call -> call.real(1) == 0
-                        ? null
-                        : isWhole(call, 0) && isWhole(call, 1)
-                                ? (Object) Math.divideExact(call.whole(0), call.whole(1))
-                                : (Object) (call.real(0) / call.real(1)));
+                .body(division(
+                        (a, b) -> b == 0 ? Double.NaN : (double) DoubleMath.roundToLong(a / b, RoundingMode.DOWN)));
         table.function("negate(number)", MathFunctions::numeric)
                 .example("-(1 + 1)", "-2")
                 .body(byType(call -> Math.negateExact(call.whole(0)), call -> -call.real(0)));
@@ -64,10 +59,10 @@ final class MathFunctions {
         table.function("truncate(number, digits?)", MathFunctions::likeFirst)
                 .example("truncate(199, -2)", "100")
                 .body(rounding(RoundingMode.DOWN));
-        table.function("ceil, ceiling(number)", Type.LONG)
+        table.function("ceil, ceiling(number)", MathFunctions::whole)
                 .example("ceil(1.2)", "2")
                 .body(call -> Values.isExact(call.get(0)) ? call.get(0) : Math.ceil(call.real(0)));
-        table.function("floor(number)", Type.LONG)
+        table.function("floor(number)", MathFunctions::whole)
                 .example("floor(-1.2)", "-2")
                 .body(call -> Values.isExact(call.get(0)) ? call.get(0) : Math.floor(call.real(0)));
         table.function("sign, signum(number)", Type.INTEGER)
@@ -150,6 +145,10 @@ final class MathFunctions {
         return Type.widest(types) == Type.UNSIGNED_LONG ? Type.UNSIGNED_LONG : numeric(types);
     }
 
+    private static Type whole(List<Type> types) {
+        return Type.widest(types) == Type.UNSIGNED_LONG ? Type.UNSIGNED_LONG : Type.LONG;
+    }
+
     private static Type likeFirst(List<Type> types) {
         return numeric(types.subList(0, 1));
     }
@@ -170,6 +169,11 @@ final class MathFunctions {
             }
             return result;
         };
+    }
+
+    private static Scalar.Body division(DoubleBinaryOperator real) {
+        return arithmetic(
+                (a, b) -> b == 0 ? null : Math.divideExact(a, b), (a, b) -> b.signum() == 0 ? null : a.divide(b), real);
     }
 
     private static Scalar.Body byType(Scalar.Body whole, Scalar.Body real) {

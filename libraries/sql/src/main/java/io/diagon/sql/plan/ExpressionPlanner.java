@@ -193,9 +193,8 @@ public record ExpressionPlanner(
         List<RexNode> columns = new ArrayList<>();
         for (RexNode operand : plan(operands)) {
             RexNode column = inner.reference(columns.size());
-            Type type = Expressions.comparable(RelTypes.typeOf(operand), RelTypes.typeOf(column));
-            values.add(Expressions.widen(operand, type));
-            columns.add(Expressions.widen(column, type));
+            values.add(Expressions.widen(operand, column));
+            columns.add(Expressions.widen(column, operand));
         }
         if (!subquery.operator().equals("=")) {
             if (addresses().isAddress(operands.getFirst(), values.getFirst())

@@ -112,9 +112,8 @@ public final class Expressions {
             return compare(mirrored, List.of(last, first));
         }
         if (operator.equals("=") && !(last instanceof RexLiteral)) {
-            Type type = comparable(
-                    RelTypes.typeOf(first), RelTypes.typeOf(last)); // Calcite finds the keys of joins in this operator
-            return RelTypes.REX.makeCall(SqlStdOperatorTable.EQUALS, widen(first, type), widen(last, type));
+            // Calcite finds the keys of joins in this operator.
+            return RelTypes.REX.makeCall(SqlStdOperatorTable.EQUALS, widen(first, last), widen(last, first));
         }
         boolean isEquality = operator.equals("=") || operator.equals("in");
         Stream<RexNode> others = operands.stream()
@@ -138,7 +137,7 @@ public final class Expressions {
     }
 
     /** Beside another type, a text is read as that type. */
-    static Type comparable(Type one, Type other) {
+    private static Type comparable(Type one, Type other) {
         Type type = one == Type.KEYWORD ? other : other == Type.KEYWORD ? one : one.widest(other);
         return type.isNumeric()
                         && (one == Type.KEYWORD || other == Type.KEYWORD || (type == Type.FLOAT && one != other))
@@ -146,8 +145,15 @@ public final class Expressions {
                 : type;
     }
 
-    /** All whole numbers are longs at run time, so an integer stays a column that a search can filter by. */
-    static RexNode widen(RexNode value, Type type) {
+    /**
+     * Converts a value to the type in which it is compared with the other one. All whole numbers are longs at run
+     * time, so an integer stays a column that a search can filter by.
+     */
+    static RexNode widen(RexNode value, RexNode other) {
+        if (RelTypes.typeOf(value) == Type.FLOAT && RelTypes.typeOf(other).isExact()) {
+            return call("to exact double", value);
+        }
+        Type type = comparable(RelTypes.typeOf(value), RelTypes.typeOf(other));
         return type.isWhole() && RelTypes.typeOf(value).isWhole() ? value : convert(value, type);
     }
 
@@ -156,7 +162,7 @@ public final class Expressions {
      * compared with a float.
      */
     private static RexNode adapt(RexLiteral constant, Type type, boolean isEquality) {
-        Object value = RelTypes.typeOf(constant) == Type.FLOAT
+        Object value = RelTypes.typeOf(constant) == Type.FLOAT && !type.isExact()
                 ? RelTypes.constant(convert(constant, Type.DOUBLE))
                 : RelTypes.valueOf(constant);
         if (value == null || type == Type.STRUCT || type == Type.UNDEFINED) {
@@ -165,7 +171,7 @@ public final class Expressions {
         if (type == Type.KEYWORD) {
             return isEquality && value instanceof Long ? literal(value.toString()) : constant;
         }
-        if (type.isWhole() || type == Type.UNSIGNED_LONG) {
+        if (type.isExact()) {
             Number number = Values.toNumber(value);
             return literal(
                     number instanceof Double real && real == (double) real.intValue()

@@ -90,6 +90,12 @@ final class Aggregates {
                     && arguments.getFirst() instanceof Expr.Name field
                     && pipe.type(field) == Type.KEYWORD) {
                 arguments.set(0, pipe.call("tonumber", field));
+            } else if (function.equals("count")
+                    && !isDistinct
+                    && arguments.getFirst() instanceof Expr.Call inner
+                    && inner.name().equals("eval")
+                    && inner.arguments().stream().anyMatch(each -> pipe.type(each) != Type.BOOLEAN)) {
+                throw pipe.planner().invalid(inner, "the condition of count(eval(…)) must be a boolean");
             }
         }
         return new Named(
@@ -106,7 +112,6 @@ final class Aggregates {
                         && call.arguments().getFirst() instanceof Expr.Call inner
                         && inner.name().equals("eval")
                         && inner.arguments().size() == 1
-                        && pipe.type(inner.arguments().getFirst()) == Type.BOOLEAN
                 ? new Named(
                         aggregate.name(),
                         new Expr.Call(

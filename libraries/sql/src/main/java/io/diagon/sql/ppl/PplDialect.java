@@ -118,11 +118,17 @@ record PplDialect(Lambdas lambdas) implements Dialect {
                 && !operands.stream().allMatch(RexLiteral.class::isInstance);
         boolean needsNumbers =
                 ARITHMETIC.contains(call.name()) || (!isLookup && types.stream().anyMatch(Type::isNumeric));
+        boolean needsBooleans =
+                types.stream().filter(type -> type != Type.BOOLEAN).count() == 1;
         return planner.scalar(
                 call,
                 operands.stream()
-                        .map(each -> needsNumbers ? asNumber(each) : each)
+                        .map(each -> needsNumbers ? asNumber(each) : needsBooleans ? asBoolean(each) : each)
                         .toList());
+    }
+
+    private static RexNode asBoolean(RexNode value) {
+        return RelTypes.typeOf(value) == Type.KEYWORD ? Expressions.call("boolean or null", value) : value;
     }
 
     private static RexNode asNumber(RexNode value) {

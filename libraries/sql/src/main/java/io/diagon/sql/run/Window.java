@@ -67,7 +67,13 @@ public record Window(Operator input, RexOver call) implements Operator.Unary {
         String text = "";
         for (int i = 0; i < keys; i++) {
             if (Values.unwrap(entry[i]) instanceof List<?> several) {
-                text += i + several.toString();
+                // The lengths tell ["a, b"] from ["a", "b"].
+                text += i
+                        + several.stream()
+                                .map(Object::toString)
+                                .map(each -> each.length() + ":" + each)
+                                .toList()
+                                .toString();
             }
         }
         return text;

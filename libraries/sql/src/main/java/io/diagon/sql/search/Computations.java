@@ -171,6 +171,7 @@ final class Computations {
                         .map(each -> convert(each, type))
                         .reduce((later, each) -> Computation.of(Op.IF, Computation.of(Op.IS_NULL, each), later, each))
                         .orElseThrow();
+            case "to exact double" -> number(first);
             case "negate" -> negate(number(first));
             case "abs" ->
                 Computation.of(Op.IF, ofNumbers(Op.LESS, number(first), ZERO), negate(number(first)), number(first));

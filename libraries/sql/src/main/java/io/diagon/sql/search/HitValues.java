@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,8 @@ final class HitValues {
         for (int i = 0; i < row.length; i++) {
             Field field = columns.get(i);
             row[i] = switch (field.origin()) {
-                case DOC_VALUES -> asSent(fetched(hit, field), field.type(), source, index.paths.get(i));
+                case DOC_VALUES ->
+                    asSent(fetched(hit, field), index.reader.typeOf(field.path()), source, index.paths.get(i));
                 case SOURCE, SOURCE_OR_DOC_VALUES, SOURCE_WITH_NULLS ->
                     Values.convert(JsonValues.at(source, index.paths.get(i).getFirst()), field.type());
                 case EXCLUDED ->
@@ -103,10 +105,10 @@ final class HitValues {
     }
 
     /**
-     * Gives doc values the order, the duplicates and the nulls of the source. They stay sorted if it lacks one of them,
-     * as after a normalizer.
+     * Gives doc values the order, the duplicates and the nulls of the source. They stay sorted if it lacks one of them.
      */
-    private static @Nullable Object asSent(@Nullable Object indexed, Type type, Object source, List<String> paths) {
+    private static @Nullable Object asSent(
+            @Nullable Object indexed, SourceType type, Object source, List<String> paths) {
         List<Object> parts = paths.stream()
                 .flatMap(path -> Stream.ofNullable(JsonValues.at(source, path)))
                 .toList();
@@ -114,16 +116,21 @@ final class HitValues {
         if (parts.isEmpty() || !(sent instanceof List)) {
             return indexed;
         }
-        Map<String, Object> byText = new HashMap<>();
-        Values.each(indexed).forEach(value -> byText.put(String.valueOf(Values.printable(value, type)), value));
-        Object ordered = replaceEach(sent, byText);
-        return Values.each(ordered).distinct().count() == byText.size() ? ordered : indexed;
+        Map<@Nullable Object, Object> byKey = new HashMap<>();
+        Values.each(indexed).forEach(value -> byKey.put(type.key(value), value));
+        Object ordered = replaceEach(sent, value -> byKey.get(type.key(type.readCopy(value))));
+        // Without a normalizer, a value lacks a doc value only if the index has ignored it.
+        boolean isComplete = Values.each(ordered).distinct().count()
+                        == Values.each(indexed).distinct().count()
+                && (!type.hasNormalizer()
+                        || Values.each(ordered).count() == Values.each(sent).count());
+        return isComplete ? ordered : indexed;
     }
 
-    private static @Nullable Object replaceEach(@Nullable Object sent, Map<String, Object> byText) {
+    private static @Nullable Object replaceEach(@Nullable Object sent, Function<Object, @Nullable Object> docValue) {
         return sent instanceof List<?> array
-                ? array.stream().map(each -> replaceEach(each, byText)).toList()
-                : sent == null ? null : byText.get(sent.toString());
+                ? array.stream().map(each -> replaceEach(each, docValue)).toList()
+                : sent == null ? null : docValue.apply(sent);
     }
 
     private static @Nullable Object ofHit(Cluster.Hit hit, String name) {

@@ -10,6 +10,7 @@ import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.script.runtime.JsonMaps;
+import io.diagon.sql.value.JsonValues;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.util.ArrayList;
@@ -36,14 +37,22 @@ final class SourceReader {
 
     private static final SourceType UNMAPPED = new SourceType(FieldMapping.getDefaultInstance(), Type.STRUCT);
 
+    /** Dotted keys at deeper levels of a disabled object stay as they were sent. */
+    private static final int MAX_EXPANDED_LEVELS = 20;
+
     private final Map<String, SourceType> types = new HashMap<>();
+    private final List<String> disabledObjects = new ArrayList<>();
 
     /** An object with a longer path has no mapped member. */
     private final int longestPath;
 
     private SourceReader(IndexMapping mapping) {
-        FieldCatalog.forEachField(
-                mapping, (name, field) -> types.put(name, new SourceType(field, Field.typeOf(field))));
+        FieldCatalog.forEachField(mapping, (name, field) -> {
+            types.put(name, new SourceType(field, Field.typeOf(field)));
+            if (field.hasEnabled() && !field.getEnabled()) {
+                disabledObjects.add(name);
+            }
+        });
         longestPath = types.keySet().stream().mapToInt(String::length).max().orElse(0);
     }
 
@@ -51,13 +60,17 @@ final class SourceReader {
         return READERS.getUnchecked(mapping);
     }
 
+    SourceType typeOf(String path) {
+        return types.getOrDefault(path, UNMAPPED);
+    }
+
     /** The path of the values of an alias or a multi-field, which may be another one in each index. */
     String resolve(String path) {
-        FieldMapping field = types.getOrDefault(path, UNMAPPED).mapping();
+        FieldMapping field = typeOf(path).mapping();
         String parent = path.substring(0, Math.max(0, path.lastIndexOf('.')));
         return field.getType() == FieldType.ALIAS
                 ? resolve(field.getAliasPath())
-                : types.getOrDefault(parent, UNMAPPED).mapping().getFieldsList().contains(field) ? parent : path;
+                : typeOf(parent).mapping().getFieldsList().contains(field) ? parent : path;
     }
 
     /** The part of a path before its first dot. */
@@ -80,17 +93,32 @@ final class SourceReader {
                 }
             }
         }
+        disabledObjects.forEach(path -> expandKeys(JsonValues.at(document, path), MAX_EXPANDED_LEVELS));
         return document;
+    }
+
+    /** No mapping has checked these keys. So {@code a..b} stays, and so does {@code a.b} beside a scalar {@code a}. */
+    private static void expandKeys(@Nullable Object value, int levels) {
+        if (levels > 0 && value instanceof List<?> array) {
+            array.forEach(each -> expandKeys(each, levels - 1));
+        } else if (levels > 0 && value instanceof Map<?, ?> map) {
+            Map<String, @Nullable Object> object = JsonMaps.cast(map);
+            for (String key : List.copyOf(object.keySet())) {
+                boolean isPath = key.indexOf('.') > 0 && !key.endsWith(".") && !key.contains("..");
+                if (isPath
+                        && object.computeIfAbsent(root(key), _ -> new LinkedHashMap<>()) instanceof Map<?, ?> inner) {
+                    add(JsonMaps.cast(inner), key.substring(key.indexOf('.') + 1), object.remove(key));
+                }
+            }
+            object.values().forEach(each -> expandKeys(each, levels - 1));
+        }
     }
 
     /** @param prefix the path of the object, with a dot at its end */
     private void readMember(JsonParser json, String prefix, String key, Map<String, @Nullable Object> object) {
-        String name = key.indexOf('.') >= 0
-                        && types.getOrDefault(prefix + root(key), UNMAPPED).isObject()
-                ? root(key)
-                : key;
+        String name = key.indexOf('.') >= 0 && typeOf(prefix + root(key)).isObject() ? root(key) : key;
         String path = prefix.isEmpty() ? name : prefix + name;
-        SourceType type = types.getOrDefault(path, UNMAPPED);
+        SourceType type = typeOf(path);
         Object value;
         if (name.length() < key.length()) {
             Map<String, @Nullable Object> inner = new LinkedHashMap<>();

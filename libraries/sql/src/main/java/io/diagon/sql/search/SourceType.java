@@ -7,18 +7,23 @@ import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
+import java.text.Normalizer;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.opensearch.common.network.InetAddresses;
 
 /** The type of a mapped field, which reads the scalars of a source as the index did. */
 record SourceType(FieldMapping mapping, Type type) {
+    private static final Pattern ACCENTS = Pattern.compile("\\p{M}");
+
     boolean isObject() {
         return mapping.getType() == FieldType.OBJECT
                 || mapping.getType() == FieldType.NESTED
@@ -39,6 +44,26 @@ record SourceType(FieldMapping mapping, Type type) {
             case DATE, TIME, TIMESTAMP -> Values.convert(time(text), type);
             default -> mapping.getType() == FieldType.IP ? address(text) : text;
         };
+    }
+
+    /** Reads a value of the parent of this multi-field, or of a field that is copied to this one. */
+    @Nullable
+    Object readCopy(Object value) {
+        return type.isTemporal() && Type.of(value).isTemporal() ? value : Values.convert(read(value.toString()), type);
+    }
+
+    boolean hasNormalizer() {
+        return !mapping.getNormalizer().isEmpty();
+    }
+
+    /** Is equal for a value and its doc value, unless a normalizer changes more than case, accents and outer spaces. */
+    @Nullable
+    Object key(@Nullable Object value) {
+        return hasNormalizer() && value instanceof String text
+                ? ACCENTS.matcher(Normalizer.normalize(text.strip(), Normalizer.Form.NFKD))
+                        .replaceAll("")
+                        .toLowerCase(Locale.ROOT)
+                : value;
     }
 
     /** Drops a zone, as the index does. */

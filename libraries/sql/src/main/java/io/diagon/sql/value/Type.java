@@ -39,9 +39,14 @@ public enum Type {
         return this == INTEGER || this == LONG;
     }
 
+    /** True for INTEGER, LONG and UNSIGNED_LONG. */
+    public boolean isExact() {
+        return isWhole() || this == UNSIGNED_LONG;
+    }
+
     /** True for whole and floating-point numbers, but not for BOOLEAN. */
     public boolean isNumeric() {
-        return isWhole() || this == UNSIGNED_LONG || this == FLOAT || this == DOUBLE;
+        return isExact() || this == FLOAT || this == DOUBLE;
     }
 
     /** True for DATE, TIME and TIMESTAMP. */

@@ -97,13 +97,24 @@ public final class Values {
 
     /** A number is true unless it is 0. A text must be "true" or "false" in any case, "1" or "0". */
     public static boolean toBoolean(Object value) {
-        return switch (value) {
-            case Boolean flag -> flag;
-            case Number number -> number.doubleValue() != 0;
-            case String text when text.equalsIgnoreCase("true") || text.equals("1") -> true;
-            case String text when text.equalsIgnoreCase("false") || text.equals("0") -> false;
-            default -> throw notA(value, Type.BOOLEAN);
-        };
+        Boolean result =
+                switch (value) {
+                    case Boolean flag -> flag;
+                    case Number number -> number.doubleValue() != 0;
+                    case String text -> parseBoolean(text);
+                    default -> null;
+                };
+        if (result == null) {
+            throw notA(value, Type.BOOLEAN);
+        }
+        return result;
+    }
+
+    /** Returns null for a text that {@link #toBoolean} refuses. */
+    public static @Nullable Boolean parseBoolean(String text) {
+        return text.equalsIgnoreCase("true") || text.equals("1")
+                ? Boolean.TRUE
+                : text.equalsIgnoreCase("false") || text.equals("0") ? Boolean.FALSE : null;
     }
 
     /** A number stays, and any other value becomes a {@link Long}, an unsigned long or a {@link Double}. */
