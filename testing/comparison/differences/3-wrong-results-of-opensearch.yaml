@@ -507,7 +507,7 @@ differences:
     shows: {at: /hits/hits/0/fields/n/0, opensearch: 1, diagon: 2}
 
   ranges-of-booleans:
-    case: Scores of a range of a `boolean` without doc values
+    case: Scores of a range, or of `terms` with both values, of a `boolean` without doc values
     opensearch: those of a term
     diagon: constant, as with doc values
     why: wrong

@@ -62,19 +62,19 @@ uint32_t completion_weight(const element& value) {
 
 double coordinate(const element& value, const char* name) {
   if (value.is_number()) return value.get_double().value_unsafe();
-  if (!value.is_string()) throw Error(ErrorCode::kParsing, std::string(name) + " must be a number");
+  if (!value.is_string()) throw Error(ErrorCode::kParse, std::string(name) + " must be a number");
   return parse_coordinate(value.get_string().value_unsafe(), name);
 }
 
 // [longitude, latitude], as in GeoJSON, and maybe a height.
 GeoPoint parse_position(const simdjson::dom::array& items, bool heights) {
-  if (items.size() < 2 || items.size() > 3) throw Error(ErrorCode::kParsing, std::string("geo_point expected"));
+  if (items.size() < 2 || items.size() > 3) throw Error(ErrorCode::kParse, std::string("geo_point expected"));
   if (items.size() == 3 && !items.at(2).value_unsafe().is_number())
-    throw Error(ErrorCode::kParsing, std::string("field type does not accept > 3 dimensions"));
+    throw Error(ErrorCode::kParse, std::string("field type does not accept > 3 dimensions"));
   if (items.size() == 3 && !heights)
-    throw Error(ErrorCode::kParsing, "Exception parsing coordinates: found Z value [" +
-                                         simdjson::minify(items.at(2).value_unsafe()) +
-                                         "] but [ignore_z_value] parameter is [false]");
+    throw Error(ErrorCode::kParse, "Exception parsing coordinates: found Z value [" +
+                                       simdjson::minify(items.at(2).value_unsafe()) +
+                                       "] but [ignore_z_value] parameter is [false]");
   return {coordinate(items.at(1).value_unsafe(), "lat"), coordinate(items.at(0).value_unsafe(), "lon")};
 }
 
@@ -86,16 +86,16 @@ GeoPoint parse_position(const simdjson::dom::object& members, bool heights) {
   if (has_latitude && has_longitude && members.size() == 2)
     return {coordinate(latitude, "lat"), coordinate(longitude, "lon")};
   if (members.size() == 1 && (has_latitude || has_longitude))
-    throw Error(ErrorCode::kParsing, has_latitude ? "field [lon] missing" : "field [lat] missing");
+    throw Error(ErrorCode::kParse, has_latitude ? "field [lon] missing" : "field [lat] missing");
   if (members.size() == 1 && members.at_key("geohash").get(other) == simdjson::SUCCESS && other.is_string())
     return parse_point(other.get_string().value_unsafe(), heights);
   element coordinates;
   if (members.size() == 2 && members.at_key("type").get(other) == simdjson::SUCCESS &&
       members.at_key("coordinates").get(coordinates) == simdjson::SUCCESS) {
-    if (text(other) != "Point") throw Error(ErrorCode::kParsing, std::string("type must be Point"));
+    if (text(other) != "Point") throw Error(ErrorCode::kParse, std::string("type must be Point"));
     return ValueParser::point(coordinates, heights);
   }
-  throw Error(ErrorCode::kParsing, std::string("field must be either [lon|lat], [type|coordinates], or [geohash]"));
+  throw Error(ErrorCode::kParse, std::string("field must be either [lon|lat], [type|coordinates], or [geohash]"));
 }
 
 }  // namespace
@@ -116,7 +116,7 @@ GeoPoint ValueParser::point(const Json& value, bool heights) {
   if (value.is_string()) return parse_point(value.get_string().value_unsafe(), heights);
   if (is_position(value)) return parse_position(value.get_array().value_unsafe(), heights);
   if (value.is_object()) return parse_position(value.get_object().value_unsafe(), heights);
-  throw Error(ErrorCode::kParsing, std::string("geo_point expected"));
+  throw Error(ErrorCode::kParse, std::string("geo_point expected"));
 }
 
 void fail_immense_term(const FieldDef& field) {

@@ -108,6 +108,13 @@ auto reporting_query_errors(F&& f) {
     return f();
   } catch (const Error& error) {
     switch (error.code()) {
+      case ErrorCode::kQueryShard: {
+        // Causes do not pass the ABI, so this reports the root cause of a malformed document.
+        const Error* cause = error.cause();
+        if (cause == nullptr || cause->code() != ErrorCode::kMapperParsing) throw;
+        const ErrorCode inner = (cause->cause() == nullptr ? cause : cause->cause())->code();
+        throw Error(inner == ErrorCode::kParsing || inner == ErrorCode::kParse ? inner : cause->code(), cause->what());
+      }
       case ErrorCode::kNumberFormat:
       case ErrorCode::kMapperParsing:
       case ErrorCode::kIllegalState: reject_query(error.what());

@@ -250,7 +250,12 @@ class ParsedDocuments::Builder final : public FieldSink {
   }
 
   void add_texts() {
-    std::erase_if(texts_, [](const Text& text) { return !text.field->indexed; });
+    std::erase_if(texts_, [this](const Text& text) {
+      if (text.field->indexed) return false;
+      if (text.field->stored && !text.field->norms && FeatureLevelScope::allows_version_1_1())
+        add_name(*text.field, text.document);
+      return true;
+    });
     auto key = [](const Text& text) { return std::pair(text.document, text.field->number); };
     if (!std::ranges::is_sorted(texts_, {}, key)) std::ranges::stable_sort(texts_, {}, key);
     for (size_t i = 0; i < texts_.size();) {

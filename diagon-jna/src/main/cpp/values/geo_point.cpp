@@ -36,14 +36,14 @@ void check_height(std::string_view text, bool heights) {
   std::string shown = std::to_string(height);
   shown.erase(shown.find_last_not_of('0') + 1);
   if (shown.back() == '.') shown += '0';
-  throw Error(ErrorCode::kParsing,
+  throw Error(ErrorCode::kParse,
               "Exception parsing coordinates: found Z value [" + shown + "] but [ignore_z_value] parameter is [false]");
 }
 
 // "POINT (30 10)" or "POINT (30 10 5)".
 GeoPoint parse_wkt(std::string_view text, bool heights) {
   size_t open = text.find('('), close = text.rfind(')');
-  auto fail = [] { return Error(ErrorCode::kParsing, "Invalid WKT format"); };
+  auto fail = [] { return Error(ErrorCode::kParse, "Invalid WKT format"); };
   if (open == std::string_view::npos || close != text.size() - 1 || close < open) throw fail();
   std::string_view name = trimmed(text.substr(0, open));
   if (name.size() != 5 || !contains_point_keyword(name)) throw fail();
@@ -71,8 +71,8 @@ GeoPoint parse_coordinates(std::string_view text, bool heights) {
     begin = end + 1;
   }
   if (count > 3)
-    throw Error(ErrorCode::kParsing, "failed to parse [" + std::string(text) +
-                                         "], expected 2 or 3 coordinates but found: [" + std::to_string(count) + "]");
+    throw Error(ErrorCode::kParse, "failed to parse [" + std::string(text) +
+                                       "], expected 2 or 3 coordinates but found: [" + std::to_string(count) + "]");
   GeoPoint point{parse_coordinate(parts[0], "latitude"), parse_coordinate(parts[1], "longitude")};
   if (count == 3) check_height(parts[2], heights);
   return point;
@@ -82,14 +82,14 @@ GeoPoint parse_coordinates(std::string_view text, bool heights) {
 GeoPoint parse_geohash(std::string_view text) {
   constexpr std::string_view kDigits = "0123456789bcdefghjkmnpqrstuvwxyz";
   constexpr size_t kMostCharacters = 12;
-  if (text.empty()) throw Error(ErrorCode::kParsing, std::string("empty geohash"));
+  if (text.empty()) throw Error(ErrorCode::kParse, std::string("empty geohash"));
   GeoPoint corner{-90, -180};
   double latitudes = 180, longitudes = 360;
   bool even = true;
   for (char character : text.substr(0, kMostCharacters)) {
     size_t digit = kDigits.find(character);
     if (digit == std::string_view::npos)
-      throw Error(ErrorCode::kParsing,
+      throw Error(ErrorCode::kParse,
                   std::string("unsupported symbol [") + character + "] in geohash [" + std::string(text) + "]");
     for (int bit = 4; bit >= 0; --bit, even = !even) {
       double& extent = even ? longitudes : latitudes;
@@ -149,7 +149,7 @@ double parse_coordinate(std::string_view text, const char* what) {
   double value = 0;
   auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
   if (error != std::errc() || end != digits.data() + digits.size())
-    throw Error(ErrorCode::kParsing, std::string(what) + " must be a number");
+    throw Error(ErrorCode::kParse, std::string(what) + " must be a number");
   return value;
 }
 

@@ -5,7 +5,6 @@ import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.common.ShardId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -45,14 +44,6 @@ public final class ShardFailureWriter {
         json.writeEndObject();
     }
 
-    /** As in OpenSearch, a malformed document in a query is the root cause of the query's failure. */
-    private static ShardFailure rootCause(ShardFailure failure) {
-        Failure cause = failure.failure().getCausedBy();
-        return cause.getCode() == ErrorCode.MAPPER_PARSING.number()
-                ? new ShardFailure(failure.shard(), failure.nodeId(), cause)
-                : failure;
-    }
-
     private static void writeReason(ShardFailure failure, JsonGenerator json) {
         RestErrors.writeFailure(
                 failure.failure().toBuilder()
@@ -84,7 +75,7 @@ public final class ShardFailureWriter {
         List<ShardFailure> failures = distinct(exception.failures());
         json.writeStartObject();
         json.writeObjectPropertyStart("error");
-        JsonMembers.writeObjects(json, "root_cause", failures, failure -> writeReason(rootCause(failure), json));
+        JsonMembers.writeObjects(json, "root_cause", failures, failure -> writeReason(failure, json));
         json.writeStringProperty("type", "search_phase_execution_exception");
         json.writeStringProperty("reason", String.valueOf(exception.getMessage()));
         json.writeStringProperty("phase", exception.phase());

@@ -37,7 +37,7 @@ public final class RandomMappedSearches extends RandomParts {
             new Difference("sort-by-several-unsigned-longs", "sort", "unsigned_long"),
             new Difference("fields-of-token-counts", "\"fields", "token_count|completion|scaled.*null_value"),
             new Difference("values-of-constant-keywords", "", "^(o\\.|new_).*constant_keyword"),
-            new Difference("ranges-of-booleans", "range", "boolean.*values\":false"),
+            new Difference("ranges-of-booleans", "range|terms", "boolean.*values\":false"),
             new Difference("fvh-without-positions", "phrase", "text.*index\":false"),
             new Difference("count-of-texts-without-words", "exists", "\"analyzer\":\"english"),
             new Difference(
