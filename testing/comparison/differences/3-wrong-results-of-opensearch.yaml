@@ -364,13 +364,13 @@ differences:
     shows: {at: /traces-of-rejected-documents/mappings/properties/n/type, opensearch: "long", diagon: null}
 
   new-versions-in-objects:
-    case: A dynamic template that adds a `version` field to an object
+    case: A dynamic template that adds a `version` field with several values to an object
     opensearch: maps it with the name of the object twice
     diagon: maps it at its path
     why: wrong
     before:
       - {request: PUT /new-versions-in-objects, body: {"mappings": {"dynamic_templates": [{"t": {"match": "v", "mapping": {"type": "version"}}}], "properties": {"o": {"type": "object"}}}}}
-      - {request: PUT /new-versions-in-objects/_doc/0, body: {"o": {"v": "1.2.3"}}}
+      - {request: PUT /new-versions-in-objects/_doc/0, body: {"o": [{"v": "1.2.3"}, {"v": "1.2.4"}]}}
     request: GET /new-versions-in-objects/_mapping
     shows: {at: /new-versions-in-objects/mappings/properties/o/properties/o/properties/v/type, opensearch: "version", diagon: null}
 

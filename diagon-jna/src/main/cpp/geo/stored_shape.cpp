@@ -92,6 +92,15 @@ std::string encode_shape(const std::vector<ShapePart>& parts) {
   return value + body;
 }
 
+std::string join_shapes(const std::vector<std::string_view>& values) {
+  StoredExtent extent;
+  for (std::string_view value : values) extent.add(StoredExtent::of(value));
+  std::string joined = key_of(extent);
+  append(joined, extent);
+  for (std::string_view value : values) joined += value.substr(kHeaderBytes);
+  return joined;
+}
+
 StoredExtent StoredExtent::of(std::string_view value) noexcept {
   static_assert(sizeof(StoredExtent) == kHeaderBytes - kKeyBytes);
   return value.size() < kHeaderBytes ? StoredExtent() : read<StoredExtent>(value, kKeyBytes);

@@ -20,6 +20,8 @@ namespace diagon {
 //
 // All other integers are little-endian.
 std::string encode_shape(const std::vector<ShapePart>& parts);
+// Returns the column value of a collection of these ones.
+std::string join_shapes(const std::vector<std::string_view>& values);
 
 // The bounding box of a stored shape in encoded coordinates.
 struct StoredExtent {

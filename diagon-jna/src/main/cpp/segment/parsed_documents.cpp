@@ -1,12 +1,15 @@
+// Over 400 lines, because the steps of the builder share the values of one document.
 #include "segment/parsed_documents.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <tuple>
 
 #include "base/allocation_guard.h"
 #include "base/error.h"
 #include "base/feature_level.h"
+#include "geo/stored_shape.h"
 #include "mapping/completion.h"
 #include "mapping/completion_contexts.h"
 #include "mapping/source_filter.h"
@@ -81,11 +84,13 @@ class ParsedDocuments::Builder final : public FieldSink {
     texts_.clear();
     completions_.clear();
     features_.clear();
+    shapes_.clear();
     ignored_.clear();
     parser_.parse(schema, document.id, document.source, options, *this, missing);
     if (missing.properties_size() > 0) return false;
     add_completions();
     add_texts();
+    add_shapes();
     choose_values(schema);
     if (!document.routing.empty()) add_term(metadata_fields().routing, 0, document.routing);
     return true;
@@ -119,6 +124,8 @@ class ParsedDocuments::Builder final : public FieldSink {
     for_each_document(field, [&](uint32_t document) { texts_.push_back({&field, document, keep(value)}); });
   }
   void term(const FieldDef& field, std::string_view value) override {
+    if (field.type == v1::GEO_SHAPE && !field.doc_values && FeatureLevelScope::allows_version_1_1())
+      return for_each_document(field, [&](uint32_t document) { shapes_[{&field, document}].push_back(keep(value)); });
     for_each_document(field, [&](uint32_t document) { add_term(field, document, value); });
   }
   void number(const FieldDef& field, int64_t value) override {
@@ -327,6 +334,15 @@ class ParsedDocuments::Builder final : public FieldSink {
                        out_.values_.begin() + static_cast<ptrdiff_t>(end));
   }
 
+  // Without doc values, several objects of a document may each have a shape. The column has their collection.
+  void add_shapes() {
+    for (const auto& [place, ranges] : shapes_) {
+      std::vector<std::string_view> values;
+      for (Range each : ranges) values.push_back(out_.bytes(each));
+      add_term(*place.first, place.second, join_shapes(values));
+    }
+  }
+
   // The values that may be cut out of the source.
   void find_column_values(const Schema& schema) {
     auto is_in_column = [&schema](const Value& value) {
@@ -360,6 +376,7 @@ class ParsedDocuments::Builder final : public FieldSink {
   std::vector<Completed> completions_;
   std::set<std::tuple<const FieldDef*, uint32_t, std::string>> features_;
   std::set<std::string_view> ignored_;
+  std::map<std::pair<const FieldDef*, uint32_t>, std::vector<Range>> shapes_;  // by field and document
   std::vector<ColumnValue> column_values_;
   std::vector<uint32_t> counts_;  // by number of the field
   std::string shape_, record_;
