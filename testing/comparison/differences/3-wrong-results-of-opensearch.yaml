@@ -387,7 +387,7 @@ differences:
     shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
 
   versions-without-doc-values:
-    case: '`exists` on a `version` field without doc values'
+    case: '`exists` on a `version` or `token_count` without doc values, and on a `version` that is not indexed'
     opensearch: matches nothing
     diagon: matches
     why: wrong
@@ -433,6 +433,18 @@ differences:
     request: POST /counts-of-filtered-fielddata/_search
     body: {"aggs": {"a": {"terms": {"field": "t"}}}}
     shows: {at: /aggregations/a/buckets/0/doc_count, opensearch: 1, diagon: 2}
+
+  liked-nested-term-vectors:
+    case: '`more_like_this` with a stored document, on a nested field with `term_vector`'
+    opensearch: finds no terms
+    diagon: finds them, as without term vectors
+    why: wrong
+    index:
+      mapping: {"o": {"type": "nested", "properties": {"t": {"type": "text", "term_vector": "yes"}}}}
+      documents: [{"o": {"t": "a"}}, {"o": {"t": "a"}}]
+    request: POST /liked-nested-term-vectors/_search
+    body: {"query": {"nested": {"path": "o", "query": {"more_like_this": {"fields": ["o.t"], "like": {"_id": "0"}, "min_term_freq": 1, "min_doc_freq": 1}}}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
 
   stored-ranges:
     case: '`stored_fields` with a range field or a `geo_shape`'

@@ -23,10 +23,7 @@ import tools.jackson.databind.JsonNode;
  */
 @UsesCluster(dataNodes = 1)
 class MappingComparisonTest {
-    private static final int MAPPINGS = Integer.getInteger("diagon.mappings", 2);
-
-    /** One mapping in twenty still shows a difference that is not listed, so only a run by hand takes a new seed. */
-    private static final long SEED = System.getProperty("diagon.mappings") == null ? 42 : Suite.seed();
+    private static final int MAPPINGS = Integer.getInteger("diagon.mappings", Suite.volume(2, 100));
 
     private static final int SEARCHES = 40;
     private static final int DOCUMENTS = 8;
@@ -55,7 +52,7 @@ class MappingComparisonTest {
     }
 
     private void compare(BothServers servers) {
-        Random seeds = new Random(SEED);
+        Random seeds = new Random(Suite.seed());
         for (int searched = 0, drawn = 0; searched < MAPPINGS; drawn++) {
             if (drawn > 20 + 2 * MAPPINGS) {
                 report.add("too few mappings could be searched");

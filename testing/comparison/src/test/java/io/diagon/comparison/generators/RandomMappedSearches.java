@@ -48,13 +48,14 @@ public final class RandomMappedSearches extends RandomParts {
             new Difference("text-queries-on-keywords", "phrase_prefix", "type\":\"keyword"),
             new Difference("text-queries-on-keywords", "phrase_prefix|fuzzy", "wildcard"),
             new Difference(
-                    "missing-without-doc-values", "missing", "text|_type|rank_|binary|completion|values\":false"),
-            new Difference("versions-without-doc-values", "exists", "version.*values\":false"),
+                    "missing-without-doc-values", "missing", "text|_type|rank_|binary|completion|strategy|values\":false"),
+            new Difference("versions-without-doc-values", "exists", "version.*:false|token_count.*values\":false"),
             new Difference("normalized-wildcards", "terms", "wildcard.*normalizer"),
             new Difference("percolated-doc-values", "terms", "index\":false.*" + PERCOLATED),
             new Difference("ranges-of-unsearchable-dates", "range", "date.*index\":false.*values\":false"),
             new Difference("fields-of-odd-values", "\"fields", "^o\\..*(geo_point|" + DISABLED + ")"),
-            new Difference("rank-feature-by-alias", "rank_feature", "^alias"),
+            new Difference("liked-nested-term-vectors", "like", "^o\\..*term_vector"),
+new Difference("rank-feature-by-alias", "rank_feature", "^alias"),
             new Difference("internal-errors", "\"fields", "^alias.*ignore_malformed"),
             new Difference(
                     "highlights-of-indexed-prefixes", "prefix|phrase", "(index_p|as_you_type|match_only).*" + MARKED),
