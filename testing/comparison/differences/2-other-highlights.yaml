@@ -35,6 +35,18 @@ differences:
         "highlight": {"fields": {"title": {}}}}
     shows: {at: /hits/hits/0/highlight/title/0, opensearch: "<em>brown</em> bank and <em>brown</em> fox", diagon: "<em>brown</em> bank and brown fox"}
 
+  plain-highlights-of-phrase-prefixes:
+    case: The `plain` highlighter for `match_phrase_prefix`, in a value that has no word with the prefix
+    opensearch: marks the other words of the phrase
+    diagon: marks nothing
+    why: wrong
+    index:
+      mapping: {"t": {"type": "text"}}
+      documents: [{"t": ["red", "red fox"]}]
+    request: POST /plain-highlights-of-phrase-prefixes/_search
+    body: {"query": {"match_phrase_prefix": {"t": "red fo"}}, "highlight": {"type": "plain", "fields": {"t": {}}}}
+    shows: {at: /hits/hits/0/highlight/t/0, opensearch: "<em>red</em>", diagon: "<em>red</em> <em>fox</em>"}
+
   highlights-beyond-max-expansions:
     case: Highlights of `match_phrase_prefix` with `max_expansions`
     opensearch: all words with the prefix

@@ -157,7 +157,7 @@ differences:
     no_request: The shards recover at once, and the scores depend on the moment of the failure.
 
   fields-of-odd-values:
-    case: '`fields` with several points in each of several objects, or with a malformed value in a disabled object'
+    case: '`fields` with several points in each of several objects, or with a malformed value in a disabled or nested object'
     opensearch: the search fails
     diagon: returns the valid values
     why: fails

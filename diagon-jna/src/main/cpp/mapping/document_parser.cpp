@@ -369,7 +369,9 @@ class DocumentWalker {
         if (!is_malformed_item(field, item))
           values(field, item);
         else if (!field.ignore_malformed)
-          throw malformed_value(field.name, field.type_name(), item);
+          throw Error(ErrorCode::kMapperParsing, malformed_value(field.name, field.type_name(), item).what(),
+                      Error(field.type == v1::COMPLETION ? ErrorCode::kParsing : ErrorCode::kParse,
+                            field.type_name() + " expected"));
       }
       return;
     }

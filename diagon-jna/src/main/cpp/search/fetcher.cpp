@@ -190,7 +190,6 @@ struct DocumentFetcher::Parts {
   Parts(const QueryContext& query_context, const v1::FetchSpec& fetch_spec)
       : context(query_context),
         spec(fetch_spec),
-        fields(context, spec),
         source_fields(context, spec),
         stored_fields(context, stored_in_documents(spec), true),
         highlights(context, spec),
@@ -224,7 +223,7 @@ struct DocumentFetcher::Parts {
 
   const QueryContext& context;
   const v1::FetchSpec& spec;
-  FieldValueFetcher fields;
+  std::optional<FieldValueFetcher> fields;  // from the first hit on, because it may fail or load fielddata
   SourceFieldFetcher source_fields, stored_fields;
   FieldHighlighter highlights;
   NamedQueries named;
@@ -272,7 +271,8 @@ void DocumentFetcher::Parts::add(uint32_t doc, v1::FetchedDocument& out) {
       stored.stored_fields = nested->with_path(nested->read(stored.stored_fields, out));
   }
   stored_fields.add(stored.stored_fields.empty() ? stored.source : stored.stored_fields, out);
-  step("docvalue_fields", !spec.docvalue_fields().empty(), [&] { fields.add(reader, doc, out); });
+  step("docvalue_fields", !spec.docvalue_fields().empty(),
+       [&] { (fields ? *fields : fields.emplace(context, spec)).add(reader, doc, out); });
   step("script_fields", !scripts.empty(), [&] { add_script_fields(segment, doc, out); });
   step("fields", !spec.fields().empty(), [&] { source_fields.add(stored.source, out); });
   step("highlight", spec.has_highlight(), [&] { highlights.add(stored, out); });
