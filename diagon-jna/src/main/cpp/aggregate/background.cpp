@@ -25,6 +25,7 @@ Background::Background(const v1::Significance& spec, const ValuesSource& source,
     : counts_(context) {
   if (keys.size() != 0) counts_.use_range(keys.first(), keys.size());
   const FieldDef* original = scripted.empty() || !source.is_string() ? nullptr : context.schema().find(scripted);
+  if (original != nullptr && original->filtered != nullptr) original = original->filtered;
   std::unique_ptr<Weight> filter;
   if (spec.has_background()) filter = compile_aggregation_filter(spec.background(), context);
   for (size_t segment = 0; segment < context.snapshot.segment_count(); ++segment) {

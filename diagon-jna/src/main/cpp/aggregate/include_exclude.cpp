@@ -15,6 +15,7 @@ void add(const v1::Value& value, const ValuesSource& source, std::set<std::strin
   const FieldDef* field = source.field();
   if (source.is_string()) {
     keys.insert(field == nullptr ? text_of(value) : field->column_term(text_of(value)));
+    if (field != nullptr && field->type == v1::BINARY) keys.insert(text_of(value));  // documents may lack the padding
   } else if (field != nullptr && field->type == v1::DATE) {
     keys.insert(number_key(field->format->parse(text_of(value), ZoneRules(), false).value_or(INT64_MIN)));
   } else if (field != nullptr && field->type == v1::BOOLEAN) {

@@ -86,7 +86,12 @@ class Ordinals {
       const char* type = value.has_bool_value() ? "Boolean" : value.has_double_value() ? "Double" : "Integer";
       throw Error(ErrorCode::kIllegalArgument, std::string("invalid value, expected string, got ") + type);
     }
-    const std::string term = field_->column_term(value.string_value());
+    // The after_key of a binary field is the value as it was indexed, which may lack its padding.
+    const std::string& key = value.string_value();
+    const uint32_t given = ordinals_->terms().lower_bound(key);
+    if (field_->type == v1::BINARY && given < size() && ordinals_->terms().term(given) == key)
+      return {Place::kAt, given};
+    const std::string term = field_->column_term(key);
     uint32_t place = ordinals_->terms().lower_bound(term);
     if (place == ordinals_->size()) return {Place::kAboveAll, 0};
     return {ordinals_->terms().term(place) == term ? Place::kAt : Place::kBefore, place};

@@ -30,7 +30,7 @@ class ValueParser {
 
   // Whether the value is [longitude, latitude], and not an array of points.
   static bool is_position(const Json& value);
-  // Throws kParsing if the value is no point. heights: a third coordinate is allowed.
+  // Throws kParse if the value is no point. heights: a third coordinate is allowed.
   static GeoPoint point(const Json& value, bool heights);
   // The geohashes of one or more points, separated by commas. Leaves out values that are no points.
   static std::string geohashes(const Json& value, bool heights);

@@ -24,10 +24,10 @@ void check_point(GeoPoint point, std::string_view field);
 GeoPoint wrap_point(GeoPoint point) noexcept;
 
 // Parses "latitude,longitude", "POINT (longitude latitude)" or a geohash, which stands for the south-west corner of its
-// cell. Points may have a height, which is ignored, unless `heights` is false. Throws kParsing.
+// cell. Points may have a height, which is ignored, unless `heights` is false. Throws kParse.
 GeoPoint parse_point(std::string_view text, bool heights);
 
-// Parses a number in a JSON string. Throws kParsing: <what> must be a number.
+// Parses a number in a JSON string. Throws kParse: <what> must be a number.
 double parse_coordinate(std::string_view text, const char* what);
 
 // The part of the earth between two latitudes and two longitudes, by encoded coordinates.

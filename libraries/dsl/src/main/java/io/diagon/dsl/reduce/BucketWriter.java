@@ -62,7 +62,12 @@ final class BucketWriter {
         TermsPartial composite = partial.getTerms();
         CompositeKeys keys = new CompositeKeys(aggregation, composite);
         if (composite.getAfterKeyCount() > 0) {
-            keys.writeObject("after_key", composite.getAfterKeyList(), json);
+            // Base64 stays as it was indexed, so the next page begins exactly behind it, also on a node of 1.0.
+            TermsPartial.Builder exact = TermsPartial.newBuilder();
+            composite
+                    .getFormatsList()
+                    .forEach(format -> exact.addFormats(format.toBuilder().clearIsBase64()));
+            new CompositeKeys(aggregation, exact.build()).writeObject("after_key", composite.getAfterKeyList(), json);
         }
         writeObjects(json, "buckets", composite.getBucketsList(), bucket -> {
             keys.writeObject("key", bucket.getCompositeKeyList(), json);
