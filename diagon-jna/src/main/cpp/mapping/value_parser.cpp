@@ -275,6 +275,10 @@ void ValueParser::range(const FieldDef& field, const element& value) {
     if (name == "lt") bounds.set_include_to(false);
   }
   auto terms = range_terms(field, bounds, 0, false);
+  if (!terms && acknowledged_ && FeatureLevelScope::allows_version_1_1()) {
+    const FeatureLevelScope earlier(1);  // the write is from before the upgrade, when bounds kept their fractions
+    return range(field, value);
+  }
   if (!terms) throw Error(ErrorCode::kIllegalArgument, "the lower bound of the range is greater than the upper one");
   sink_.term(field, terms->low + terms->high);
 }

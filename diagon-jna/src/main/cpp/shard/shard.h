@@ -116,6 +116,9 @@ class Shard {
     PreparedBatch* prepared;
     QueryIndexer index_query;
     ParsedDocuments own;
+    // The last schema with new fields. The rejected documents of a batch mostly need the same one.
+    std::shared_ptr<const Schema> extended{}, extended_from{};
+    std::string extension{};
   };
 
   // ---- shard_write.cpp ----

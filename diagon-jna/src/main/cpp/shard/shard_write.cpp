@@ -66,14 +66,14 @@ void check_version(const v1::WriteOperation& operation, bool exists, bool known,
   }
 }
 
-// Throws if the document is invalid once the schema has its new fields, so that a rejected document adds none.
-void check_with_new_fields(std::shared_ptr<const Schema> schema, StoredDocument document, ParseOptions options,
-                           v1::IndexMapping missing) {
+// Throws if the document is invalid for a schema with its new fields, so that a rejected document adds none.
+void check_with_new_fields(std::shared_ptr<const Schema> schema, StoredDocument document, ParseOptions options) {
   options.index_query = nullptr;  // the coordinator parses the queries of a percolator field only once it is mapped
   // A template may add an object or a copy_to, which shows more new fields to the next round.
   for (size_t round = 0; round < options.limits.depth; ++round) {
-    schema = with_fields(*schema, std::exchange(missing, {}));
+    v1::IndexMapping missing;
     if (ParsedDocuments().add(*schema, document, options, missing)) return;
+    schema = with_fields(*schema, missing);
   }
 }
 
@@ -162,7 +162,15 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
     if (own_schema != nullptr) {
       const ParseOptions options = parse_options(batch, operation, parsing.index_query);
       is_mapped = parsing.own.add(*own_schema, document, options, missing);
-      if (!is_mapped && primary) check_with_new_fields(own_schema, document, options, missing);
+      if (!is_mapped && primary) {
+        std::string extension = missing.SerializeAsString();
+        if (own_schema != parsing.extended_from || extension != parsing.extension) {
+          parsing.extended = with_fields(*own_schema, missing);
+          parsing.extended_from = own_schema;
+          parsing.extension = std::move(extension);
+        }
+        check_with_new_fields(parsing.extended, document, options);
+      }
       if (!is_mapped && replayed_.schema) {  // a damaged log has lost the definition of this document
         replayed_ = {};
         missing.Clear();

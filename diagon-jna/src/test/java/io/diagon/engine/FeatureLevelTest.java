@@ -28,6 +28,7 @@ class FeatureLevelTest {
               properties {name: 'default' type: IP null_value {string_value: 'fe80::1%eth0'}}
               properties {name: 'network' type: IP_RANGE}
               properties {name: 'range' type: LONG_RANGE coerce: false}
+              properties {name: 'near' type: LONG_RANGE}
               properties {name: 'column' type: KEYWORD index: false}
               properties {name: 'query' type: PERCOLATOR}
               properties {name: 'o' type: NESTED
@@ -77,13 +78,14 @@ class FeatureLevelTest {
 
     @Test
     void aReplayKeepsABoundThatOnlyTheOldVersionAccepts() throws IOException {
-        WriteOperation.Builder quoted = document("{'range': {'gte': '7'}}");
+        WriteOperation.Builder quoted = document("{'range': {'gte': '7'}, 'near': {'gt': 1.5, 'lt': 2.5}}");
         engine.write(WriteBatch.newBuilder()
                 .addOperations(quoted)
                 .setOrigin(WriteOrigin.HISTORY)
                 .setFeatureLevel(2)
                 .build());
         assertThat(matches("term {field: 'range' value {long_value: 8}}")).isTrue();
+        assertThat(matches("term {field: 'near' value {long_value: 2}}")).isTrue();
         assertThat(failure(1, quoted)).isEmpty();
         assertThat(failure(2, quoted)).contains("passed as String");
     }
