@@ -2,10 +2,12 @@ package io.diagon.master.index;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.diagon.cluster.CanonicalFields;
 import io.diagon.error.SearchException;
+import io.diagon.index.FieldParameter;
 import io.diagon.index.FieldTypes;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
@@ -37,6 +39,10 @@ public final class MappingMerge {
             "other_parameters",
             "split_queries_on_whitespace",
             "eager_global_ordinals");
+
+    /** The members of {@code other_parameters} that cannot change. */
+    private static final List<FieldParameter> FIXED_OTHERS = List.of(
+            FieldParameter.TERM_VECTOR, FieldParameter.SIMILARITY, FieldParameter.LOCALE, FieldParameter.SKIP_LIST);
 
     private record RootParameter(String mapper, String name, Function<IndexMapping, Object> value) {}
 
@@ -160,6 +166,11 @@ public final class MappingMerge {
                 .build();
         FieldMapping after = CanonicalFields.parametersOf(update, path.equals(known.getName()))
                 .build();
+        for (FieldParameter parameter : FIXED_OTHERS) {
+            if (!text(before, parameter).equals(text(after, parameter))) {
+                throw cannotUpdate(path, parameter.key(), text(before, parameter), text(after, parameter));
+            }
+        }
         for (FieldDescriptor parameter : FieldMapping.getDescriptor().getFields()) {
             if (!UPDATABLE.contains(parameter.getName())
                     && withDefault(before, parameter)
@@ -240,6 +251,11 @@ public final class MappingMerge {
     private static String text(Message mapping, FieldDescriptor parameter) {
         String text = String.valueOf(mapping.getField(parameter)).strip();
         return text.isEmpty() ? "default" : text;
+    }
+
+    private static String text(FieldMapping field, FieldParameter parameter) {
+        ByteString json = field.getOtherParametersMap().get(parameter.key());
+        return json == null ? "default" : json.toStringUtf8().replace("\"", "");
     }
 
     private static String name(FieldType type) {

@@ -3,6 +3,7 @@ package io.diagon.master.index;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -10,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MappingRulesTest {
     private static final FieldMapping TITLE = field("title", FieldType.TEXT).toBuilder()
@@ -85,6 +88,20 @@ class MappingRulesTest {
             field = object("o", field);
         }
         return field;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"term_vector, yes", "similarity, boolean"})
+    void anUpdateCannotChangeHowAFieldIsIndexed(String parameter, String value) {
+        IndexMapping known = IndexMapping.newBuilder().addProperties(TITLE).build();
+        IndexMapping update = IndexMapping.newBuilder()
+                .addProperties(
+                        TITLE.toBuilder().putOtherParameters(parameter, ByteString.copyFromUtf8('"' + value + '"')))
+                .build();
+
+        assertThatThrownBy(() -> MappingMerge.merge(known, update, false, Map.of()))
+                .hasMessageContaining("Cannot update parameter [" + parameter + "]");
+        assertThat(MappingMerge.merge(update, update, false, Map.of())).isEqualTo(update);
     }
 
     private static void refuses(String reason, FieldMapping... fields) {
