@@ -127,7 +127,7 @@ differences:
     shows: {at: /hits/hits/0/highlight/t/0, opensearch: null, diagon: "<em>fox</em>"}
 
   highlights-by-offsets:
-    case: Highlights of a field with offsets, in percolated documents with nested objects or several values
+    case: Highlights of a field with offsets, in arrays of objects, and in percolated documents with nested objects or several values
     opensearch: may use the offsets of another document or value, so marks are missing or misplaced
     diagon: marks the words
     why: wrong

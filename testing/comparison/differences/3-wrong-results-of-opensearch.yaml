@@ -364,8 +364,8 @@ differences:
     shows: {at: /traces-of-rejected-documents/mappings/properties/n/type, opensearch: "long", diagon: null}
 
   new-versions-in-objects:
-    case: A dynamic template that adds a `version` field with several values to an object
-    opensearch: maps it with the name of the object twice
+    case: A dynamic template that adds a `version` field to an object
+    opensearch: may map it with the name of the object twice
     diagon: maps it at its path
     why: wrong
     before:
@@ -435,15 +435,27 @@ differences:
     shows: {at: /aggregations/a/buckets/0/doc_count, opensearch: 1, diagon: 2}
 
   liked-nested-term-vectors:
-    case: '`more_like_this` with a stored document, on a nested field with `term_vector`'
+    case: '`more_like_this` with a stored document, on a nested field with `term_vector`, or with `store` and without `_source`'
     opensearch: finds no terms
-    diagon: finds them, as without term vectors
+    diagon: finds them
     why: wrong
     index:
       mapping: {"o": {"type": "nested", "properties": {"t": {"type": "text", "term_vector": "yes"}}}}
       documents: [{"o": {"t": "a"}}, {"o": {"t": "a"}}]
     request: POST /liked-nested-term-vectors/_search
     body: {"query": {"nested": {"path": "o", "query": {"more_like_this": {"fields": ["o.t"], "like": {"_id": "0"}, "min_term_freq": 1, "min_doc_freq": 1}}}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  prefixes-of-wildcards:
+    case: '`match_bool_prefix` on a `wildcard` field'
+    opensearch: may miss values with the prefix
+    diagon: finds them, as in a `keyword`
+    why: wrong
+    index:
+      mapping: {"w": {"type": "wildcard"}}
+      documents: [{"w": "red fox"}]
+    request: POST /prefixes-of-wildcards/_search
+    body: {"query": {"match_bool_prefix": {"w": "red fo"}}}
     shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
 
   stored-ranges:

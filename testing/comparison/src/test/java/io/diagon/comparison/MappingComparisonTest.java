@@ -88,7 +88,9 @@ class MappingComparisonTest {
         }
         for (int i = 0; i < SEARCHES; i++) {
             BothServers.Answers answers = servers.send("POST", INDEX + "/_search", searches.next());
-            add(ANSWERS.difference(answers.theirs(), answers.ours()), answers);
+            if (!isKnownRejection(answers)) { // of a percolated document
+                add(ANSWERS.difference(answers.theirs(), answers.ours()), answers);
+            }
         }
         agree(
                 servers.send("POST", INDEX + "/_termvectors/0", searches.termVectors()),
@@ -106,14 +108,19 @@ class MappingComparisonTest {
         }
         definition += "\n" + lines;
         BothServers.Answers written = servers.send("POST", INDEX + "/_bulk?refresh=true", lines.toString());
-        return REJECTIONS.entrySet().stream()
-                        .noneMatch(known ->
-                                written.theirs().text().contains(known.getKey()) && isAvoided(known.getValue()))
+        return !isKnownRejection(written)
                 && agree(
                         written,
                         response -> response.json().findValues("status").stream()
                                 .map(status -> status.asInt() / 100)
                                 .toList());
+    }
+
+    private static boolean isKnownRejection(BothServers.Answers answers) {
+        return answers.ours().status() < 500
+                && REJECTIONS.entrySet().stream()
+                        .anyMatch(known ->
+                                answers.theirs().text().contains(known.getKey()) && isAvoided(known.getValue()));
     }
 
     private boolean agree(BothServers.Answers answers, Function<Response, Object> part) {

@@ -16,6 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class RandomMappedSearches extends RandomParts {
     private static final String INCLUDED = " included";
     private static final String DISABLED = " disabled";
+    private static final String SOURCELESS = " without the whole source";
     private static final String MARKED = " highlighted";
     private static final String PERCOLATED = MARKED + " in a percolated document";
     private static final Map<String, Object> ALL = Map.of("match_all", Map.of());
@@ -56,8 +57,10 @@ public final class RandomMappedSearches extends RandomParts {
             new Difference("percolated-doc-values", "terms", "index\":false.*" + PERCOLATED),
             new Difference("ranges-of-unsearchable-dates", "range", "date.*index\":false.*values\":false"),
             new Difference("fields-of-odd-values", "\"fields", "^o\\..*(geo_point|ignore_malformed|" + DISABLED + ")"),
-            new Difference("liked-nested-term-vectors", "like", "^o\\..*term_vector"),
+            new Difference("liked-nested-term-vectors", "like", "^o\\..*(term_vector|store.*" + SOURCELESS + ")"),
             new Difference("plain-highlights-of-phrase-prefixes", "plain.*phrase_prefix", ""),
+            new Difference("highlights-by-offsets", "", "^o\\..*offsets.*" + MARKED),
+            new Difference("prefixes-of-wildcards", "bool_prefix", "wildcard"),
             new Difference("rank-feature-by-alias", "rank_feature", "^alias"),
             new Difference("internal-errors", "\"fields", "^alias.*ignore_malformed"),
             new Difference(
@@ -115,6 +118,7 @@ public final class RandomMappedSearches extends RandomParts {
                 + ((ObjectNode) field.definition.deepCopy()).without("fields")
                 + (contains(mapping.toString(), "include_in") ? INCLUDED : "")
                 + (mapping.at("/properties/o/enabled").asBoolean(true) ? "" : DISABLED)
+                + (mapping.has("_source") ? SOURCELESS : "")
                 + use;
         return DIFFERENCES.stream()
                 .anyMatch(known -> contains(request, known.request)

@@ -121,10 +121,7 @@ public final class RandomMappings extends RandomParts {
                 p("match_mapping_type", () -> one(List.of("*", "string", "long", "double", "date", "boolean"))),
                 p("unmatch", () -> "new_y"),
                 p("path_unmatch", () -> "o.*"));
-        boolean isMisplaced = type.equals("version")
-                && path.contains(".")
-                && !hasPlainValues
-                && random.avoids("new-versions-in-objects");
+        boolean isMisplaced = type.equals("version") && path.contains(".") && random.avoids("new-versions-in-objects");
         boolean isTyped = (random.nextInt(4) > 0 && !isMisplaced) || !RandomFieldValues.isScalar(type);
         template.put(
                 "mapping",
