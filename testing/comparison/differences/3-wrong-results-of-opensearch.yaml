@@ -342,7 +342,7 @@ differences:
     shows: {at: /hits/hits/0/_score, opensearch: 0.13076457, diagon: 1.0}
 
   positions-of-term-vectors:
-    case: Positions in the term vectors of a field without `term_vector`, after a value that ends with stop words
+    case: Positions and offsets in the term vectors of a field without `term_vector`, after a value that ends with stop words
     opensearch: skip these words, unlike the index
     diagon: are those of the index
     why: wrong

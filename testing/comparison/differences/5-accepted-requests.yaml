@@ -88,7 +88,7 @@ differences:
     shows: {at: status, opensearch: 400, diagon: 201}
 
   type-of-mixed-array:
-    case: An array for a new field whose values suggest two types, such as `["x", "2020-01-01"]`
+    case: An array, or several percolated documents, with a new field whose values suggest two types, such as `["x", "2020-01-01"]`
     opensearch: rejected
     diagon: the first value decides the type
     why: fails

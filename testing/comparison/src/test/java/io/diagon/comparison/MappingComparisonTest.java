@@ -36,6 +36,8 @@ class MappingComparisonTest {
             "type-of-mixed-array",
             "conflicts with existing",
             "type-of-mixed-array",
+            "Inconsistency of field data structures across documents",
+            "type-of-mixed-array",
             "TokenStream contract",
             "odd-values-in-documents",
             "DocValuesField",

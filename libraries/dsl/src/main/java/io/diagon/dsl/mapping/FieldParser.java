@@ -366,7 +366,9 @@ final class FieldParser {
         }
         boolean lacksPositions = Set.of("docs", "freqs").contains(field.getIndexOptions());
         boolean isIndexed = !field.hasIndex() || field.getIndex();
-        if (field.getType() == FieldType.TEXT && field.hasPositionIncrementGap() && (lacksPositions || !isIndexed)) {
+        boolean refusesGap = (field.getType() == FieldType.TEXT && (lacksPositions || !isIndexed))
+                || (field.getType() == FieldType.MATCH_ONLY_TEXT && !isIndexed);
+        if (field.hasPositionIncrementGap() && refusesGap) {
             throw failure(
                     "Cannot set position_increment_gap on field [" + field.getName() + "] without positions enabled");
         }

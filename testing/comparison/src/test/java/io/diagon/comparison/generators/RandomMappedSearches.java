@@ -148,7 +148,7 @@ public final class RandomMappedSearches extends RandomParts {
                 mapping.toString().contains("\"analyzer\":\"english") && random.avoids("positions-of-term-vectors");
         return json(some(
                 hasHiddenFields() ? 1 : 2,
-                Map.of("field_statistics", false, "positions", !hasGaps),
+                Map.of("field_statistics", false, "positions", !hasGaps, "offsets", !hasGaps),
                 p("fields", () -> List.of(stringField().name))));
     }
 
