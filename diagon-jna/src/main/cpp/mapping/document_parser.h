@@ -18,24 +18,24 @@
 namespace diagon {
 
 // Receives the field values of a document, one call for each value, in the order of the document.
+// A sink ignores the kinds of values that it does not override.
 class FieldSink {
  public:
   virtual ~FieldSink() = default;
   virtual void text(const FieldDef& field, std::string_view value) = 0;
-  virtual void term(const FieldDef& field,
-                    std::string_view value) = 0;                  // keyword, ip, knn_vector: the bytes as indexed
-  virtual void number(const FieldDef& field, int64_t value) = 0;  // the value as the column stores it
+  virtual void term(const FieldDef&, std::string_view) {}  // keyword, ip, knn_vector: the bytes as indexed
+  virtual void number(const FieldDef&, int64_t) {}         // the value as the column stores it
   // Returns false if the document already has this feature. frequency: see FeatureFunction.
-  virtual bool feature(const FieldDef& field, std::string_view name, uint32_t frequency) = 0;
-  virtual void doc_count(int64_t count) = 0;  // how many documents this one stands for in aggregations
+  virtual bool feature(const FieldDef&, std::string_view /*name*/, uint32_t /*frequency*/) { return true; }
+  virtual void doc_count(int64_t) {}  // how many documents this one stands for in aggregations
   // An input of a completion field with contexts. Each is the number of its definition and its value, see Completion.
-  virtual void completion(const FieldDef& field, const std::vector<std::string>& contexts, std::string_view term) = 0;
-  virtual void exists(const FieldDef&) {}           // the field has a value, maybe without a term
-  virtual void too_long(const FieldDef&) {}         // the value is above ignore_above
-  virtual void ignored(const FieldDef& field) = 0;  // the value is malformed
+  virtual void completion(const FieldDef&, const std::vector<std::string>& /*contexts*/, std::string_view /*term*/) {}
+  virtual void exists(const FieldDef&) {}    // the field has a value, maybe without a term
+  virtual void too_long(const FieldDef&) {}  // the value is above ignore_above
+  virtual void ignored(const FieldDef&) {}   // the value is malformed
   // The values between these calls belong to a nested document. It may have nested documents itself.
-  virtual void begin_nested(const NestedDef& nested) = 0;
-  virtual void end_nested() = 0;
+  virtual void begin_nested(const NestedDef&) {}
+  virtual void end_nested() {}
 };
 
 // The maximum length of a term.

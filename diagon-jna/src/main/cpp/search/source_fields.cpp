@@ -38,12 +38,6 @@ class ResponseValues final : public FieldSink {
     set_number(field.column_kind(), value, number);
     if (field.type == v1::FLOAT) number.set_double_value(shortest_float(number.double_value()));
   }
-  bool feature(const FieldDef&, std::string_view, uint32_t) override { return true; }
-  void doc_count(int64_t) override {}
-  void completion(const FieldDef&, const std::vector<std::string>&, std::string_view) override {}
-  void ignored(const FieldDef&) override {}
-  void begin_nested(const NestedDef&) override {}
-  void end_nested() override {}
 
  private:
   const FieldDef& field_;

@@ -16,14 +16,6 @@ class LibraryTextSink final : public FieldSink {
   explicit LibraryTextSink(PreparedTokens& tokens) : tokens_(tokens) {}
 
   void text(const FieldDef& field, std::string_view value) override { tokens_.add(*field.library_analyzer(), value); }
-  void term(const FieldDef&, std::string_view) override {}
-  void number(const FieldDef&, int64_t) override {}
-  bool feature(const FieldDef&, std::string_view, uint32_t) override { return true; }
-  void doc_count(int64_t) override {}
-  void completion(const FieldDef&, const std::vector<std::string>&, std::string_view) override {}
-  void ignored(const FieldDef&) override {}
-  void begin_nested(const NestedDef&) override {}
-  void end_nested() override {}
 
  private:
   PreparedTokens& tokens_;

@@ -69,13 +69,6 @@ class DocumentTerms final : public FieldSink {
 
   void text(const FieldDef& field, std::string_view value) override { add(field, value, field.analyzer); }
   void term(const FieldDef& field, std::string_view value) override { add(field, value, nullptr); }
-  void number(const FieldDef&, int64_t) override {}
-  bool feature(const FieldDef&, std::string_view, uint32_t) override { return true; }
-  void doc_count(int64_t) override {}
-  void completion(const FieldDef&, const std::vector<std::string>&, std::string_view) override {}
-  void ignored(const FieldDef&) override {}
-  void begin_nested(const NestedDef&) override {}
-  void end_nested() override {}
 
  private:
   void add(const FieldDef& field, std::string_view value, const Analyzer* analyzer) {
