@@ -17,8 +17,8 @@ namespace diagon {
 class GlobalOrdinals;
 class StoredFieldsReader;
 class VectorField;  // vectors/vector_field.h
-class Schema;
-struct FieldDef;  // mapping/schema.h
+class Schema;       // mapping/schema.h
+struct FieldDef;    // mapping/schema.h
 
 // The most documents of a shard, and the most nested ones at a path, as in Lucene.
 inline constexpr uint32_t kMaxDocs = INT32_MAX - 128;

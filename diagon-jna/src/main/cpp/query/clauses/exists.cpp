@@ -48,11 +48,12 @@ WeightPtr compile_exists(Compiler& compiler, const v1::ExistsQuery& query, float
     auto all = [](std::string_view) { return true; };
     return multi_term_weight(compiler, *single, "", all, boost);
   }
+  const bool reads_fielddata = query.reads_fielddata() && single != nullptr && single->fielddata;
   std::vector<const FieldDef*> fields;
   if (is_pattern) {
     fields = compiler.context().schema().expand(query.field());
   } else if (single != nullptr) {
-    fields.push_back(single);
+    fields.push_back(reads_fielddata ? &require_doc_values(compiler.context(), *single) : single);
   } else {
     fields = compiler.context().schema().expand(query.field() + ".*");
   }
@@ -65,7 +66,7 @@ WeightPtr compile_exists(Compiler& compiler, const v1::ExistsQuery& query, float
       return column == nullptr ? std::nullopt : std::optional(column->docs_with_value);
     };
     for (auto* holders : {with_values, with_name}) {
-      if (holders == with_name && field->has_column()) continue;
+      if (holders == with_name && (field->has_column() || reads_fielddata)) continue;
       holding.push_back(filter_weight([&snapshot = compiler.snapshot(), name = field->name,
                                        holders](size_t segment) { return holders(snapshot.segment(segment), name); },
                                       field->has_column() ? count : CountMatches()));

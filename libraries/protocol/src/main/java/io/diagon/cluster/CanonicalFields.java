@@ -61,8 +61,8 @@ public final class CanonicalFields {
     /** The mapping of an index for responses. */
     public static IndexMapping mappingOf(IndexMetadata index, int featureLevel) {
         if (featureLevel < FeatureLevels.VERSION_1_1) {
-            return index
-                    .getMapping(); // a master of 1.0 would take another form for a change, if a client sends it back
+            // A master of 1.0 would take another form for a change, if a client sends it back.
+            return index.getMapping();
         }
         List<FieldMapping> fields = new CanonicalFields(index.getSettingsMap())
                 .convert(index.getMapping().getPropertiesList(), true);

@@ -122,7 +122,11 @@ final class FilterAggregations {
     /** With {@code missing}, every document has a value. */
     private static Query withoutValue(ValueSource.Builder source) {
         Query.Builder query = Query.newBuilder();
-        query.getBoolBuilder().addMustNotBuilder().getExistsBuilder().setField(source.getField());
+        query.getBoolBuilder()
+                .addMustNotBuilder()
+                .getExistsBuilder()
+                .setField(source.getField())
+                .setReadsFielddata(true);
         return source.hasMissing() ? Queries.matchNone() : query.build();
     }
 

@@ -233,10 +233,13 @@ public final class RandomMappedSearches extends RandomParts {
                             p("offset", () -> one(List.of("6h", "-6h"))),
                             p("extended_bounds", () -> Map.of("min", "2024-01-03", "max", "2024-01-09"))));
         }
-        if (field.definition.has("fielddata_frequency_filter") && random.avoids("counts-of-filtered-fielddata")) {
+        String type = one(List.of("terms", "terms", "cardinality", "value_count", "missing", "max"));
+        if (type.equals("terms")
+                && field.definition.has("fielddata_frequency_filter")
+                && random.avoids("counts-of-filtered-fielddata")) {
             return Map.of("terms", Map.of("field", field.name, "execution_hint", "map"));
         }
-        return Map.of(one(List.of("terms", "terms", "cardinality", "value_count", "missing", "max")), source);
+        return Map.of(type, source);
     }
 
     private Map<String, ?> query(Field field) {
