@@ -186,7 +186,7 @@ class IndexDecidersTest {
         "index.merge.scheduler.auto_throttle,false,often,Failed to parse value [often] as only [true] or "
                 + "[false] are allowed.",
         "index.codec,best_compression,best,'unknown value for [index.codec] must be one of [default, "
-                + "lz4, best_compression, zlib, zstd, zstd_no_dict] but was: best'",
+                + "lucene_default, lz4, best_compression, zlib, zstd, zstd_no_dict] but was: best'",
     })
     void validatesStaticIndexSettings(String name, String good, String bad, String why) {
         CreateIndexCommand command = CreateIndexCommand.newBuilder()
