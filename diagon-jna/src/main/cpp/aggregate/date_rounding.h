@@ -1,7 +1,6 @@
 #pragma once
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -117,7 +116,8 @@ class DateRounding {
       key = calendar_intervals_->number_of(static_cast<uint64_t>(millis - calendar_intervals_->start(0)));
       return calendar_intervals_->start(static_cast<size_t>(key));
     }
-    Span& known = known_[(static_cast<uint64_t>(millis) >> kChunkBits) % known_.size()];
+    if (known_.empty()) known_.resize(kChunks);
+    Span& known = known_[(static_cast<uint64_t>(millis) >> kChunkBits) % kChunks];
     if (millis < known.from || millis >= known.to) known = span_of(millis);
     return key = known.start;
   }
@@ -180,7 +180,7 @@ class DateRounding {
   ZoneRules zone_;
   std::optional<FixedIntervals> fixed_intervals_;
   std::optional<CalendarIntervals> calendar_intervals_;
-  std::array<Span, kChunks> known_{};
+  std::vector<Span> known_;  // empty until it is needed
 };
 
 }  // namespace diagon
