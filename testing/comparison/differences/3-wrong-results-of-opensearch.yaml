@@ -329,6 +329,18 @@ differences:
     body: {"query": {"match": {"t": "a"}}}
     shows: {at: /hits/hits/0/_score, opensearch: 1.0, diagon: 2.0}
 
+  frequencies-of-percolations:
+    case: 'Scores of `percolate` for a `text` with `index_options: docs`'
+    opensearch: count the repeats of a word, unlike a search
+    diagon: are those of a search
+    why: wrong
+    index:
+      mapping: {"q": {"type": "percolator"}, "t": {"type": "text", "index_options": "docs"}}
+      documents: [{"q": {"term": {"t": "a"}}}]
+    request: POST /frequencies-of-percolations/_search
+    body: {"query": {"percolate": {"field": "q", "document": {"t": "a a"}}}}
+    shows: {at: /hits/hits/0/_score, opensearch: 0.1798013, diagon: 0.13076457}
+
   similarity-of-percolations:
     case: Scores of `percolate` for a field with a `similarity`
     opensearch: always BM25

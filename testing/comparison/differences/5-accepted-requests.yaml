@@ -243,6 +243,18 @@ differences:
     body: {"a": null}
     shows: {at: status, opensearch: 400, diagon: 201}
 
+  phrases-without-source:
+    case: A phrase on a `match_only_text` in an index without `_source`
+    opensearch: rejected
+    diagon: works
+    why: fails
+    before:
+      - {request: PUT /phrases-without-source, body: {"mappings": {"_source": {"enabled": false}, "properties": {"t": {"type": "match_only_text"}}}}}
+      - {request: "PUT /phrases-without-source/_doc/0?refresh", body: {"t": "a b"}}
+    request: POST /phrases-without-source/_search
+    body: {"query": {"match_phrase": {"t": "a b"}}}
+    shows: {at: /hits/total/value, opensearch: null, diagon: 1}
+
   percolated-highlights-without-source:
     case: Highlights of `percolate` in an index without `_source`
     opensearch: rejected

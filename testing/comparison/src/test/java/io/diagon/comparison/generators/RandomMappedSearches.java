@@ -51,7 +51,7 @@ public final class RandomMappedSearches extends RandomParts {
             new Difference(
                     "missing-without-doc-values",
                     "missing",
-                    "text|_type|rank_|binary|completion|strategy|values\":false"),
+                    "text(?!.*fielddata\":true)|_type|rank_|binary|completion|strategy|values\":false"),
             new Difference("versions-without-doc-values", "exists", "version.*:false|token_count.*values\":false"),
             new Difference("normalized-wildcards", "terms", "wildcard.*normalizer"),
             new Difference("percolated-doc-values", "terms", "index\":false.*" + PERCOLATED),
@@ -65,6 +65,9 @@ public final class RandomMappedSearches extends RandomParts {
             new Difference("internal-errors", "\"fields", "^alias.*ignore_malformed"),
             new Difference(
                     "highlights-of-indexed-prefixes", "prefix|phrase", "(index_p|as_you_type|match_only).*" + MARKED),
+            new Difference(
+                    "frequencies-of-percolations", "term\"|match|query_string|fuzzy", "text.*\"docs\".*" + PERCOLATED),
+            new Difference("phrases-without-source", "phrase", "match_only_text.*" + SOURCELESS),
             new Difference("similarity-of-percolations", "", "\"similarity.*" + PERCOLATED),
             new Difference("highlights-by-offsets", "", "offsets.*" + PERCOLATED));
 
