@@ -32,9 +32,9 @@ public final class DateFormat {
 
     /**
      * The root locale with the weeks of ISO 8601. OpenSearch gets them from a service provider, which needs an option
-     * of the JVM.
+     * of the JVM. The region must not be the extension {@code rg}, because the JDK's code for that is not thread-safe.
      */
-    private static final Locale ROOT = Locale.forLanguageTag("und-u-rg-gbzzzz");
+    private static final Locale ROOT = Locale.of("", "GB");
 
     /** Bounds the depth of optional sections, which the JDK parses recursively, and the size of the cache. */
     private static final int MAX_LENGTH = 1000;
