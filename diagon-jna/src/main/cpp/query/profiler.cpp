@@ -39,6 +39,7 @@ class ProfiledScorer final : public Scorer {
     return measure(kScore, [&] { return scorer_->score(); });
   }
   uint64_t cost() const override { return scorer_->cost(); }
+  Work work() const override { return scorer_->work(); }
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
     return measure(kNextDoc, [&] { return scorer_->next_batch(from, limit, docs, scores); });
   }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "query/scorers/batch.h"
+
 namespace diagon {
 
 uint32_t Scorer::next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) {
@@ -52,6 +54,17 @@ void Scorer::add_scores(uint32_t from, uint32_t to, uint64_t* words, double* sum
       sums[docs[i] - from] += scores[i];
     }
   }
+}
+
+uint32_t apply_matches(Occur occur, uint32_t* docs, double* scores, uint32_t count, const uint32_t* matches,
+                       const double* match_scores, uint32_t match_count) noexcept {
+  uint32_t next = 0;
+  return keep_if(docs, scores, count, [&](uint32_t i) {
+    const bool hit = next < match_count && matches[next] == docs[i];
+    if (scores != nullptr && match_scores != nullptr && hit) scores[i] += match_scores[next];
+    next += hit ? 1 : 0;
+    return occur != (hit ? Occur::kMustNot : Occur::kMust);
+  });
 }
 
 std::optional<float> score_of(Scorer& scorer, uint32_t doc, bool scores) {

@@ -8,6 +8,7 @@
 
 #include "base/assertions.h"
 #include "base/bit_set.h"
+#include "query/work.h"
 #include "segment/segment_reader.h"
 
 namespace diagon {
@@ -38,6 +39,9 @@ enum class Occur : uint8_t {
 //
 // A search does not ask document by document. It reads batches with next_batch, combines clauses with apply, or reads
 // whole windows as bit sets with into_bit_set.
+//
+// The cheapest clause leads, and the others get its candidates through apply. So creating a scorer does no work that
+// grows with the segment, and neither does apply for few documents. What only listing needs is done on first use.
 class Scorer {
  public:
   virtual ~Scorer() = default;
@@ -53,6 +57,8 @@ class Scorer {
   virtual float frequency() const { return 1; }
   // An estimate of the number of matches.
   virtual uint64_t cost() const = 0;
+  // What it costs to list the matches, and to apply the clause to one document. The default fits postings.
+  virtual Work work() const { return {.list = static_cast<double>(cost()) * kPostingWork, .test = kLookupWork}; }
   // Scripts are slow, and may fail on documents that other clauses exclude. So such a scorer should only get `apply`.
   bool runs_scripts() const { return cost() >= kScriptCost; }
 
@@ -125,6 +131,11 @@ class Weight {
  private:
   std::string description_;
 };
+
+// Ends Scorer::apply for a clause that matches the subsequence matches[0, match_count) of docs. Adds match_scores,
+// unless these or the scores are null.
+uint32_t apply_matches(Occur occur, uint32_t* docs, double* scores, uint32_t count, const uint32_t* matches,
+                       const double* match_scores, uint32_t match_count) noexcept;
 
 // The score of a document; empty if it does not match. Documents ascend over all calls with the same scorer.
 std::optional<float> score_of(Scorer& scorer, uint32_t doc, bool scores = true);

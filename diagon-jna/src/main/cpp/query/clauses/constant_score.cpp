@@ -59,6 +59,7 @@ class ConstantScoreScorer final : public Scorer {
   uint32_t advance(uint32_t target) override { return doc_ = filter_->seek(target); }
   float score() override { return score_; }
   uint64_t cost() const override { return filter_->cost(); }
+  Work work() const override { return filter_->work(); }
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
     if (scores != nullptr && score_ <= min_competitive_score_) {
       from = kNoMoreDocs;

@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "postings/kernels.h"
+#include "query/scorers/batch.h"
 
 namespace diagon {
 
@@ -22,7 +23,10 @@ bool WindowScorer::matches(uint32_t doc) {
 uint32_t WindowScorer::advance(uint32_t target) {
   DIAGON_ASSERT(before(target));
   while (target < max_doc_) {
-    if (loaded_from_ != target / width_ * width_) load(target);
+    if (loaded_from_ != target / width_ * width_) {
+      if ((target = next_candidate(target)) >= max_doc_) break;
+      load(target);
+    }
     uint32_t i = target - loaded_from_;
     uint64_t word = words_[i >> 6] & (~uint64_t{0} << (i & 63));
     for (uint32_t w = i >> 6;;) {
@@ -41,6 +45,10 @@ uint32_t WindowScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t* docs
     from = kNoMoreDocs;
     return 0;
   }
+  if ((from = next_candidate(from)) >= limit) {
+    from = from >= max_doc_ ? kNoMoreDocs : limit;
+    return 0;
+  }
   uint32_t base = from & ~63u;
   uint32_t to = std::min(limit, base + kBatch);
   std::array<uint64_t, kBatch / 64> words{};
@@ -54,15 +62,26 @@ uint32_t WindowScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t* docs
 
 uint32_t WindowScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
   DIAGON_ASSERT(is_batch(docs, count));
-  if (occur == Occur::kShould) return count;
-  uint32_t kept = 0;
-  for (uint32_t i = 0; i < count; ++i) {
-    if (matches(docs[i]) == (occur == Occur::kMustNot)) continue;
-    docs[kept] = docs[i];
-    if (scores != nullptr) scores[kept] = scores[i];
-    ++kept;
-  }
-  return kept;
+  if (occur == Occur::kShould || count == 0) return count;
+  if (!chooser_.should_test(work(), docs, count, width_, max_doc_))
+    return keep_if(docs, scores, count, [&](uint32_t i) { return matches(docs[i]) == (occur == Occur::kMust); });
+  if (occur == Occur::kMust && scores == nullptr) return keep_matches(docs, count);
+  std::array<uint32_t, kBatch> kept;
+  std::copy_n(docs, count, kept.begin());
+  return apply_matches(occur, docs, scores, count, kept.data(), nullptr, keep_matches(kept.data(), count));
+}
+
+uint32_t WindowScorer::keep_matches(uint32_t* docs, uint32_t count) {
+  uint32_t from = kNoMoreDocs;
+  uint64_t word = 0;
+  return keep_if(docs, nullptr, count, [&](uint32_t i) {
+    if (from != (docs[i] & ~63u)) {
+      from = docs[i] & ~63u;
+      word = 0;
+      evaluate(from, std::min(from + 64, max_doc_), &word);
+    }
+    return (word >> (docs[i] % 64) & 1) != 0;
+  });
 }
 
 void WindowScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {

@@ -7,6 +7,7 @@
 namespace diagon {
 
 // Base of filters that are evaluated for a window of documents at once: columns, bit sets, expressions. The score is 0.
+// For each batch of candidates, apply chooses between evaluate and keep_matches by their work.
 class WindowScorer : public Scorer {
  public:
   // width: the documents that advance and apply evaluate at once, a multiple of 64 and at most kBatch.
@@ -16,6 +17,8 @@ class WindowScorer : public Scorer {
   uint32_t advance(uint32_t target) override;
   float score() override { return 0; }
   uint64_t cost() const override { return cost_; }
+  // The default fits a scan of a column.
+  Work work() const override { return {.list = max_doc_ * kScanWork, .test = kLookupWork}; }
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override;
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override;
   void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override;
@@ -26,6 +29,12 @@ class WindowScorer : public Scorer {
   // Sets the bit doc - from for every match in [from, to). `from` is a multiple of 64, the range has at most kBatch
   // documents, and to <= max_doc.
   virtual void evaluate(uint32_t from, uint32_t to, uint64_t* words) = 0;
+  // Tests the ascending documents docs[0, count), at most kBatch, without the setup that listing needs. Moves the
+  // matches to the front and returns their number. A call may go back to earlier documents. The default evaluates the
+  // 64 documents around each.
+  virtual uint32_t keep_matches(uint32_t* docs, uint32_t count);
+  // Lets listing skip: no document in [from, result) matches. from < max_doc; the result may be kNoMoreDocs.
+  virtual uint32_t next_candidate(uint32_t from) { return from; }
 
   uint32_t max_doc() const noexcept { return max_doc_; }
 
@@ -36,6 +45,7 @@ class WindowScorer : public Scorer {
   uint32_t max_doc_;
   uint64_t cost_;
   uint32_t width_;
+  WayChooser chooser_;
   uint32_t loaded_from_ = UINT32_MAX;
   std::array<uint64_t, kBatch / 64> words_{};
 };
