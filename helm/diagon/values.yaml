@@ -473,8 +473,8 @@ ingress:
   enabled: false
   # -- Ingress class
   className: ""
-  # -- Annotations. The limits of the proxy must allow bulk requests. For nginx: `nginx.ingress.kubernetes.io/proxy-body-size: 100m` and
-  # `nginx.ingress.kubernetes.io/proxy-read-timeout: "120"`
+  # -- Annotations. The limits of the proxy must allow bulk requests. For nginx: `nginx.ingress.kubernetes.io/proxy-body-size: 100m`.
+  # `nginx.ingress.kubernetes.io/proxy-read-timeout` is an hour by default
   annotations: {}
   # -- Hosts, such as `{host: search.example.com, paths: [{path: /, pathType: Prefix}]}`. Default path: `/`
   hosts: []

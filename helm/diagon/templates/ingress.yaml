@@ -1,6 +1,6 @@
 {{- if .Values.ingress.enabled }}
 {{- $scheme := include "diagon.security.scheme" . -}}
-{{- $annotations := merge (dict) .Values.ingress.annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" (upper $scheme)) }}
+{{- $annotations := merge (dict) .Values.ingress.annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" (upper $scheme) "nginx.ingress.kubernetes.io/proxy-read-timeout" "3600") }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

@@ -13,6 +13,7 @@ import io.diagon.coordinator.core.cluster.NodeLoad;
 import io.diagon.coordinator.core.cluster.ReplicaSelector;
 import io.diagon.coordinator.core.cluster.ReplicaSelector.LocalHost;
 import io.diagon.coordinator.core.embedding.Embeddings;
+import io.diagon.coordinator.core.jobs.Jobs;
 import io.diagon.coordinator.core.search.PointsInTime;
 import io.diagon.coordinator.core.search.SearchContexts;
 import io.diagon.coordinator.core.search.Searches;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -112,9 +114,14 @@ class SearchConfiguration {
     }
 
     @Bean
+    InitializingBean readerRenewal(Jobs jobs, SearchPhases phases) {
+        return () -> jobs.scheduleLocally("readers", Duration.ZERO, phases.renewal()::renew);
+    }
+
+    @Bean
     PointsInTime pointsInTime(
             ClusterStateWatcher watcher, SearchPlanner planner, NodeClient client, SearchProperties properties) {
-        return new PointsInTime(watcher::current, planner, client, properties.timeout(), properties.maxKeepAlive());
+        return new PointsInTime(watcher::current, planner, client, properties.maxKeepAlive());
     }
 
     @Bean
@@ -126,7 +133,7 @@ class SearchConfiguration {
             NodeClient client) {
         return new DynamicSettings<>("diagon.search", SearchProperties.class, SearchProperties.KEYS, next -> {
             phases.setDefaultTimeout(next.timeout());
-            pointsInTime.setLimits(next.timeout(), next.maxKeepAlive());
+            pointsInTime.setMaxKeepAlive(next.maxKeepAlive());
             maxBuckets.setDefault(next.maxBuckets());
             hedging.setShare(next.hedgedShare());
             client.setLimits(next.node());

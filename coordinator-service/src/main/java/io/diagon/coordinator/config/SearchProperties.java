@@ -1,15 +1,17 @@
 package io.diagon.coordinator.config;
 
 import io.diagon.coordinator.core.cluster.NodeClient.CallLimits;
+import io.diagon.coordinator.core.search.fanout.Deadline;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * The settings of searches.
  *
- * @param timeout for searches without a timeout of their own
+ * @param timeout for searches without a timeout of their own; by default they have no limit
  * @param maxBuckets maximum number of aggregation buckets in a response
  * @param maxKeepAlive maximum keep-alive of scrolls and points in time
  * @param hedgedShare maximum number of hedged requests for each request; 0 disables hedging
@@ -17,7 +19,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties("diagon.search")
 public record SearchProperties(
-        @DefaultValue("30s") Duration timeout,
+        Duration timeout,
         @DefaultValue("65535") int maxBuckets,
         @DefaultValue("24h") Duration maxKeepAlive,
         @DefaultValue("0.02") double hedgedShare,
@@ -31,6 +33,7 @@ public record SearchProperties(
             "diagon.search.node");
 
     public SearchProperties {
+        timeout = Objects.requireNonNullElse(timeout, Deadline.UNLIMITED);
         requirePositive("diagon.search.timeout", timeout);
         requireAtLeastOne("diagon.search.max-buckets", maxBuckets);
         requirePositive("diagon.search.max-keep-alive", maxKeepAlive);

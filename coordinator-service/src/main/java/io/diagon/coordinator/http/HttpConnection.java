@@ -260,6 +260,7 @@ final class HttpConnection extends ChannelDuplexHandler {
             return;
         }
         ChannelFuture sent = context().writeAndFlush(last);
+        lastRead = System.nanoTime(); // a long request is no idle time
         isProcessing = false;
         processed = null;
         if (keepAlive && !connections.stopping()) {

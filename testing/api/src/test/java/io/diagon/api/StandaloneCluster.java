@@ -40,9 +40,6 @@ record StandaloneCluster(List<Integer> ports, Path directory) {
                 "--diagon.masters=" + masters(),
                 "--diagon.master-http=http://127.0.0.1:" + ports.get(1),
                 "--diagon.path.data=" + directory,
-                // Beside the fault tests, the first script can take more than 10 s to load its compiler.
-                "--diagon.search.node.call-timeout=60s",
-                "--diagon.search.timeout=120s",
                 "--diagon.path.modules.azure=" + module("azure"),
                 "--diagon.path.modules.gcs=" + module("gcs"),
                 "--diagon.ingest.attachment-module=" + module("attachments"),

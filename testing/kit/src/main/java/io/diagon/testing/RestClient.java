@@ -24,6 +24,7 @@ public final class RestClient {
     private final String base;
     private final HttpClient http;
     private final @Nullable Login login;
+    private final Duration timeout;
 
     /** How to reach a cluster with security. */
     public record Login(SSLContext tls, String user, String password) {
@@ -38,6 +39,11 @@ public final class RestClient {
     }
 
     public RestClient(String base, @Nullable Login login) {
+        this(base, login, Duration.ofMinutes(2));
+    }
+
+    private RestClient(String base, @Nullable Login login, Duration timeout) {
+        this.timeout = timeout;
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(10));
         this.base = base;
@@ -55,6 +61,11 @@ public final class RestClient {
     /** A client of the same secure cluster for another user. */
     public RestClient as(String user, String password) {
         return new RestClient(base, new Login(Objects.requireNonNull(login).tls, user, password));
+    }
+
+    /** A client that waits this long for a response. */
+    public RestClient withTimeout(Duration other) {
+        return new RestClient(base, login, other);
     }
 
     public String base() {
@@ -81,7 +92,7 @@ public final class RestClient {
             String method, String path, String body, HttpResponse.BodyHandler<String> reader, String... headers) {
         String type = path.contains("_bulk") || path.contains("_msearch") ? "application/x-ndjson" : "application/json";
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path))
-                .timeout(Duration.ofMinutes(2))
+                .timeout(timeout)
                 .header("Content-Type", type)
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
         if (login != null) {

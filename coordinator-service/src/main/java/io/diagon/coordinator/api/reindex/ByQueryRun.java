@@ -176,6 +176,10 @@ final class ByQueryRun {
                     }
                     return;
                 } catch (SearchException | SearchPhaseException failure) {
+                    if (task.isCancelled() && hasOnly(Set.of(ErrorCode.TASK_CANCELLED), failure)) {
+                        cancelled = true;
+                        return;
+                    }
                     lastProgress = written > before ? System.nanoTime() : lastProgress;
                     if (!hasOnly(LOST_NODE, failure)
                             || ((written > 0 || options.slices() > 1) && !source.isRestartable())

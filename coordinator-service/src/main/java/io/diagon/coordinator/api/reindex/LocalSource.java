@@ -98,7 +98,12 @@ record LocalSource(
     @Override
     public Readers open(Duration keepAlive, RequestMemory memory) {
         PinnedReaders readers = searches.newReaders(true, keepAlive);
-        readers.open(request(search.body(), memory));
+        try {
+            readers.open(request(search.body(), memory));
+        } catch (RuntimeException failure) {
+            readers.close();
+            throw failure;
+        }
         return new Readers() {
             @Override
             public Pages scroll(SliceProgress slice, Duration pageKeepAlive, Task task, RequestMemory firstMemory) {
@@ -144,6 +149,8 @@ record LocalSource(
         /** A page that has timed out ends the slice, because the next one would skip documents. */
         private SearchHits page(Duration keepAlive, RequestMemory memory) {
             SearchRequest request = request(body, memory);
+            task.cancellation().add(request.cancellation());
+            memory.onClose(() -> task.cancellation().remove(request.cancellation()));
             SearchResponse page = searches.pageAfter(request, readers, keepAlive.toMillis(), after);
             task.addCost(request.cancellation().cost());
             slice.isTimedOut = page.timedOut();

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class Cancellation {
     private final Set<Runnable> inFlight = ConcurrentHashMap.newKeySet();
+    private final Set<Cancellation> parts = ConcurrentHashMap.newKeySet();
     private final RequestCost cost = new RequestCost();
     private volatile boolean cancelled;
 
@@ -25,10 +26,15 @@ public final class Cancellation {
 
     /** Adds a part of the request that can also be cancelled by itself. */
     public void add(Cancellation part) {
-        inFlight.add(part::cancel);
+        parts.add(part);
         if (cancelled) {
             part.cancel();
         }
+    }
+
+    /** Forgets a part that has ended. */
+    public void remove(Cancellation part) {
+        parts.remove(part);
     }
 
     /** The live counters, which grow while the request runs. */
@@ -40,6 +46,7 @@ public final class Cancellation {
     public void cancel() {
         cancelled = true;
         inFlight.forEach(Runnable::run);
+        parts.forEach(Cancellation::cancel);
     }
 
     /** Stays true after {@link #cancel}, also while nodes still work on the request. */

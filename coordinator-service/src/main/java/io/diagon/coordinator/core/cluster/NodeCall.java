@@ -22,6 +22,13 @@ public record NodeCall<R>(CompletableFuture<R> response, Runnable cancellation) 
         cancellation.run();
     }
 
+    /** Fails the response unless it has arrived, and then tells the node to stop. */
+    void fail(Throwable failure) {
+        if (response.completeExceptionally(failure)) {
+            cancel();
+        }
+    }
+
     /** Converts the exception of a failed {@link #response}. */
     public static SearchException failure(Throwable error) {
         boolean wrapped = error instanceof CompletionException || error instanceof ExecutionException;

@@ -21,6 +21,7 @@ import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardSearchServiceGrpc;
 import io.diagon.protocol.node.ShardWriteServiceGrpc;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -45,7 +46,7 @@ public final class NodeClient {
     /**
      * Limits that keep one slow or failing data node from affecting requests to the others.
      *
-     * @param callTimeout timeout of a search call; a node that exceeds it has failed
+     * @param callTimeout the searches on a node fail when it has answered neither calls nor pings for this long
      * @param unresponsiveAfter a node that responds to no call for this long counts as unresponsive, even if the
      *     searches have shorter timeouts
      * @param concurrentCalls searches in flight to one node; more are rejected
@@ -63,7 +64,12 @@ public final class NodeClient {
             @DefaultValue("20") int window,
             @DefaultValue("5") int minimumCalls,
             @DefaultValue("50") float failureRate,
-            @DefaultValue("2s") Duration openTime) {}
+            @DefaultValue("2s") Duration openTime) {
+        /** A live node answers a ping before it counts as unresponsive. */
+        Duration pingInterval() {
+            return unresponsiveAfter.dividedBy(2);
+        }
+    }
 
     private static final MethodDescriptor<NodeQueryRequest, NodeResponse> QUERY =
             LargeMessages.inResponsesOf(ShardSearchServiceGrpc.getQueryMethod());
@@ -104,37 +110,38 @@ public final class NodeClient {
     }
 
     /**
-     * How long the scripts of a call may take. They have to fail before the call does, or slow scripts would open the
-     * circuit breaker for all requests.
+     * Starts the query phase on shards of the node. The response also updates the node's load estimate. Like the
+     * other calls of a search, it lasts as long as the node is alive, see {@link LivenessCheck}.
+     *
+     * @param hasOtherCopies whether other nodes can answer for all of these shards
      */
-    public long scriptMillis() {
-        return limits.callTimeout().toMillis() * 4 / 5;
+    public NodeCall<NodeResponse> query(Node node, NodeQueryRequest request, boolean hasOtherCopies) {
+        return search(node, QUERY, request, hasOtherCopies, NodeClient::loadReport);
     }
 
-    /** Starts the query phase on shards of the node. The response also updates the node's load estimate. */
-    public NodeCall<NodeResponse> query(Node node, NodeQueryRequest request) {
-        return search(node, QUERY, request, limits.callTimeout(), NodeClient::loadReport);
+    /** Starts the fetch phase on shards of the node. */
+    public NodeCall<NodeResponse> fetch(Node node, NodeFetchRequest request, boolean hasOtherCopies) {
+        return search(node, FETCH, request, hasOtherCopies, _ -> null);
     }
 
-    /** Starts the fetch phase on shards of the node. Adds the time limit for scripts to the request. */
-    public NodeCall<NodeResponse> fetch(Node node, NodeFetchRequest request) {
-        return search(
-                node, FETCH, request.toBuilder().setScriptMillis(scriptMillis()).build());
+    /** Sends a fetch without documents, and ignores its outcome. */
+    public void renewReaders(Node node, NodeFetchRequest request) {
+        var _ = start(node, FETCH, request, limits.callTimeout());
     }
 
     /** @param limit timeout of the call */
     public NodeCall<NodeResponse> get(Node node, NodeGetRequest request, Duration limit) {
-        return search(node, GET, request, limit, response -> null);
+        return guard(node, request).search(() -> start(node, GET, request, limit), _ -> null);
     }
 
     /** Starts a call that collects term statistics for {@code dfs_query_then_fetch}. */
-    public NodeCall<NodeResponse> statistics(Node node, NodeStatisticsRequest request) {
-        return search(node, ShardSearchServiceGrpc.getCollectStatisticsMethod(), request);
+    public NodeCall<NodeResponse> statistics(Node node, NodeStatisticsRequest request, boolean hasOtherCopies) {
+        return search(node, ShardSearchServiceGrpc.getCollectStatisticsMethod(), request, hasOtherCopies, _ -> null);
     }
 
     /** Starts a call that opens the readers of a scroll or a point in time. */
-    public NodeCall<NodeResponse> openReaders(Node node, OpenReadersRequest request) {
-        return search(node, ShardSearchServiceGrpc.getOpenReadersMethod(), request);
+    public NodeCall<NodeResponse> openReaders(Node node, OpenReadersRequest request, boolean hasOtherCopies) {
+        return search(node, ShardSearchServiceGrpc.getOpenReadersMethod(), request, hasOtherCopies, _ -> null);
     }
 
     /** The response to a call, or its failure. */
@@ -191,9 +198,8 @@ public final class NodeClient {
                                     .whenComplete((_, failure) -> {
                                         if (failure != null
                                                 && Status.fromThrowable(failure).getCode()
-                                                        == Status.Code.DEADLINE_EXCEEDED
-                                                && call.response().completeExceptionally(failure)) {
-                                            call.cancel();
+                                                        == Status.Code.DEADLINE_EXCEEDED) {
+                                            call.fail(failure);
                                         }
                                     });
                         });
@@ -262,17 +268,26 @@ public final class NodeClient {
         load.setCoordinators(state.nodesWith(NodeRole.COORDINATOR).size());
     }
 
-    private <Q, R> NodeCall<R> search(Node node, MethodDescriptor<Q, R> method, Q request) {
-        return search(node, method, request, limits.callTimeout(), response -> null);
-    }
-
     private <Q, R> NodeCall<R> search(
             Node node,
             MethodDescriptor<Q, R> method,
             Q request,
-            Duration limit,
+            boolean hasOtherCopies,
             Function<R, NodeLoad.@Nullable Report> report) {
-        return guard(node, request).search(() -> start(node, method, request, limit), report);
+        NodeGuard guard = guard(node, request);
+        return guard.search(
+                () -> {
+                    Channel channel = connections.channel(node);
+                    NodeCall<R> call = start(channel, method, request, CallOptions.DEFAULT);
+                    guard.watch(call, hasOtherCopies, () -> ping(channel));
+                    return call;
+                },
+                report);
+    }
+
+    /** Data nodes of all versions answer an empty fetch on their event loop. */
+    private NodeCall<NodeResponse> ping(Channel channel) {
+        return start(channel, FETCH, NodeFetchRequest.getDefaultInstance(), within(limits.callTimeout()));
     }
 
     private <Q> NodeGuard guard(Node node, Q request) {
@@ -293,9 +308,17 @@ public final class NodeClient {
     }
 
     private <Q, R> NodeCall<R> start(Node node, MethodDescriptor<Q, R> method, Q request, Duration limit) {
+        return start(connections.channel(node), method, request, within(limit));
+    }
+
+    private static CallOptions within(Duration limit) {
+        return CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static <Q, R> NodeCall<R> start(
+            Channel channel, MethodDescriptor<Q, R> method, Q request, CallOptions options) {
         UnaryFuture<R> future = new UnaryFuture<>();
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
-        ClientCall<Q, R> call = connections.channel(node).newCall(method, options);
+        ClientCall<Q, R> call = channel.newCall(method, options);
         ClientCalls.asyncUnaryCall(call, request, future);
         return new NodeCall<>(future.result, () -> call.cancel("response is not needed any more", null));
     }

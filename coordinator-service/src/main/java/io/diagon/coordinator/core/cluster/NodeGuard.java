@@ -31,6 +31,7 @@ final class NodeGuard {
     private final Bulkhead searches;
     private final Bulkhead writes;
     private final UnresponsiveNodeDetector detector;
+    private final LivenessCheck liveness;
     private final NodeLoad load;
     private final NodeCallMetrics metrics;
 
@@ -50,6 +51,11 @@ final class NodeGuard {
         this.searches = bulkhead(node, limits.concurrentCalls());
         this.writes = bulkhead(node, limits.concurrentWrites());
         this.detector = new UnresponsiveNodeDetector(limits.unresponsiveAfter().toNanos(), nanoTime);
+        this.liveness = new LivenessCheck(
+                limits,
+                detector::responses,
+                CompletableFuture.delayedExecutor(
+                        limits.pingInterval().toNanos(), TimeUnit.NANOSECONDS, Thread::startVirtualThread));
         this.load = load;
         this.metrics = metrics;
         metrics.watch(breaker);
@@ -99,6 +105,16 @@ final class NodeGuard {
         return new NodeCall<>(response, () -> {
             cancelled.set(true);
             started.cancel();
+        });
+    }
+
+    /**
+     * Fails the call if the node stops answering. Answered pings also close a half-open circuit breaker whose test
+     * calls are long searches.
+     */
+    void watch(NodeCall<?> call, boolean hasOtherCopies, Supplier<NodeCall<?>> ping) {
+        liveness.watch(call, hasOtherCopies, () -> {
+            var _ = ping.get().response().thenRun(() -> onResponse(0));
         });
     }
 

@@ -4,19 +4,15 @@ import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.search.fanout.PlannedShard;
-import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.SearchRequest;
+import io.diagon.coordinator.core.search.phase.ReaderRenewal;
 import io.diagon.coordinator.core.search.phase.SearchPhases;
-import io.diagon.dsl.Queries;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.common.ShardId;
-import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.SearchContext;
-import io.diagon.protocol.search.ShardSearchRequest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,7 +29,6 @@ import java.util.stream.Stream;
  * readers, and then several may search them.
  */
 public final class PinnedReaders implements AutoCloseable {
-    private static final int RENEWALS_IN_A_KEEP_ALIVE = 4;
 
     private final Supplier<ClusterState> state;
     private final PointsInTime pointsInTime;
@@ -42,9 +37,8 @@ public final class PinnedReaders implements AutoCloseable {
     private final List<SearchContext> contexts = new ArrayList<>();
     private final Map<ShardId, SearchContext.Reader> readers = new HashMap<>();
     private final Set<ShardId> idleShards = new HashSet<>();
-    private long keepAliveMillis;
-    private long renewedNanos;
-    private final long renewalMillis;
+    private final long keepAliveMillis;
+    private final ReaderRenewal.HeldReaders held;
 
     PinnedReaders(
             Supplier<ClusterState> state,
@@ -53,7 +47,7 @@ public final class PinnedReaders implements AutoCloseable {
             boolean opensIdleShards,
             long keepAliveMillis) {
         this.keepAliveMillis = keepAliveMillis;
-        this.renewalMillis = keepAliveMillis / RENEWALS_IN_A_KEEP_ALIVE;
+        this.held = phases.renewal().hold();
         this.state = state;
         this.pointsInTime = pointsInTime;
         this.phases = phases;
@@ -72,11 +66,11 @@ public final class PinnedReaders implements AutoCloseable {
                 .map(PlannedShard::ordinal)
                 .collect(Collectors.toSet()));
         if (contexts.isEmpty() || !missing.shards().isEmpty()) {
-            renewedNanos = contexts.isEmpty() ? search.nanoTime() : renewedNanos;
             contexts.add(pointsInTime
                     .open(missing, keepAliveMillis, ByteString.EMPTY, true)
                     .context());
             contexts.getLast().getReadersList().forEach(reader -> readers.put(reader.getShard(), reader));
+            missing.shards().forEach(shard -> held.add(pinned(shard)));
         }
     }
 
@@ -116,41 +110,9 @@ public final class PinnedReaders implements AutoCloseable {
         }
     }
 
-    /**
-     * Keeps also the readers open that this search does not use, by searches without a match.
-     *
-     * @param millis replaces the keep-alive if it is longer
-     */
-    void keepAlive(SearchRequest search, long millis) {
-        if (!startRenewal(search.nanoTime(), millis)) {
-            return;
-        }
-        SearchBody nothing = SearchBody.newBuilder()
-                .setPitKeepAliveMillis(millis)
-                .setShard(ShardSearchRequest.newBuilder().setQuery(Queries.matchNone()))
-                .build();
-        for (SearchContext context : contexts) {
-            try {
-                phases.start(search.part(nothing), each -> pointsInTime.plan(each, context))
-                        .finish();
-            } catch (SearchPhaseException lost) {
-                // Only a search that needs a lost reader fails.
-            }
-        }
-    }
-
-    private synchronized boolean startRenewal(long now, long millis) {
-        boolean isDue =
-                millis > keepAliveMillis || Duration.ofNanos(now - renewedNanos).toMillis() > renewalMillis;
-        if (isDue) {
-            renewedNanos = now;
-            keepAliveMillis = Math.max(keepAliveMillis, millis);
-        }
-        return isDue;
-    }
-
     @Override
     public void close() {
+        held.close();
         if (!contexts.isEmpty()) {
             pointsInTime.close(contexts);
         }

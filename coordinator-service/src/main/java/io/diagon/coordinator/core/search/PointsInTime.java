@@ -50,29 +50,24 @@ import java.util.function.Supplier;
  * contains the readers.
  */
 public final class PointsInTime {
+    /** Of the calls that only list, position or close readers. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
     private final Supplier<ClusterState> state;
     private final SearchPlanner planner;
     private final NodeClient client;
-    private volatile Duration timeout;
     private volatile Duration maxKeepAlive;
 
-    public PointsInTime(
-            Supplier<ClusterState> state,
-            SearchPlanner planner,
-            NodeClient client,
-            Duration timeout,
-            Duration maxKeepAlive) {
+    public PointsInTime(Supplier<ClusterState> state, SearchPlanner planner, NodeClient client, Duration maxKeepAlive) {
         this.state = state;
         this.planner = planner;
         this.client = client;
-        this.timeout = timeout;
         this.maxKeepAlive = maxKeepAlive;
     }
 
     /** Applies to later requests. */
-    public void setLimits(Duration nextTimeout, Duration nextMaxKeepAlive) {
-        timeout = nextTimeout;
-        maxKeepAlive = nextMaxKeepAlive;
+    public void setMaxKeepAlive(Duration next) {
+        maxKeepAlive = next;
     }
 
     /** @param shards how many shards the indices have, including those that failed */
@@ -101,14 +96,16 @@ public final class PointsInTime {
         }
         ByteString listed = salt.isEmpty() ? ByteString.EMPTY : context.build().toByteString();
         ShardFanOut<SearchContext.Reader> fanOut = new ShardFanOut<>(
-                group -> client.openReaders(
-                        group.node(),
-                        OpenReadersRequest.newBuilder()
-                                .setKeepAliveMillis(keepAliveMillis)
-                                .setPointInTime(listed)
-                                .setEndsWithRequest(endsWithRequest)
-                                .addAllTargets(group.targets())
-                                .build()),
+                group -> request.cancellation()
+                        .add(client.openReaders(
+                                group.node(),
+                                OpenReadersRequest.newBuilder()
+                                        .setKeepAliveMillis(keepAliveMillis)
+                                        .setPointInTime(listed)
+                                        .setEndsWithRequest(endsWithRequest)
+                                        .addAllTargets(group.targets())
+                                        .build(),
+                                group.hasOtherCopies())),
                 (shard, node, result) -> SearchContext.Reader.newBuilder()
                         .setShard(shard.id())
                         .setNodeId(node.getId())
@@ -118,7 +115,7 @@ public final class PointsInTime {
                 null,
                 null,
                 null);
-        fanOut.run(plan.shards(), Deadline.of(request.nanoTime(), 0, timeout));
+        fanOut.run(plan.shards(), Deadline.of(request.nanoTime(), 0, Deadline.UNLIMITED));
         List<SearchContext.Reader> readers = fanOut.results();
         List<ShardFailure> failures = fanOut.failures();
         if (!failures.isEmpty() && (readers.isEmpty() || request.options().needsAllShards())) {
@@ -222,7 +219,7 @@ public final class PointsInTime {
         Map<Node, ListReadersRequest> requests = Maps.transformValues(
                 readerIds(contexts),
                 ids -> ListReadersRequest.newBuilder().addAllWithSegments(ids).build());
-        return client.collectResponses(requests, ShardSearchServiceGrpc.getListReadersMethod(), timeout);
+        return client.collectResponses(requests, ShardSearchServiceGrpc.getListReadersMethod(), TIMEOUT);
     }
 
     private Map<Node, List<String>> readerIds(List<SearchContext> contexts) {
@@ -268,7 +265,7 @@ public final class PointsInTime {
                         node,
                         ShardSearchServiceGrpc.getScrollPositionMethod(),
                         request.setReaderId(first.getReaderId()).build(),
-                        timeout)
+                        TIMEOUT)
                 .getPosition();
     }
 
@@ -289,7 +286,7 @@ public final class PointsInTime {
         Map<Node, ListReadersRequest> requests = Maps.toMap(dataNodes(), _ -> ListReadersRequest.getDefaultInstance());
         record NodeReader(String nodeId, ListReadersResponse.Reader reader) {}
         Map<ByteString, List<NodeReader>> byPointInTime = new HashMap<>();
-        client.collectResponses(requests, ShardSearchServiceGrpc.getListReadersMethod(), timeout)
+        client.collectResponses(requests, ShardSearchServiceGrpc.getListReadersMethod(), TIMEOUT)
                 .forEach((node, response) -> response.getReadersList()
                         .forEach(reader -> byPointInTime
                                 .computeIfAbsent(reader.getPointInTime(), key -> new ArrayList<>())
@@ -317,7 +314,7 @@ public final class PointsInTime {
         Map<Node, CloseReadersRequest> requests =
                 Maps.toMap(nodes, node -> request.apply(node).build());
         Map<Node, CloseReadersResponse> responses =
-                client.collectResponses(requests, ShardSearchServiceGrpc.getCloseReadersMethod(), timeout);
+                client.collectResponses(requests, ShardSearchServiceGrpc.getCloseReadersMethod(), TIMEOUT);
         return responses.values().stream()
                 .mapToInt(CloseReadersResponse::getClosedReaderIdsCount)
                 .sum();

@@ -119,7 +119,6 @@ public final class Searches {
         SearchResponse response =
                 observe(search, task -> phases.start(task, readers::plan)).finish();
         readers.requireUnchanged();
-        readers.keepAlive(search, 0);
         return response;
     }
 
@@ -157,7 +156,6 @@ public final class Searches {
      * @param after the sort key of the last hit of the page before; empty for the first page
      */
     public SearchResponse pageAfter(SearchRequest search, PinnedReaders readers, long keepAliveMillis, SortKey after) {
-        readers.keepAlive(search, keepAliveMillis);
         Function<SearchRequest, PendingResult<SearchResponse>> page =
                 task -> PendingResult.blocking(() -> scrolls.pageAfter(task, readers.only(), keepAliveMillis, after));
         return (after.getValuesCount() == 0 ? observe(search, page) : page.apply(search)).finish();

@@ -21,14 +21,11 @@ import io.diagon.protocol.node.NodeFetchRequest.ShardFetch;
 import io.diagon.protocol.node.NodeStatisticsRequest;
 import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardTarget;
-import io.diagon.script.sandbox.Sandbox;
 import io.diagon.tracing.Trace;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -62,11 +59,13 @@ public final class FetchPhase {
     /** Shards whose turn comes when the portion is full return no documents. */
     public List<CompletableFuture<ShardResult>> fetch(
             NodeFetchRequest request, Cancellation cancellation, ResponseMemory memory) {
-        BooleanSupplier isOverdue = Sandbox.after(Duration.ofMillis(request.getScriptMillis()));
         Trace trace = Trace.current();
         int shape = request.getFetchSpec().hashCode();
         return request.getShardsList().stream()
                 .map(fetch -> {
+                    if (fetch.getDocsCount() == 0) {
+                        return renew(fetch);
+                    }
                     long kind = ShortTasks.kind(shape, Integer.highestOneBit(fetch.getDocsCount()));
                     boolean isShort = shortTasks.areShort(kind, request.getShardsCount());
                     Function<IndexShard, ByteString> work = shard -> {
@@ -80,8 +79,9 @@ public final class FetchPhase {
                     };
                     ShardTarget target = fetch.getTarget();
                     Supplier<ByteString> plain = () -> read(target, work);
-                    Supplier<ByteString> scripted =
-                            () -> read(target, shard -> scripts.host(shard.id(), isOverdue, () -> work.apply(shard)));
+                    Supplier<ByteString> scripted = () -> read(
+                            target,
+                            shard -> scripts.host(shard.id(), cancellation::cancelled, () -> work.apply(shard)));
                     CompletableFuture<Attempt<ByteString>> first = run(
                             Runnable::run,
                             () -> isShort
@@ -97,6 +97,13 @@ public final class FetchPhase {
                                             : CompletableFuture.completedFuture(last.get())));
                 })
                 .toList();
+    }
+
+    private CompletableFuture<ShardResult> renew(ShardFetch fetch) {
+        return answer(fetch.getTarget(), run(Runnable::run, () -> {
+            readers.renew(fetch.getTarget(), fetch.getReaderGeneration(), shards);
+            return ByteString.EMPTY;
+        }));
     }
 
     private Executor threads(ShardTarget target) {

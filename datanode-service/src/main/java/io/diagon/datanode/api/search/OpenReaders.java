@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -30,6 +31,9 @@ import java.util.function.ToIntFunction;
 public final class OpenReaders {
     /** Enough for 100 running queries of 1,000 shards each. Readers of the same view share their segments. */
     private static final int MAX_REQUEST_READERS = 100_000;
+
+    /** Coordinators renew the readers of their running requests every second, and may be late. */
+    private static final long MIN_RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Each kind of reader has its own limit. */
     public enum Kind {
@@ -103,6 +107,10 @@ public final class OpenReaders {
         synchronized void touch(long newKeepAliveNanos, long now) {
             keepAliveNanos = Math.max(keepAliveNanos, newKeepAliveNanos);
             expiry = now + keepAliveNanos;
+        }
+
+        synchronized void renew(long now) {
+            expiry = now + Math.max(keepAliveNanos, MIN_RENEWAL_NANOS);
         }
 
         synchronized ListReadersResponse.Reader describe(String id) {
@@ -180,6 +188,17 @@ public final class OpenReaders {
     /** The reader that has returned hits. */
     ReaderLeases.Lease existing(IndexShard shard, String id, long generation) {
         return id.isEmpty() ? leases.existing(shard, generation) : use(id, 0);
+    }
+
+    /** Keeps a reader open because its request still runs. */
+    void renew(ShardTarget target, long generation, ShardRegistry shards) {
+        if (target.getReaderId().isEmpty()) {
+            try (ReaderLeases.Lease lease = leases.existing(shards.get(target.getShard()), generation)) {
+                lease.keep();
+            }
+        } else {
+            get(target.getReaderId()).renew(nanoTime.getAsLong());
+        }
     }
 
     private OpenReader get(String id) {

@@ -155,7 +155,7 @@ public final class QueryPhase {
                 queries.stream().map(query -> query.result).toArray(CompletableFuture<?>[]::new));
         return answered.thenApply(all -> {
             NodeResponse.Builder response = NodeResponse.newBuilder().setQueueSize(pool.queued());
-            queries.forEach(query -> response.addResults(query.result.join()));
+            queries.forEach(query -> response.addResults(query.finish()));
             return response.build();
         });
     }
@@ -190,10 +190,7 @@ public final class QueryPhase {
         }
 
         boolean endsScripts() {
-            long now = System.nanoTime();
-            return cancellation.cancelled()
-                    || expired(now)
-                    || now - arrivalNanos > TimeUnit.MILLISECONDS.toNanos(request.getScriptMillis());
+            return cancellation.cancelled() || expired(System.nanoTime());
         }
 
         /** The remaining time for the engine; 0: no limit. */
@@ -229,6 +226,9 @@ public final class QueryPhase {
         /** Set while a thread of the pool searches. */
         private volatile @Nullable RunningShardSearch search;
 
+        /** The reader of the hits. It stays in use until the slowest shard of the request has answered. */
+        private volatile ReaderLeases.@Nullable Lease reader;
+
         private volatile boolean hasScripts;
 
         ShardQuery(ShardTarget target, Shared shared) {
@@ -239,6 +239,16 @@ public final class QueryPhase {
 
         void enqueue() {
             new Task(List.of(this)).enqueue(hasScripts ? scripts.threads() : threads());
+        }
+
+        /** Returns the result, and keeps its reader for the fetch phase from now on. */
+        ShardResult finish() {
+            try (ReaderLeases.Lease lease = reader) {
+                if (lease != null) {
+                    lease.keep();
+                }
+            }
+            return result.join();
         }
 
         WorkerPool threads() {
@@ -367,7 +377,7 @@ public final class QueryPhase {
                 if (shared.cached && !hasScripts) { // scripts may read the clock, and stored ones may change
                     cache.put(shard, lease.generation(), request, response);
                 } else {
-                    lease.keep();
+                    reader = lease.retain();
                 }
                 count(shard, counters, took);
                 observer.queried(started - shared.arrivalNanos, took);

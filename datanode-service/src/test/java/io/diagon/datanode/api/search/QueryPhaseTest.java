@@ -169,6 +169,34 @@ class QueryPhaseTest {
     }
 
     @Test
+    void aFetchWithoutDocumentsKeepsReadersOpen() {
+        NodeFetchRequest.Builder renewal = NodeFetchRequest.newBuilder();
+        renewal.addShardsBuilder()
+                .setReaderGeneration(
+                        query(request(10, 1).setRequestCache(false)).getReaderGeneration())
+                .getTargetBuilder()
+                .setShard(SHARD);
+        engine.refreshed();
+        renewal.addShardsBuilder()
+                .getTargetBuilder()
+                .setReaderId(readers.open(shards.get(SHARD), 0, OpenReadersRequest.getDefaultInstance()));
+        FetchPhase fetch = new FetchPhase(shards, pool, scripts, shortTasks, readers, ShardObserver.NONE);
+
+        for (int second = 0; second < 180; second++) {
+            fetch.fetch(renewal.build(), new Cancellation(), memory());
+            assertThat(readersAfterSeconds(1)).isEqualTo(2);
+        }
+        assertThat(readersAfterSeconds(60)).isZero();
+    }
+
+    private int readersAfterSeconds(long seconds) {
+        clock.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
+        readers.closeExpired();
+        leases.closeExpired();
+        return leases.size();
+    }
+
+    @Test
     void cancelledSearchDoesNotRun() {
         Cancellation cancellation = new Cancellation();
         cancellation.cancel();

@@ -10,19 +10,25 @@ import java.util.concurrent.TimeUnit;
  * @param shardNanoTime when shards stop and return partial results, as {@link System#nanoTime}; 0: never
  */
 public record Deadline(long nanoTime, long shardNanoTime) {
-    /** The time that responses of shards need to arrive after the shards have stopped. */
+    /** Stands for no limit. Its nanoseconds can be added to a clock without an overflow. */
+    public static final Duration UNLIMITED = Duration.ofDays(36_500);
+
+    /** The least time that responses of shards need to arrive after the shards have stopped. */
     private static final Duration RETURN_TIME = Duration.ofMillis(30);
+    /** A long search has large results, so they also get this fraction of the timeout to arrive. */
+    private static final int RETURN_DIVISOR = 50;
 
     /**
      * @param timeoutMillis the timeout in the request; 0: none
-     * @param maxTimeout applies if the request has no timeout or a longer one
+     * @param defaultTimeout applies if the request has no timeout
      */
-    public static Deadline of(long startNanoTime, long timeoutMillis, Duration maxTimeout) {
-        if (timeoutMillis <= 0 || timeoutMillis >= maxTimeout.toMillis()) {
-            return new Deadline(startNanoTime + maxTimeout.toNanos(), 0);
+    public static Deadline of(long startNanoTime, long timeoutMillis, Duration defaultTimeout) {
+        if (timeoutMillis <= 0) {
+            return new Deadline(startNanoTime + defaultTimeout.toNanos(), 0);
         }
-        long shards = startNanoTime + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        return new Deadline(shards + RETURN_TIME.toNanos(), shards);
+        long timeout = Math.min(TimeUnit.MILLISECONDS.toNanos(timeoutMillis), UNLIMITED.toNanos());
+        long shards = startNanoTime + timeout;
+        return new Deadline(shards + Math.max(RETURN_TIME.toNanos(), timeout / RETURN_DIVISOR), shards);
     }
 
     /** The remaining time of shards, at least 1; 0: no limit. */
@@ -35,6 +41,7 @@ public record Deadline(long nanoTime, long shardNanoTime) {
 
     /** The deadline of a later phase, which has some time even if the phase before has used it all up. */
     public Deadline extended(Duration minRemaining) {
-        return new Deadline(Math.max(nanoTime, System.nanoTime() + minRemaining.toNanos()), shardNanoTime);
+        long remaining = Math.max(minRemaining.toNanos(), shardNanoTime == 0 ? 0 : nanoTime - shardNanoTime);
+        return new Deadline(Math.max(nanoTime, System.nanoTime() + remaining), shardNanoTime);
     }
 }

@@ -27,6 +27,11 @@ public record PlannedShard(
             return shards.stream().map(PlannedShard::target).toList();
         }
 
+        /** Whether each shard has a further copy to try after this node. */
+        public boolean hasOtherCopies() {
+            return shards.stream().allMatch(shard -> shard.hasCopyAfter(node));
+        }
+
         Map<Integer, PlannedShard> byOrdinal() {
             return shards.stream().collect(Collectors.toMap(PlannedShard::ordinal, shard -> shard));
         }
@@ -39,6 +44,10 @@ public record PlannedShard(
                 .setOrdinal(ordinal)
                 .setReaderId(readerId)
                 .build();
+    }
+
+    private boolean hasCopyAfter(Node node) {
+        return !copies.getLast().getId().equals(node.getId());
     }
 
     List<Node> copiesAfter(Node node) {

@@ -27,7 +27,7 @@ public record Caller(
         return new Caller(access, memory, System.nanoTime(), source, null, false);
     }
 
-    /** A long operation that is a task itself, and that checks for its cancellation between its searches. */
+    /** A long operation that is a task itself, and that passes its cancellation on to its searches. */
     public static Caller ofTask(Access access, RequestMemory memory) {
         return new Caller(access, memory, System.nanoTime(), ByteString.EMPTY, null, true);
     }

@@ -145,7 +145,8 @@ final class FetchPhase {
         ShardFanOut<ShardFetch> fanOut = new ShardFanOut<>(
                 group -> plan.request()
                         .cancellation()
-                        .add(client.fetch(group.node(), request(group, specs.get(group.variant())))),
+                        .add(client.fetch(
+                                group.node(), request(group, specs.get(group.variant())), hasOtherCopies(group))),
                 (shard, node, result) -> get(shard.ordinal())
                         .add(result.getResponse(), plan.request().memory()),
                 shard -> shard.withCopies(List.of(), false),
@@ -156,6 +157,12 @@ final class FetchPhase {
                 incomplete.stream().map(ShardFetch::shard).toList(),
                 deadline,
                 fetched -> fetched.missing().isEmpty());
+    }
+
+    /** Whether the search could run again without this node. */
+    private boolean hasOtherCopies(NodeGroup group) {
+        return group.shards().stream()
+                .allMatch(shard -> get(shard.ordinal()).found().shard().copies().size() > 1);
     }
 
     /** Returns the shards that have more documents to send. */
@@ -173,6 +180,7 @@ final class FetchPhase {
     private NodeFetchRequest request(NodeGroup group, ByteString spec) {
         NodeFetchRequest.Builder request = NodeFetchRequest.newBuilder()
                 .setFetchSpec(spec)
+                .setScriptMillis(Deadline.UNLIMITED.toMillis())
                 .setUser(CurrentUser.name())
                 .addAllStatsGroups(plan.body().getStatsGroupsList());
         for (PlannedShard shard : group.shards()) {

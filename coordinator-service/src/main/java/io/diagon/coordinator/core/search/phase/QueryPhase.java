@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.search.phase;
 
 import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.cluster.NodeCall;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.cluster.Preference;
@@ -17,6 +18,7 @@ import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.RequestShape;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.node.NodeQueryRequest;
+import io.diagon.protocol.node.NodeResponse;
 import io.diagon.protocol.node.NodeStatisticsRequest;
 import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.search.ShardSearchRequest;
@@ -26,6 +28,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /** Runs the query phase: sends the query to every shard of the plan and collects their top hits and aggregations. */
 public final class QueryPhase {
@@ -62,19 +65,25 @@ public final class QueryPhase {
 
     /** Sends the requests and returns without waiting. */
     PendingResult<Results> start(SearchPlan plan, Deadline deadline, TrackedRequest tracked) {
+        return start(plan, deadline, tracked, (_, _) -> {});
+    }
+
+    /** @param onArrival gets the response of each node at once, on the thread that receives it */
+    PendingResult<Results> start(
+            SearchPlan plan, Deadline deadline, TrackedRequest tracked, BiConsumer<NodeGroup, NodeResponse> onArrival) {
         List<ByteString> requests = plan.encodedRequests();
         long shape =
                 requests.isEmpty() ? 0 : RequestShape.hash(ShardSearchRequest.getDescriptor(), requests.getFirst());
         BatchedReduce aggregations = new BatchedReduce(plan);
         ShardFanOut<ShardQueryResult> fanOut = new ShardFanOut<>(
-                group -> plan.request()
-                        .cancellation()
-                        .add(client.query(
-                                group.node(),
-                                request(plan, group, requests, deadline)
-                                        .setShape(shape)
-                                        .setScriptMillis(client.scriptMillis())
-                                        .build())),
+                group -> {
+                    NodeQueryRequest request = request(plan, group, requests, deadline)
+                            .setShape(shape)
+                            .build();
+                    NodeCall<NodeResponse> call = client.query(group.node(), request, group.hasOtherCopies());
+                    var _ = call.response().thenAccept(response -> onArrival.accept(group, response));
+                    return plan.request().cancellation().add(call);
+                },
                 (shard, node, result) -> {
                     plan.request().cancellation().cost().add(result);
                     ShardQueryResult decoded = decode(shard, node, result);
@@ -103,6 +112,7 @@ public final class QueryPhase {
                 .setShardSearchRequest(requests.get(group.variant()))
                 .setUser(plan.request().caller().memory().user())
                 .setTimeoutMillis(deadline.shardMillis())
+                .setScriptMillis(Deadline.UNLIMITED.toMillis())
                 .setKeepAliveMillis(plan.body().getPitKeepAliveMillis())
                 .setCanMatch(CanMatchPhase.isProbe(plan.requests().get(group.variant())))
                 .setOnlySuggests(SearchBodyParser.onlySuggests(plan.body().getShard()))
@@ -133,7 +143,10 @@ public final class QueryPhase {
         ShardFanOut<TermStatistics> fanOut = new ShardFanOut<>(
                 group -> plan.request()
                         .cancellation()
-                        .add(client.statistics(group.node(), statisticsRequest(plan, group, requests, deadline))),
+                        .add(client.statistics(
+                                group.node(),
+                                statisticsRequest(plan, group, requests, deadline),
+                                group.hasOtherCopies())),
                 (shard, node, result) -> TermStatistics.parseFrom(result.getResponse()),
                 shard -> planner.refreshCopies(shard, plan.request()),
                 null,

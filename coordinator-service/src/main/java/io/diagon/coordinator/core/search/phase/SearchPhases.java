@@ -47,6 +47,7 @@ public final class SearchPhases {
     private final CanMatchPhase canMatchPhase;
     private final PhraseCollation phraseCollation;
     private final ReducePhase reducePhase;
+    private final ReaderRenewal renewal;
     private final NodeClient client;
     private final SearchMetrics metrics;
     private final CrashingRequests crashes;
@@ -68,10 +69,16 @@ public final class SearchPhases {
         this.canMatchPhase = new CanMatchPhase(queryPhase);
         this.phraseCollation = new PhraseCollation(queryPhase);
         this.reducePhase = new ReducePhase(planner, metrics, scriptThreads);
+        this.renewal = new ReaderRenewal(client);
         this.client = client;
         this.metrics = metrics;
         this.crashes = crashes;
         this.defaultTimeout = defaultTimeout;
+    }
+
+    /** Keeps the readers of the running searches open. */
+    public ReaderRenewal renewal() {
+        return renewal;
     }
 
     /** Applies to later searches. */
@@ -90,16 +97,22 @@ public final class SearchPhases {
     }
 
     private PendingResult<SearchResponse> start(SearchRun run, Function<SearchRequest, SearchPlan> planning) {
+        ReaderRenewal.HeldReaders readers = renewal.hold();
+        run.request().memory().onClose(readers::close); // also after a failure
+        run.plan().shards().forEach(readers::add);
         return canMatchPhase
                 .start(run)
                 .thenStart(this::collectStatistics)
-                .thenStart(this::query)
+                .thenStart(scored -> query(scored, readers))
                 .thenStart(queried -> phraseCollation.start(queried, state))
                 .thenStart(reducePhase::start)
                 .thenStart(this::fetch)
                 .thenStart(WatchedReads::report)
                 .thenStart(response -> GroupSearches.start(response, group -> start(group, planning)))
-                .thenStart(SearchPhases::runResponseProcessors)
+                .thenStart(response -> {
+                    readers.close();
+                    return runResponseProcessors(response);
+                })
                 .recover(CopyLostException.class, _ -> startAgain(run, planning));
     }
 
@@ -150,10 +163,10 @@ public final class SearchPhases {
         return statistics;
     }
 
-    private PendingResult<SearchRun.Queried> query(SearchRun run) {
+    private PendingResult<SearchRun.Queried> query(SearchRun run, ReaderRenewal.HeldReaders readers) {
         long start = System.nanoTime();
         return queryPhase
-                .start(run.plan(), run.deadline(), run.tracked())
+                .start(run.plan(), run.deadline(), run.tracked(), readers::add)
                 .then(results -> new SearchRun.Queried(run, results, start));
     }
 

@@ -42,6 +42,7 @@ final class FakeSearchNode extends ShardSearchServiceGrpc.ShardSearchServiceImpl
 
     final Node node;
     final List<NodeQueryRequest> queries = new CopyOnWriteArrayList<>();
+    final List<NodeFetchRequest> fetches = new CopyOnWriteArrayList<>();
     final CountDownLatch cancelled = new CountDownLatch(1);
     volatile Behaviour behaviour = Behaviour.ANSWER;
     /** Whether fetch requests fail, as if the node were lost after the query phase. */
@@ -91,6 +92,7 @@ final class FakeSearchNode extends ShardSearchServiceGrpc.ShardSearchServiceImpl
 
     @Override
     public void fetch(NodeFetchRequest request, StreamObserver<NodeResponse> observer) {
+        fetches.add(request);
         if (losesFetches) {
             observer.onError(Status.UNAVAILABLE.asRuntimeException());
             return;
@@ -124,6 +126,7 @@ final class FakeSearchNode extends ShardSearchServiceGrpc.ShardSearchServiceImpl
                                         .setTotalHits(1))
                                 .build()
                                 .toByteString())
+                        .setReaderGeneration(7)
                         .setTookNanos(1_000_000)
                         .build();
         };

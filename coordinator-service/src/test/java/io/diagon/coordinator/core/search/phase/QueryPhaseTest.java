@@ -76,6 +76,7 @@ class QueryPhaseTest {
     private final NodeLoad load = new NodeLoad();
     private final NodeConnections connections =
             new NodeConnections(node -> node(node.getId()).channel());
+    private Duration unresponsiveAfter = LONG;
     private ClusterState current = ClusterState.UNKNOWN;
     private ClusterState refreshed = ClusterState.UNKNOWN;
     private Supplier<ClusterState> refresh = () -> refreshed;
@@ -128,7 +129,7 @@ class QueryPhaseTest {
     }
 
     private NodeClient client() {
-        CallLimits limits = new CallLimits(LONG, LONG, 100, 100, 100, 100, 100, Duration.ofSeconds(1));
+        CallLimits limits = new CallLimits(LONG, unresponsiveAfter, 100, 100, 100, 100, 100, Duration.ofSeconds(1));
         return new NodeClient(connections, limits, load, new NodeCallMetrics(meters));
     }
 
@@ -403,6 +404,42 @@ class QueryPhaseTest {
             node(victim).behaviour = Behaviour.CRASH;
             assertThat(service.start(request("")).finish().failures()).isEmpty();
         }
+    }
+
+    @Test
+    void aNodeThatAnswersNoPingsLosesTheSearchToItsReplica() {
+        unresponsiveAfter = Duration.ofMillis(2);
+        node("a").behaviour = Behaviour.HANG;
+        node("a").losesFetches = true;
+        assertThat(search("_primary_first", 0, LONG).shardResults())
+                .map(result -> result.node().getId())
+                .containsExactly("b", "b");
+    }
+
+    @Test
+    void theReadersOfASearchAreRenewedUntilItEnds() {
+        SearchPhases service = service(() -> current);
+        PendingResult<SearchResponse> search = service.start(request("_primary"));
+        service.renewal().renew(current);
+        assertThat(node("a").fetches.getFirst().getShardsList())
+                .hasSize(2)
+                .allMatch(shard -> shard.getDocsCount() == 0 && shard.getReaderGeneration() == 7);
+
+        search.finish();
+        node("a").fetches.clear();
+        service.renewal().renew(current);
+        assertThat(node("a").fetches).isEmpty();
+    }
+
+    @Test
+    void theDefaultTimeoutDoesNotCapThatOfARequest() {
+        SearchRequest search = request("_primary");
+        service(() -> current)
+                .start(search.part(search.body().toBuilder()
+                        .setTimeoutMillis(Long.MAX_VALUE)
+                        .build()))
+                .finish();
+        assertThat(node("a").queries.getFirst().getTimeoutMillis()).isGreaterThan(LONG.toMillis());
     }
 
     @Test

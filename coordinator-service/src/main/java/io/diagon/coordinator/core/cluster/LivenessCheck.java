@@ -1,0 +1,80 @@
+package io.diagon.coordinator.core.cluster;
+
+import io.diagon.coordinator.core.cluster.NodeClient.CallLimits;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+
+/**
+ * Tells a dead data node from a long search. While calls wait and the node sends nothing, it gets pings, which need no
+ * thread of a pool there. The calls fail only if it does not answer these either.
+ *
+ * <p>One periodic check serves all calls, so a call needs no timer. It counts checks instead of reading the clock, so
+ * a pause of the coordinator does not count against the node. Thread-safe.
+ */
+final class LivenessCheck {
+    /** By default 3 s. A crashing node takes as long to close its connections, see {@link CrashingRequests}. */
+    private static final int CHECKS_BEFORE_FAILOVER = 6;
+
+    private record Waiting(NodeCall<?> call, boolean hasOtherCopies, Runnable ping) {}
+
+    private final CallLimits limits;
+    private final LongSupplier responses;
+    private final Executor later;
+    private final Set<Waiting> calls = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+
+    /**
+     * @param responses counts all responses of the node, also those to pings
+     * @param later runs a task after {@link CallLimits#pingInterval}
+     */
+    LivenessCheck(CallLimits limits, LongSupplier responses, Executor later) {
+        this.limits = limits;
+        this.responses = responses;
+        this.later = later;
+    }
+
+    /** @param hasOtherCopies whether another node can do the work of the call, so that it fails earlier */
+    void watch(NodeCall<?> call, boolean hasOtherCopies, Runnable ping) {
+        Waiting waiting = new Waiting(call, hasOtherCopies, ping);
+        calls.add(waiting);
+        var _ = call.response().whenComplete((_, _) -> calls.remove(waiting));
+        startChecks();
+    }
+
+    private void startChecks() {
+        if (!isScheduled.get() && !calls.isEmpty() && isScheduled.compareAndSet(false, true)) {
+            long seen = responses.getAsLong();
+            later.execute(() -> check(seen, 0));
+        }
+    }
+
+    private void check(long seenBefore, int silentBefore) {
+        if (calls.isEmpty()) {
+            isScheduled.set(false);
+            startChecks(); // a call may have arrived meanwhile
+            return;
+        }
+        long seen = responses.getAsLong();
+        int silent = seen == seenBefore ? silentBefore + 1 : 0;
+        later.execute(() -> check(seen, silent));
+        if (silent == 0) {
+            return;
+        }
+        calls.stream().findAny().ifPresent(waiting -> waiting.ping.run());
+        Duration silence = limits.pingInterval().multipliedBy(silent);
+        // The first ping has at least one interval for its answer.
+        boolean isDead = silent > 1 && silence.compareTo(limits.callTimeout()) >= 0;
+        for (Waiting waiting : calls) {
+            if (isDead || (waiting.hasOtherCopies && silent >= CHECKS_BEFORE_FAILOVER)) {
+                waiting.call.fail(Status.DEADLINE_EXCEEDED
+                        .withDescription("node has answered no ping for " + silence.toMillis() + "ms")
+                        .asRuntimeException());
+            }
+        }
+    }
+}
