@@ -108,10 +108,10 @@ TextClauses match_clauses(Compiler& compiler, const FieldDef& field, const v1::M
   const bool is_analyzed = query.has_fuzziness() || has_prefix || !query.analyzer().empty() || field.splits_queries;
   if (!field.is_text() && !(field.is_keyword() && is_analyzed))
     return exact_value_weight(compiler, field, query.query(), boost);
-  if (!field.has_terms() && !field.has_column()) fail_not_indexed(field);
   AnalyzedText text = analyze_query(compiler, field, query.analyzer(), text_of(query.query()));
   if (text.terms.empty())
     return query.zero_terms_all() ? match_all_weight(compiler.snapshot(), boost) : no_tokens_weight();
+  if (!field.has_terms() && !field.has_column()) fail_not_indexed(field);
   check_clause_count(text.terms.size(), compiler.max_clauses());
   if (text.graph && !query.has_wildcard_rewrite()) {
     auto position = [&](const std::vector<std::string>& terms, bool prefix) {

@@ -109,10 +109,10 @@ WeightPtr match_phrase_field(Compiler& compiler, const FieldDef& field, const v1
                              float boost) {
   if (!field.is_text() && !(field.is_keyword() && (query.last_token_is_prefix() || !query.analyzer().empty())))
     return exact_value_weight(compiler, field, query.query(), boost);
-  if (!field.has_terms()) fail_not_indexed(field);
   AnalyzedText text = analyze_query(compiler, field, query.analyzer(), text_of(query.query()), true);
   if (text.terms.empty())
     return query.zero_terms_all() ? match_all_weight(compiler.snapshot(), boost) : no_tokens_weight();
+  if (!field.has_terms()) fail_not_indexed(field);
   return text.graph ? graph_phrase_weight(compiler, field, *text.graph, query, boost)
                     : analyzed_phrase_weight(compiler, field, std::move(text), query, boost);
 }
