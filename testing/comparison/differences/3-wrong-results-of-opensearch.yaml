@@ -330,8 +330,8 @@ differences:
     shows: {at: /hits/hits/0/_score, opensearch: 1.0, diagon: 2.0}
 
   frequencies-of-percolations:
-    case: 'Scores of `percolate` for a `text` with `index_options: docs`'
-    opensearch: count the repeats of a word, unlike a search
+    case: Scores of `percolate` for one document, in a field without frequencies
+    opensearch: count the repeats of a word, unlike a search and a percolation of several documents
     diagon: are those of a search
     why: wrong
     index:

@@ -59,14 +59,13 @@ public final class RandomMappedSearches extends RandomParts {
             new Difference("fields-of-odd-values", "\"fields", "^o\\..*(geo_point|ignore_malformed|" + DISABLED + ")"),
             new Difference("liked-nested-term-vectors", "like", "^o\\..*(term_vector|store.*" + SOURCELESS + ")"),
             new Difference("plain-highlights-of-phrase-prefixes", "plain.*phrase_prefix", ""),
+            new Difference("plain-highlights-of-phrase-prefixes", "phrase_prefix", PERCOLATED),
             new Difference("highlights-by-offsets", "", "^o\\..*offsets.*" + MARKED),
             new Difference("prefixes-of-wildcards", "bool_prefix", "wildcard"),
             new Difference("rank-feature-by-alias", "rank_feature", "^alias"),
             new Difference("internal-errors", "\"fields", "^alias.*ignore_malformed"),
             new Difference(
                     "highlights-of-indexed-prefixes", "prefix|phrase", "(index_p|as_you_type|match_only).*" + MARKED),
-            new Difference(
-                    "frequencies-of-percolations", "term\"|match|query_string|fuzzy", "text.*\"docs\".*" + PERCOLATED),
             new Difference("phrases-without-source", "phrase", "match_only_text.*" + SOURCELESS),
             new Difference("similarity-of-percolations", "", "\"similarity.*" + PERCOLATED),
             new Difference("highlights-by-offsets", "", "offsets.*" + PERCOLATED));
@@ -209,8 +208,10 @@ public final class RandomMappedSearches extends RandomParts {
     }
 
     private Map<String, ?> percolation() {
+        boolean needsSeveral = contains(mapping.toString(), "\"docs\"|norms\":true|match_only_text")
+                && random.avoids("frequencies-of-percolations");
         List<JsonNode> some = Stream.generate(documents)
-                .limit(1 + random.nextInt(3))
+                .limit(random.nextInt(needsSeveral ? 2 : 1, 4))
                 .map(JsonMapper.shared()::readTree)
                 .toList();
         return Map.of("percolate", Map.of("field", "query", "documents", some));
