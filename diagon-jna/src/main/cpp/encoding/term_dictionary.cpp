@@ -39,6 +39,32 @@ size_t common_prefix(std::string_view a, std::string_view b) {
   return at;
 }
 
+struct SuffixOrder {
+  size_t common;  // bytes
+  int sign;       // below 0: the suffix is less
+};
+
+// Compares a suffix, as it is stored, with a text. It decodes only the symbols up to the first difference.
+inline SuffixOrder compare_suffix(const SymbolTable* symbols, std::string_view suffix, std::string_view text) {
+  size_t common = 0;
+  for (size_t at = 0; at < suffix.size(); ++at) {
+    const auto code = static_cast<uint8_t>(suffix[at]);
+    uint64_t bytes = code;
+    uint32_t size = 1;
+    if (symbols != nullptr && code != SymbolTable::kEscape) {
+      bytes = symbols->symbols[code];
+      size = symbols->sizes[code];
+    } else if (symbols != nullptr && ++at < suffix.size()) {
+      bytes = static_cast<uint8_t>(suffix[at]);
+    }
+    for (; size > 0; --size, bytes >>= 8, ++common) {
+      const int sign = common == text.size() ? 1 : static_cast<uint8_t>(bytes) - static_cast<uint8_t>(text[common]);
+      if (sign != 0) return {common, sign};
+    }
+  }
+  return {common, common == text.size() ? 0 : -1};
+}
+
 // The base with which most of the numbers fit into half a byte.
 uint16_t base_for(std::vector<size_t>& numbers) {
   if (numbers.empty()) return 0;
@@ -147,7 +173,7 @@ TermDictionary::TermDictionary(const SectionFile& file, const std::string& prefi
                         (meta_.count + uint64_t{kTermsPerBlock} - 1) / kTermsPerBlock, terms_.size());
   doc_freqs_ = PackedLongs(file.section(prefix + "doc_freqs"), meta_.count, max_doc);
   if (file.has(prefix + "term_symbols")) symbols_ = &file.value<SymbolTable>(prefix + "term_symbols");
-  pivot_count_ = std::min(block_count() / 4, 512u);
+  pivot_count_ = std::min(block_count() / 2, 4096u);
   if (pivot_count_ > 1) pivots_ = std::make_unique<std::atomic<uint64_t>[]>(pivot_count_);
 }
 
@@ -244,9 +270,13 @@ uint32_t TermDictionary::block_of(std::string_view term, uint32_t from) const {
     return suffix_of(read_first(block, at), buffer);
   };
   auto begins_after = [&](uint32_t block) {
-    const std::string_view first = first_of(block);
-    const uint64_t start = big_endian(first);
-    return start != first_bytes ? start > first_bytes : first > term;
+    if (symbols_ == nullptr) {
+      const std::string_view first = first_of(block);
+      const uint64_t start = big_endian(first);
+      return start != first_bytes ? start > first_bytes : first > term;
+    }
+    const uint8_t* at;
+    return compare_suffix(symbols_, read_first(block, at).suffix, term).sign > 0;
   };
   // The block is often near `from`, so the steps to the upper bound double.
   uint32_t low = from, high = block_count();
@@ -270,8 +300,21 @@ uint32_t TermDictionary::block_of(std::string_view term, uint32_t from) const {
 }
 
 std::optional<uint32_t> TermDictionary::find(std::string_view term) const {
-  TermIterator terms(*this);
-  return terms.seek_ceil(term) && terms.term() == term ? std::optional(terms.ordinal()) : std::nullopt;
+  if (size() == 0) return std::nullopt;
+  uint32_t ordinal = block_of(term) * kTermsPerBlock;
+  const uint32_t last = std::min(ordinal + (kTermsPerBlock - 1), size() - 1);
+  const uint8_t* at;
+  size_t common = 0;  // as in seek_ceil
+  for (Entry entry = read_first(ordinal / kTermsPerBlock, at); entry.shared >= common; entry = read_next(at)) {
+    if (entry.shared == common) {
+      const SuffixOrder order = compare_suffix(symbols_, entry.suffix, term.substr(common));
+      if (order.sign == 0) return ordinal;
+      if (order.sign > 0) break;
+      common += order.common;
+    }
+    if (ordinal++ == last) break;
+  }
+  return std::nullopt;
 }
 
 uint32_t TermDictionary::lower_bound(std::string_view term) const {

@@ -133,7 +133,7 @@ class TermDictionary {
   PackedLongs blocks_, doc_freqs_;
   const SymbolTable* symbols_ = nullptr;
   // The first eight bytes of the terms at the top of the binary search, as a heap from index 1; 0: not read yet. They
-  // take at most 4 KiB, and spare a lookup up to nine reads of a block.
+  // take at most 32 KiB, and spare a lookup up to twelve reads of a block.
   std::shared_ptr<std::atomic<uint64_t>[]> pivots_;
   uint32_t pivot_count_ = 0;
 };
