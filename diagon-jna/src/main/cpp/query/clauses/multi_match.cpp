@@ -134,8 +134,12 @@ TextClauses multi_match_clauses(Compiler& compiler, const v1::MultiMatchQuery& q
   if (!match.analyzer().empty()) compiler.context().schema().analyzers().analyzer(match.analyzer());  // never lenient
   if (selected.fields.empty()) return match_none_weight();
   std::vector<TextClauses> alternatives;
+  // An exception for each numeric field would take longer than the search.
+  const bool skips_numbers =
+      selected.is_lenient && match.query().has_string_value() && !parse_number(match.query().string_value());
   for (const auto& group : groups_of(selected.fields, query)) {
-    alternatives.push_back(leniently(selected.is_lenient, [&] {
+    alternatives.push_back(leniently(selected.is_lenient, [&]() -> TextClauses {
+      if (skips_numbers && group[0].field != nullptr && group[0].field->is_numeric()) return match_none_weight();
       return group.size() > 1 ? cross_fields_clauses(compiler, group, query, boost)
                               : field_clauses(compiler, group[0], query, boost * group[0].boost);
     }));
