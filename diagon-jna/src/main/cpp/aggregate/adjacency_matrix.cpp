@@ -30,7 +30,7 @@ class AdjacencyMatrixAggregator final : public Aggregator {
   }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
-    bits_.run_scripts(docs);
+    bits_.load(docs);
     matched_.clear();
     matched_buckets_.clear();
     for (size_t i = 0; i < docs.size(); ++i) {

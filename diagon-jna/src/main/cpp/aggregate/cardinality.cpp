@@ -44,8 +44,10 @@ class CardinalityAggregator final : public Aggregator {
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
     if (has_range_sets()) return collect_range_sets(docs, owners);
     // With one owner, a bit per ordinal defers hashing, so each distinct term is hashed once per segment. Several
-    // owners would each need such a bit set, so they add hashes directly.
-    const bool terms = owners == nullptr && source_.is_string() && column_ != nullptr;
+    // owners would each need such a bit set, so they add hashes directly. So do the first few documents.
+    constexpr uint32_t kBitsPerHash = 4096;
+    const bool terms = owners == nullptr && source_.is_string() && column_ != nullptr &&
+                       (!seen_.empty() || hashed_ + docs.size() > column_->terms.size() / kBitsPerHash);
     if (terms && !prepare_seen(docs.size())) return;
     each_value(
         column_, docs,

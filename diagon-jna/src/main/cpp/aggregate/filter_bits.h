@@ -6,6 +6,7 @@
 
 #include "aggregate/aggregator.h"
 #include "query/compiler.h"
+#include "query/lazy_matches.h"
 
 namespace diagon {
 
@@ -23,43 +24,22 @@ class FilterBits {
 
   void begin_segment(size_t segment) {
     bits_.clear();
-    const SegmentReader& reader = context_.snapshot.segment(segment);
-    segment_ = segment;
-    with_scripts_.clear();
-    for (const auto& weight : weights_) {
-      auto scorer = context_.deadline->expired() ? nullptr : weight->scorer(segment);  // a timeout skips the segment
-      BitSet& bits = bits_.emplace_back(reader.max_doc());
-      if (scorer != nullptr && scorer->runs_scripts())
-        with_scripts_.push_back(bits_.size() - 1);
-      else if (scorer != nullptr)
-        add_matches(*scorer, bits);
-    }
+    for (const auto& weight : weights_) bits_.emplace_back(*weight, context_.snapshot, segment, *context_.deadline);
   }
 
-  // Whether the bits of a document are only known after run_scripts.
-  bool has_scripts() const noexcept { return !with_scripts_.empty(); }
-
-  // Scripts run only for collected documents, because they are slow and may fail for others.
-  void run_scripts(std::span<const uint32_t> docs) {
-    for (size_t filter : with_scripts_) {
-      std::vector<uint32_t> matches(docs.begin(), docs.end());
-      matches.erase(std::unique(matches.begin(), matches.end()), matches.end());
-      // A scorer can not go back, and the next batch may begin with an earlier document.
-      matches.resize(weights_[filter]->scorer(segment_)->apply(Occur::kMust, matches.data(), nullptr,
-                                                               static_cast<uint32_t>(matches.size())));
-      for (uint32_t doc : matches) bits_[filter].set(doc);
-    }
+  bool has_scripts() const { return std::ranges::any_of(bits_, &LazyMatches::runs_scripts); }
+  // See LazyMatches::load.
+  void load(std::span<const uint32_t> docs) {
+    for (LazyMatches& bits : bits_) bits.load(docs);
   }
 
   uint32_t size() const noexcept { return static_cast<uint32_t>(weights_.size()); }
-  const BitSet& operator[](uint32_t filter) const noexcept { return bits_[filter]; }
+  LazyMatches& operator[](uint32_t filter) noexcept { return bits_[filter]; }
 
  private:
   const AggregationContext& context_;
   std::vector<std::unique_ptr<Weight>> weights_;
-  size_t segment_ = 0;
-  std::vector<BitSet> bits_;
-  std::vector<size_t> with_scripts_;
+  std::vector<LazyMatches> bits_;
 };
 
 }  // namespace diagon

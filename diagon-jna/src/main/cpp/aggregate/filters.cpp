@@ -24,7 +24,7 @@ class FiltersAggregator final : public Aggregator {
   }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
-    bits_.run_scripts(docs);
+    bits_.load(docs);
     for (size_t i = 0; i < docs.size(); ++i) {
       bool any = false;
       for (uint32_t f = 0; f < bits_.size(); ++f) {
@@ -43,7 +43,7 @@ class FiltersAggregator final : public Aggregator {
     std::array<uint64_t, kBatch / 64> left;
     std::copy_n(window.words, window.word_count(), left.begin());
     for (uint32_t f = 0; f < bits_.size(); ++f) {
-      const uint64_t* bits = bits_[f].words() + window.from / 64;
+      const uint64_t* bits = bits_[f].load_all() + window.from / 64;
       for (uint32_t w = 0; w < window.word_count(); ++w) {
         counts[f] += static_cast<uint64_t>(std::popcount(window.words[w] & bits[w]));
         left[w] &= ~bits[w];

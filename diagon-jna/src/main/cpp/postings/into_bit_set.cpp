@@ -76,7 +76,7 @@ void PostingsCursor::into_bit_set(uint32_t& block, uint32_t from, uint32_t to, u
     set_bits_within(docs_, list_.doc_freq, from, to, words);
     return;
   }
-  block = list_.find_block(block, from);
+  block = list_.find_block_near(block, from);
   each_block(list_, block, from, to, words, [&](uint32_t at) {
     if (block_ != at) to_block(at);
     set_bits_within(docs_, list_.block_size(at), from, to, words);

@@ -76,8 +76,8 @@ class PostingsCursor {
     return freqs_;
   }
 
-  // Like PostingsList::into_bit_set, but also for short lists, and reuses the decoded block. `block` must not be after
-  // the first block with a document >= from. Moves the cursor to an unspecified block.
+  // Like PostingsList::into_bit_set, but also for short lists, and reuses the decoded block. Moves the cursor to an
+  // unspecified block.
   void into_bit_set(uint32_t& block, uint32_t from, uint32_t to, uint64_t* words);
   // The same for the documents [begin, end) of the current block, which must be all of its documents in [from, to).
   void block_into_bit_set(uint32_t begin, uint32_t end, uint32_t from, uint32_t to, uint64_t* words) const;

@@ -21,7 +21,8 @@ class HitScores {
   const double* of(std::span<const uint32_t> docs);
 
  private:
-  double score(uint32_t doc);
+  // Scores some first documents that ascend, and returns their number.
+  size_t score_ascending(std::span<const uint32_t> docs, double* out);
 
   const QueryContext& context_;
   std::unique_ptr<Weight> weight_;  // null: every document scores 1

@@ -69,12 +69,7 @@ uint32_t apply_matches(Occur occur, uint32_t* docs, double* scores, uint32_t cou
 
 std::optional<float> score_of(Scorer& scorer, uint32_t doc, bool scores) {
   double score = 0;
-  if (scorer.runs_scripts()) {  // seek would run them on later documents too
-    if (scorer.apply(Occur::kMust, &doc, scores ? &score : nullptr, 1) == 0) return std::nullopt;
-  } else {
-    if (scorer.seek(doc) != doc) return std::nullopt;
-    if (scores) score = scorer.score();
-  }
+  if (scorer.apply(Occur::kMust, &doc, scores ? &score : nullptr, 1) == 0) return std::nullopt;
   return static_cast<float>(score);
 }
 

@@ -23,8 +23,10 @@ bool WayChooser::should_test(const Work& work, const uint32_t* docs, uint32_t co
                              uint32_t max_doc) noexcept {
   if (forced_way() != Way::kCheapest) return forced_way() == Way::kTest;
   if (count == 0) return true;
-  const double windows = std::min(count, docs[count - 1] / width - docs[0] / width + 1);
-  const double saving = count * work.test - work.list * std::min(windows * width / max_doc, 1.0);
+  const double windows = std::min(count, (docs[count - 1] - docs[0]) / width + 1);
+  constexpr double kWindowWork = 40;  // even if it has no match
+  const double saving =
+      count * work.test - windows * kWindowWork - work.list * std::min(windows * width / max_doc, 1.0);
   if (saving <= 0) return true;
   // The setup pays if the rest of the segment has candidates as the part so far. But a search may stop early, so the
   // forecast is limited.

@@ -210,9 +210,13 @@ bool ShardSearcher::counts_separately() const {
 
 void ShardSearcher::collect_top_scores() {
   const bool separately = counts_separately();
-  if (separately) count_matches();
   counts_hits_ = !total_is_known_ && !separately && request_.track_total_hits_up_to() != 0;
   if (top_scores_) run_pass(&ShardSearcher::top_scores_slice);
+  if (!separately || total_is_known_) return;
+  // If the hits do not fill the page, they are all matches. After a timeout, the count may have seen fewer.
+  const uint64_t hits = top_scores_ ? top_scores_->size() : 0;
+  if (!top_scores_ || top_scores_->full() || after_score_) count_matches();
+  total_ = std::max(total_, hits);
 }
 
 std::vector<ScoreDoc> ShardSearcher::top_docs() {

@@ -17,8 +17,8 @@ constexpr uint32_t kCountWindow = 4 * kBatch;
 // Matches are read as bit sets if at least one document in this many matches. Postings blocks of sparser terms are
 // stored as doc id lists, so listing ids is cheaper than filling a bit set.
 constexpr uint64_t kSparseRatio = 8;
-// For counting: matches are listed only if finding them is costly and at most one document in this many matches.
-constexpr uint64_t kVerySparseRatio = 64;
+// For counting, matches are listed if at most one document in this many matches: if finding them is costly, and if not.
+constexpr uint64_t kVerySparseRatio = 64, kRareRatio = 1024;
 
 // Returns the live matches of the next window, read as a bit set. `from` is a multiple of kBatch.
 uint32_t next_live_batch(Scorer& scorer, const BitSet& live, uint32_t& from, uint32_t limit, uint32_t* docs) {
@@ -72,7 +72,8 @@ bool ShardSearcher::count_slice(const Slice& slice) {
     matches_ = known ? nullptr : weight_->scorer(slice.segment);
   }
   if (matches_ == nullptr) return true;
-  const bool by_batches = !weight_->cheap_to_count() && matches_->cost() < reader.max_doc() / kVerySparseRatio;
+  const bool by_batches =
+      matches_->cost() < reader.max_doc() / (weight_->cheap_to_count() ? kRareRatio : kVerySparseRatio);
   std::array<uint64_t, kCountWindow / 64> words;
   for (uint32_t from = slice.from, to; from < slice.to; from = to) {
     if (total_ > request_.track_total_hits_up_to()) {

@@ -40,6 +40,8 @@ class TopScoreCollector {
     *this = TopScoreCollector(size_);
     for (const ScoreDoc& hit : all) collect(hit.score, hit.doc);
   }
+  // The number of hits, unless it is full.
+  size_t size() const noexcept { return hits_.size(); }
   bool empty() const noexcept { return hits_.empty(); }
   // Requires at least one hit.
   float max_score() const noexcept { return std::min_element(hits_.begin(), hits_.end(), better)->score; }

@@ -33,6 +33,7 @@ class PruningTest : public ::testing::Test {
         for (int n = pick(40); n > 0; --n) document.words.push_back(pick(2) == 0 ? again : word());
       }
       document.number = pick(1000);
+      for (int n = pick(3); n > 0; --n) document.tags.push_back(tag());
       documents_.push_back(document);
       auto* operation = batch.add_operations();
       operation->set_id(document.id);
@@ -66,6 +67,14 @@ class PruningTest : public ::testing::Test {
     match.set_minimum_should_match(minimum);
     return query;
   }
+  std::string tag() { return "t" + std::to_string(pick(1 + pick(2000))); }
+  v1::Query mostly_rare(int count, const std::string& minimum = "") {
+    v1::Query query = words(v1::OR, 0, minimum);
+    while (count-- > 0)
+      *query.mutable_match()->mutable_query()->mutable_string_value() +=
+          (pick(5) == 0 ? word() : "w" + std::to_string(100 + pick(200))) + " ";
+    return query;
+  }
   v1::Query range() {
     v1::Query query;
     query.mutable_range()->set_field("number");
@@ -87,7 +96,11 @@ class PruningTest : public ::testing::Test {
   // A query whose matches all have the same score.
   v1::Query constant() {
     v1::Query query;
-    switch (pick(3)) {
+    switch (pick(4)) {
+      case 3:
+        query.mutable_terms()->set_field("tag");
+        for (int n = 1 + pick(1 + pick(100)); n > 0; --n) query.mutable_terms()->add_values()->set_string_value(tag());
+        break;
       case 0: {
         query.mutable_prefix()->set_field("body");
         query.mutable_prefix()->set_value(
@@ -111,11 +124,26 @@ class PruningTest : public ::testing::Test {
     v1::Query query;
     auto& best = *query.mutable_dis_max();
     for (int i = 2 + pick(2); i > 0; --i) *best.add_queries() = pick(4) == 0 ? phrase() : words(v1::OR, 1 + pick(3));
+    if (pick(2) == 0) best.clear_queries();
+    for (int i = best.queries().empty() ? 2 + pick(2) * 14 : 0; i > 0; --i) *best.add_queries() = mostly_rare(1);
     best.set_tie_breaker(std::vector<float>{0, 0.3f, 1}[static_cast<size_t>(pick(3))]);
     return query;
   }
   v1::Query any() {
-    switch (pick(14)) {
+    switch (pick(19)) {
+      case 14: return mostly_rare(3 + pick(5), std::to_string(1 + pick(3)));
+      case 15:
+      case 16:
+      case 17:
+      case 18: {
+        v1::Query query;
+        auto& clauses = *query.mutable_bool_();
+        *(pick(2) == 0 ? clauses.add_must() : clauses.add_filter()) = pick(2) == 0 ? mostly_rare(2) : any();
+        *std::array{clauses.mutable_must(), clauses.mutable_filter(), clauses.mutable_should(),
+                    clauses.mutable_must_not()}[pick(4)]
+             ->Add() = pick(3) == 0 ? constant() : any();
+        return query;
+      }
       case 13: {  // a frequent required word and a rare optional word
         v1::Query query;
         auto& clauses = *query.mutable_bool_();
@@ -203,8 +231,9 @@ class PruningTest : public ::testing::Test {
     }
     if (query.has_terms()) {
       const auto& values = query.terms().values();
-      return std::any_of(values.begin(), values.end(),
-                         [&](const v1::Value& value) { return holds(value.string_value()); });
+      return std::any_of(values.begin(), values.end(), [&](const v1::Value& value) {
+        return holds(value.string_value()) || std::ranges::count(document.tags, value.string_value()) > 0;
+      });
     }
     if (query.has_range()) {
       return document.number >= query.range().from().long_value() && document.number <= query.range().to().long_value();
@@ -245,7 +274,7 @@ TEST_F(PruningTest, TopHitsAreThoseOfASearchWithoutPruning) {
     for (uint32_t size : {1u, 10u, 100u}) {
       request.set_size(size);
       request.set_track_total_hits_up_to(std::vector<uint64_t>{0, 100, UINT64_MAX}[static_cast<size_t>(pick(3))]);
-      v1::ShardSearchResponse best = fixture_.search(request);
+      v1::ShardSearchResponse best = size == 10 ? fixture_.search_each_way(request) : fixture_.search(request);
       ASSERT_EQ(best.top_hits().docs_size(), std::min<int>(static_cast<int>(size), all.top_hits().docs_size()));
       for (int i = 0; i < best.top_hits().docs_size(); ++i) {
         ASSERT_EQ(best.top_hits().docs(i), all.top_hits().docs(i)) << "hit " << i << " of " << size;
@@ -262,7 +291,15 @@ TEST_F(PruningTest, TopHitsAreThoseOfASearchWithoutPruning) {
     }
     request.set_size(0);
     request.set_track_total_hits_up_to(UINT64_MAX);
-    ASSERT_EQ(fixture_.search(request).top_hits().total_hits(), matching);
+    ASSERT_EQ(fixture_.search_each_way(request).top_hits().total_hits(), matching);
+    // The query as an aggregation counts the matches of the conjunction.
+    v1::ShardSearchRequest both = request;
+    *request.add_aggregations()->mutable_filters()->add_filters() = request.query();
+    both.mutable_query()->Clear();
+    *both.mutable_query()->mutable_bool_()->add_filter() = request.query();
+    *both.mutable_query()->mutable_bool_()->add_filter() = *request.mutable_query() = mostly_rare(1 + pick(3));
+    ASSERT_EQ(fixture_.search_each_way(request).aggregations(0).filters().doc_counts(0),
+              fixture_.search(both).top_hits().total_hits());
   }
 }
 

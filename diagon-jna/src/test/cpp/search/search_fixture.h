@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "diagon/v1/search.pb.h"
+#include "query/work.h"
 #include "search/search.h"
 #include "shard/shard.h"
 
@@ -123,6 +124,23 @@ class SearchFixture {
     v1::ShardSearchResponse response;
     response.ParseFromString(diagon::search(*shard_->snapshot(), request.SerializeAsString(), ordinal, 0, nullptr));
     return response;
+  }
+  // Expects the same hits and aggregations with each way of the clauses forced.
+  v1::ShardSearchResponse search_each_way(const v1::ShardSearchRequest& request) const {
+    auto comparable = [&](v1::ShardSearchResponse response) {
+      v1::TopHits& hits = *response.mutable_top_hits();
+      hits.set_total_hits(std::min(hits.total_hits(), request.track_total_hits_up_to()));
+      hits.clear_total_is_lower_bound();
+      return response.SerializeAsString();
+    };
+    const v1::ShardSearchResponse chosen = search(request);
+    const Way before = forced_way();
+    for (Way way : {Way::kList, Way::kTest}) {
+      force_way(way);
+      EXPECT_TRUE(comparable(search(request)) == comparable(chosen)) << (way == Way::kList ? "listed" : "tested");
+    }
+    force_way(before);
+    return chosen;
   }
   // The ids of the hits in order.
   std::vector<std::string> ids(const v1::ShardSearchResponse& response) const {

@@ -284,7 +284,7 @@ TEST(SearchModelTest, RandomQueriesAgreeWithTheModel) {
     }
     request.set_size(10000);
     request.set_track_total_hits_up_to(UINT64_MAX);
-    v1::ShardSearchResponse all = model.fixture().search(request);
+    v1::ShardSearchResponse all = model.fixture().search_each_way(request);
     ASSERT_EQ(all.top_hits().total_hits(), wanted.size());
     ASSERT_EQ(static_cast<size_t>(all.top_hits().docs_size()), wanted.size());
     std::vector<std::string> ids = model.fixture().ids(all);

@@ -11,6 +11,7 @@
 #include "query/scorers/column_scorer.h"
 #include "query/scorers/conjunction.h"
 #include "query/scorers/disjunction.h"
+#include "query/scorers/rare_clauses.h"
 #include "query/scorers/two_phase_scorer.h"
 #include "query/script/derived_field.h"
 
@@ -90,6 +91,11 @@ struct ScriptClauses {
       if (clause.scorer->runs_scripts()) required.push_back(std::move(clause));
     }
     std::erase_if(all_required, [](const RequiredClause& clause) { return clause.scorer == nullptr; });
+    for (RequiredClause& clause : required) {
+      auto* phases = dynamic_cast<TwoPhaseScorer*>(&without_constant_score(*clause.scorer));
+      if (auto filter = phases == nullptr ? nullptr : phases->share_approximation(clause.scoring))
+        all_required.push_back({std::move(filter), false});
+    }
     for (auto& clause : all_prohibited) {
       if (clause->runs_scripts()) prohibited.push_back(std::move(clause));
     }
@@ -97,10 +103,10 @@ struct ScriptClauses {
     if (all_optional != nullptr && all_optional->runs_scripts()) optional = std::move(all_optional);
   }
 
-  uint32_t apply(uint32_t* docs, double* scores, uint32_t count) {
+  uint32_t apply(uint32_t max_doc, uint32_t* docs, double* scores, uint32_t count) {
     // Filters come first, so that scoring scripts do not run on documents that a filter rejects.
     for (auto& clause : required) {
-      if (!clause.scoring) count = apply_filter(*clause.scorer, docs, scores, count);
+      if (!clause.scoring) count = apply_filter(*clause.scorer, Occur::kMust, docs, scores, count, max_doc);
     }
     for (auto& clause : required) {
       if (clause.scoring) count = clause.scorer->apply(Occur::kMust, docs, scores, count);
@@ -146,9 +152,10 @@ class BoolWeight final : public Weight {
         // All should clauses of this segment must match. A conjunction lets the rarest lead; a disjunction does not.
         for (auto& clause : should) required.push_back({std::move(clause), scores_});
       } else {
-        optional = should.size() == 1 ? std::move(should[0])
-                                      : std::make_unique<DisjunctionScorer>(
-                                            std::move(should), std::max(minimum_should_match, 1u), max_doc);
+        optional = disjunction(std::move(should), {scores_, std::max(minimum_should_match, 1u)}, max_doc);
+        if (optional == nullptr && minimum_should_match > 0) return nullptr;
+        if (auto lead = minimum_should_match > 1 ? rarest_should(segment, optional->work(), max_doc) : nullptr)
+          required.push_back({std::move(lead), false});
         if (minimum_should_match > 0) required.push_back({std::move(optional), scores_});
       }
     }
@@ -159,7 +166,7 @@ class BoolWeight final : public Weight {
     return std::make_unique<TwoPhaseScorer>(
         snapshot_.segment(segment), std::move(others),
         scores_ ? TwoPhaseScorer::Scores::kOnRequest : TwoPhaseScorer::Scores::kNone,
-        std::bind_front(&ScriptClauses::apply, std::make_shared<ScriptClauses>(std::move(scripts))));
+        std::bind_front(&ScriptClauses::apply, std::make_shared<ScriptClauses>(std::move(scripts)), max_doc));
   }
 
   uint64_t min_count(size_t segment) const override {
@@ -183,7 +190,7 @@ class BoolWeight final : public Weight {
     auto all = [](const std::vector<WeightPtr>& weights) {
       return std::all_of(weights.begin(), weights.end(), [](const auto& w) { return w->can_prune(); });
     };
-    return all(clauses_.must) && all(clauses_.should) && !(clauses_.must.empty() && clauses_.should.empty());
+    return all(clauses_.must) && all(clauses_.should);
   }
   float max_score() const override {
     double sum = 0;
@@ -208,6 +215,30 @@ class BoolWeight final : public Weight {
   }
 
  private:
+  std::unique_ptr<Scorer> disjunction(Scorers should, const MergeRule& rule, uint32_t max_doc) const {
+    if (should.size() == 1) return std::move(should[0]);
+    if (are_rare(should, max_doc) && can_prune()) return merge_clauses(should, rule, max_doc);
+    return std::make_unique<DisjunctionScorer>(std::move(should), rule.minimum_should_match, max_doc);
+  }
+
+  // A match lacks few should clauses, so it has one of the rarest. Returns their disjunction, if testing its matches is
+  // cheaper than listing all clauses; else null.
+  std::unique_ptr<Scorer> rarest_should(size_t segment, const Work& of_all, uint32_t max_doc) const {
+    std::vector<std::pair<uint64_t, size_t>> counts;
+    for (const auto& weight : clauses_.should)
+      counts.emplace_back(weight->count(segment).value_or(max_doc), counts.size());
+    std::ranges::sort(counts);
+    counts.resize(counts.size() + 1 - clauses_.minimum_should_match);
+    uint64_t candidates = 0;
+    for (const auto& each : counts) candidates += each.first;
+    if (candidates >= max_doc || is_cheaper_to_list(of_all, candidates)) return nullptr;
+    Scorers rarest;
+    for (const auto& each : counts) {
+      if (auto scorer = clauses_.should[each.second]->scorer(segment)) rarest.push_back(std::move(scorer));
+    }
+    return rarest.empty() ? nullptr : disjunction(std::move(rarest), {.scores = false}, max_doc);
+  }
+
   std::unique_ptr<Scorer> conjunction(std::vector<RequiredClause> required, std::unique_ptr<Scorer> optional,
                                       Scorers excluded, uint32_t max_doc) const {
     if (required.empty()) required.push_back({std::make_unique<MatchAllScorer>(max_doc), false});

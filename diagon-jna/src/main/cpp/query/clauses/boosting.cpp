@@ -1,5 +1,6 @@
 #include "query/clauses/clauses.h"
 #include "query/explain.h"
+#include "query/scorers/batch.h"
 
 namespace diagon {
 namespace {
@@ -11,13 +12,38 @@ class BoostingScorer final : public Scorer {
 
   uint32_t advance(uint32_t target) override { return doc_ = positive_->seek(target); }
   float score() override {
-    float score = positive_->score();
+    const float score = positive_->score();
     return (negative_ != nullptr && negative_->seek(doc_) == doc_ ? score * factor_ : score) * boost_;
   }
   uint64_t cost() const override { return positive_->cost(); }
+  Work work() const override { return positive_->work(); }
+  uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
+    const uint32_t count = positive_->next_batch(from, limit, docs, scores);
+    if (scores != nullptr) demote(docs, scores, count);
+    return count;
+  }
+  uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
+    if (scores == nullptr || occur == Occur::kMustNot || count == 0)
+      return positive_->apply(occur, docs, scores, count);
+    std::vector<uint32_t> matches(docs, docs + count);
+    std::vector<double> own(count);
+    const uint32_t matching = positive_->apply(Occur::kMust, matches.data(), own.data(), count);
+    demote(matches.data(), own.data(), matching);
+    return apply_matches(occur, docs, scores, count, matches.data(), own.data(), matching);
+  }
   void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override { positive_->into_bit_set(from, to, words); }
 
  private:
+  // Turns the scores of the positive query into the final ones.
+  void demote(const uint32_t* docs, double* scores, uint32_t count) {
+    if (negative_ != nullptr && count != 0) {
+      std::vector<uint32_t> demoted(docs, docs + count);
+      for_each_kept(docs, demoted.data(), negative_->apply(Occur::kMust, demoted.data(), nullptr, count),
+                    [&](uint32_t, uint32_t i) { scores[i] = static_cast<float>(scores[i]) * factor_; });
+    }
+    for (uint32_t i = 0; i < count; ++i) scores[i] = static_cast<float>(scores[i]) * boost_;
+  }
+
   std::unique_ptr<Scorer> positive_;
   std::unique_ptr<Scorer> negative_;  // null: it matches nothing
   float factor_, boost_;

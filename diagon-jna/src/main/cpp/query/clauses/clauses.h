@@ -27,7 +27,7 @@ WeightPtr match_all_weight(const Snapshot& snapshot, float score);
 // Every match of the filter scores `score`.
 WeightPtr constant_score_weight(WeightPtr filter, float score);
 // Returns the scorer of the filter for a scorer of such a weight, and any other scorer itself.
-const Scorer& without_constant_score(const Scorer& scorer);
+Scorer& without_constant_score(Scorer& scorer);
 // A filter, given as a function that creates the scorer of a segment; null: nothing in the segment matches.
 using MakeScorer = std::function<std::unique_ptr<Scorer>(size_t segment)>;
 // The number of matches in the segment, including deleted documents, if it is known without reading postings or

@@ -54,7 +54,7 @@ class MatchAllWeight final : public Weight {
 class ConstantScoreScorer final : public Scorer {
  public:
   ConstantScoreScorer(std::unique_ptr<Scorer> filter, float score) : filter_(std::move(filter)), score_(score) {}
-  const Scorer& filter() const noexcept { return *filter_; }
+  Scorer& filter() const noexcept { return *filter_; }
 
   uint32_t advance(uint32_t target) override { return doc_ = filter_->seek(target); }
   float score() override { return score_; }
@@ -134,7 +134,7 @@ WeightPtr filter_weight(MakeScorer make, CountMatches count, bool cheap_to_count
   return std::make_unique<FilterWeight>(std::move(make), std::move(count), cheap_to_count);
 }
 
-const Scorer& without_constant_score(const Scorer& scorer) {
+Scorer& without_constant_score(Scorer& scorer) {
   const auto* constant = dynamic_cast<const ConstantScoreScorer*>(&scorer);
   return constant == nullptr ? scorer : constant->filter();
 }

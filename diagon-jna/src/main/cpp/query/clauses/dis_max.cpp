@@ -3,6 +3,7 @@
 #include "query/clauses/clauses.h"
 #include "query/explain.h"
 #include "query/scorers/dis_max.h"
+#include "query/scorers/rare_clauses.h"
 #include "values/number.h"
 
 namespace diagon {
@@ -24,7 +25,20 @@ class DisMaxWeight final : public Weight {
     DisMaxScorer::Clauses scorers = make();
     if (scorers.empty()) return nullptr;
     if (scorers.size() == 1) return std::move(scorers[0]);
-    return std::make_unique<DisMaxScorer>(std::move(scorers), make, tie_breaker_, snapshot_.segment(segment).max_doc());
+    const uint32_t max_doc = snapshot_.segment(segment).max_doc();
+    if (are_rare(scorers, max_doc) && can_prune())
+      return merge_clauses(scorers, {.tie_breaker = tie_breaker_}, max_doc);
+    return std::make_unique<DisMaxScorer>(std::move(scorers), make, tie_breaker_, max_doc);
+  }
+  uint64_t min_count(size_t segment) const override {
+    uint64_t most = 0;
+    for (const auto& clause : clauses_) most = std::max(most, clause->min_count(segment));
+    return most;
+  }
+  uint64_t max_count(size_t segment) const override {
+    uint64_t sum = 0;
+    for (const auto& clause : clauses_) sum += std::min<uint64_t>(clause->max_count(segment), UINT32_MAX);
+    return sum >= UINT32_MAX ? UINT64_MAX : sum;
   }
   bool can_prune() const override {
     return std::all_of(clauses_.begin(), clauses_.end(), [](const auto& clause) { return clause->can_prune(); });

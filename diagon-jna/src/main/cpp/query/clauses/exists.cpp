@@ -1,4 +1,5 @@
 #include "query/clauses/clauses.h"
+#include "query/scorers/batch.h"
 #include "query/scorers/column_scorer.h"
 #include "query/scorers/term_scorer.h"
 
@@ -14,6 +15,9 @@ class NormScorer final : public WindowScorer {
   void evaluate(uint32_t from, uint32_t to, uint64_t* words) override {
     for (uint32_t doc = from; doc < to; ++doc)
       words[(doc - from) >> 6] |= uint64_t{norms_[doc] != 0} << ((doc - from) & 63);
+  }
+  uint32_t keep_matches(uint32_t* docs, uint32_t count) override {
+    return keep_if(docs, nullptr, count, [&](uint32_t i) { return norms_[docs[i]] != 0; });
   }
 
  private:

@@ -2,6 +2,7 @@
 
 #include "mapping/value_range.h"
 #include "query/clauses/text.h"
+#include "query/scorers/batch.h"
 #include "query/scorers/column_scorer.h"
 #include "query/scorers/window_scorer.h"
 #include "values/number.h"
@@ -14,16 +15,22 @@ class SeqNoScorer final : public WindowScorer {
   // low, high: both inclusive
   SeqNoScorer(const SegmentReader& reader, int64_t low, int64_t high)
       : WindowScorer(reader.max_doc(), reader.max_doc()), reader_(reader), low_(low), high_(high) {}
+  Work work() const override { return {.list = max_doc() * kLookupWork, .test = kLookupWork}; }
 
  protected:
   void evaluate(uint32_t from, uint32_t to, uint64_t* words) override {
-    for (uint32_t doc = from; doc < to; ++doc) {
-      int64_t seq_no = reader_.seq_no_of(doc);
-      words[(doc - from) >> 6] |= uint64_t{seq_no >= low_ && seq_no <= high_} << ((doc - from) & 63);
-    }
+    for (uint32_t doc = from; doc < to; ++doc) words[(doc - from) >> 6] |= uint64_t{is_in_range(doc)} << (doc & 63);
+  }
+  uint32_t keep_matches(uint32_t* docs, uint32_t count) override {
+    return keep_if(docs, nullptr, count, [&](uint32_t i) { return is_in_range(docs[i]); });
   }
 
  private:
+  bool is_in_range(uint32_t doc) const {
+    const int64_t seq_no = reader_.seq_no_of(doc);
+    return seq_no >= low_ && seq_no <= high_;
+  }
+
   const SegmentReader& reader_;
   int64_t low_, high_;
 };
@@ -49,24 +56,24 @@ WeightPtr seq_no_weight(const Snapshot& snapshot, int64_t low, int64_t high) {
 
 // Nested documents have the id of the document around them.
 WeightPtr ids_weight(Compiler& compiler, std::vector<std::string> ids, float boost) {
-  return constant_score_weight(
-      filter_weight([&snapshot = compiler.snapshot(), nested = compiler.context().nested,
-                     ids = std::move(ids)](size_t segment) -> std::unique_ptr<Scorer> {
-        const SegmentReader& documents = (nested == nullptr ? snapshot : *snapshot.nested("")).segment(segment);
-        std::optional<NestedParents> parents;
-        if (nested != nullptr) parents.emplace(snapshot, segment, *nested, nullptr);
-        BitSet bits(snapshot.segment(segment).max_doc());
-        uint64_t found = 0;
-        for (const std::string& id : ids) {
-          auto doc = documents.find_id(id);
-          if (!doc) continue;
-          const uint32_t end = parents ? parents->first_of(*doc + 1) : *doc + 1;
-          for (uint32_t each = parents ? parents->first_of(*doc) : *doc; each < end; ++each, ++found) bits.set(each);
-        }
-        if (found == 0) return nullptr;
-        return std::make_unique<BitSetScorer>(std::move(bits), found);
-      }),
-      boost);
+  return constant_score_weight(filter_weight([&snapshot = compiler.snapshot(), nested = compiler.context().nested,
+                                              ids = std::move(ids)](size_t segment) -> std::unique_ptr<Scorer> {
+                                 const SegmentReader& documents =
+                                     (nested == nullptr ? snapshot : *snapshot.nested("")).segment(segment);
+                                 std::optional<NestedParents> parents;
+                                 if (nested != nullptr) parents.emplace(snapshot, segment, *nested, nullptr);
+                                 auto found = std::make_shared<DocSet>(snapshot.segment(segment).max_doc());
+                                 for (const std::string& id : ids) {
+                                   auto doc = documents.find_id(id);
+                                   if (!doc) continue;
+                                   const uint32_t end = parents ? parents->first_of(*doc + 1) : *doc + 1;
+                                   for (uint32_t each = parents ? parents->first_of(*doc) : *doc; each < end; ++each)
+                                     found->add(each);
+                                 }
+                                 found->finish();
+                                 return doc_set_scorer(std::move(found));
+                               }),
+                               boost);
 }
 
 }  // namespace

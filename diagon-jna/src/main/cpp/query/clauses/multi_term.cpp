@@ -154,21 +154,6 @@ WeightPtr term_scan_weight(Compiler& compiler, const FieldDef& field, std::strin
   return term_union_weight(compiler, field, std::move(add), boost);
 }
 
-WeightPtr term_in_set_weight(Compiler& compiler, const FieldDef& field, std::vector<std::string> terms, float boost) {
-  if (compiler.visitor() != nullptr) {
-    for (const std::string& term : terms) compiler.visitor()->visit_term(field, term);
-  }
-  std::sort(terms.begin(), terms.end());
-  terms.erase(std::unique(terms.begin(), terms.end()), terms.end());
-  if (terms.empty()) return match_none_weight();
-  auto add = [terms = std::move(terms)](const InvertedField& inverted, TermUnion& found) {
-    for (const std::string& term : terms) {
-      if (auto postings = inverted.find(term)) found.add(*postings);
-    }
-  };
-  return term_union_weight(compiler, field, std::move(add), boost);
-}
-
 namespace {
 
 void require_text(const FieldDef& field, const char* kind) {

@@ -22,6 +22,10 @@ class PercolateScorer final : public Scorer {
   }
   float score() override { return score_; }
   uint64_t cost() const override { return queries_.candidates.size(); }
+  Work work() const override {
+    constexpr double kStoredQueryWork = 2000;
+    return {.list = static_cast<double>(cost()) * kStoredQueryWork, .test = kStoredQueryWork};
+  }
 
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
     DIAGON_ASSERT(is_batch(docs, count));

@@ -99,6 +99,7 @@ class ModelScorer final : public Scorer {
 
   uint32_t advance(uint32_t target) override { return doc_ = matches_->advance(target); }
   uint64_t cost() const override { return matches_->cost(); }
+  Work work() const override { return matches_->work(); }
   float score() override {
     const double length = decode_length(norms_ == nullptr || norms_[doc_] == 0 ? kNoNorm : norms_[doc_]);
     double sum = 0;

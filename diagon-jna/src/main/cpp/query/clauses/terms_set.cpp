@@ -9,6 +9,7 @@
 #include "query/clauses/clauses.h"
 #include "query/compiler.h"
 #include "query/scorers/batch.h"
+#include "query/scorers/clause_plan.h"
 #include "query/scorers/score_windows.h"
 #include "query/scorers/window_scorer.h"
 #include "query/script/script.h"
@@ -48,33 +49,50 @@ Minimums minimums_of(const Compiler& compiler, const v1::TermsSetQuery& query) {
 
 // The live documents of a segment that match at least their minimum of clauses, and at least one. All documents of a
 // window are counted at once.
-BitSet documents_with_enough_matches(const std::vector<std::unique_ptr<Scorer>>& clauses, const Minimums& minimums,
-                                     const SegmentReader& reader, size_t segment) {
-  const uint32_t max_doc = reader.max_doc();
-  BitSet result(max_doc);
-  MatchCounts counts(clauses.size());
-  for (uint32_t base = 0; base < max_doc; base += kBatch) {
-    uint32_t to = std::min(base + kBatch, max_doc);
-    counts.clear();
-    for (const auto& clause : clauses) {
+class EnoughMatchesScorer final : public WindowScorer {
+ public:
+  EnoughMatchesScorer(std::vector<std::unique_ptr<Scorer>> clauses, const Minimums& minimums,
+                      const SegmentReader& reader, size_t segment)
+      : WindowScorer(reader.max_doc(), reader.max_doc()),
+        clauses_(std::move(clauses)),
+        minimums_(minimums),
+        live_(reader.live_docs()),
+        segment_(segment),
+        counts_(clauses_.size()) {}
+
+  Work work() const override {
+    const Work work = sum_of_work(clauses_);
+    const double window = static_cast<double>(clauses_.size() + 2) * 100;
+    return {.list = work.list * 4 + window * max_doc() / kBatch, .test = window};
+  }
+
+ protected:
+  void evaluate(uint32_t from, uint32_t to, uint64_t* words) override {
+    counts_.clear();
+    for (const auto& clause : clauses_) {
       MatchCounts::Window matches{};
-      clause->into_bit_set(base, to, matches.data());
-      counts.add(matches);
+      clause->into_bit_set(from, to, matches.data());
+      counts_.add(matches);
     }
     MatchCounts::Window any{};
-    counts.at_least(1, any.data());
+    counts_.at_least(1, any.data());
     std::array<uint32_t, kBatch> docs;
-    uint32_t count = list_bits(any.data(), MatchCounts::kWords, base, docs.data());
-    if (const BitSet* live = reader.live_docs())
-      count = keep_if(docs.data(), nullptr, count, [&](uint32_t i) { return live->get(docs[i]); });
+    uint32_t count = list_bits(any.data(), MatchCounts::kWords, from, docs.data());
+    if (live_ != nullptr) count = keep_if(docs.data(), nullptr, count, [&](uint32_t i) { return live_->get(docs[i]); });
     std::array<double, kBatch> needed;
-    minimums(segment, {docs.data(), count}, needed.data());
-    for (uint32_t i = 0; i < count; ++i) {
-      if (counts.count_of(docs[i] - base) >= std::trunc(needed[i])) result.set(docs[i]);
-    }
+    minimums_(segment_, {docs.data(), count}, needed.data());
+    for (uint32_t i = 0; i < count; ++i)
+      words[(docs[i] - from) / 64] |= uint64_t{counts_.count_of(docs[i] - from) >= std::trunc(needed[i])}
+                                      << (docs[i] % 64);
   }
-  return result;
-}
+
+ private:
+  std::vector<std::unique_ptr<Scorer>> clauses_;
+  const Minimums& minimums_;
+  const BitSet* live_;
+  size_t segment_;
+  MatchCounts counts_;
+};
 
 }  // namespace
 
@@ -83,25 +101,27 @@ WeightPtr compile_terms_set(Compiler& compiler, const v1::TermsSetQuery& query, 
   check_clause_count(static_cast<uint32_t>(query.values_size()), compiler.max_clauses());
   Minimums minimums = minimums_of(compiler, query);
   BoolClauses clauses;
+  clauses.minimum_should_match = 1;
   auto filters = std::make_shared<std::vector<WeightPtr>>();
   for (const v1::Value& value : query.values()) {
     v1::Query term;
     term.mutable_term()->set_field(query.field());
     *term.mutable_term()->mutable_value() = value;
     filters->push_back(compiler.compile_filter(term));
-    if (compiler.scores()) clauses.should.push_back(compiler.compile(term, boost, true));
+    clauses.should.push_back(compiler.compile(term, boost, compiler.scores()));
   }
-  clauses.filter.push_back(
-      filter_weight([&snapshot = compiler.snapshot(), filters, minimums](size_t segment) -> std::unique_ptr<Scorer> {
-        std::vector<std::unique_ptr<Scorer>> scorers;
-        for (const auto& filter : *filters) {
-          if (auto scorer = filter->scorer(segment)) scorers.push_back(std::move(scorer));
-        }
-        if (scorers.empty()) return nullptr;
-        BitSet documents = documents_with_enough_matches(scorers, minimums, snapshot.segment(segment), segment);
-        uint64_t count = documents.count();
-        return std::make_unique<BitSetScorer>(std::move(documents), count);
-      }));
+  clauses.filter.push_back(filter_weight([&snapshot = compiler.snapshot(), filters,
+                                          minimums](size_t segment) -> std::unique_ptr<Scorer> {
+    std::vector<std::unique_ptr<Scorer>> scorers;
+    for (const auto& filter : *filters) {
+      auto scorer = filter->scorer(segment);
+      if (scorer != nullptr && !scorer->can_reread_window())  // of a derived field
+        scorer = doc_set_scorer(std::make_shared<DocSet>(matching_docs(*filter, snapshot.segment(segment), segment)));
+      if (scorer != nullptr) scorers.push_back(std::move(scorer));
+    }
+    if (scorers.empty()) return nullptr;
+    return std::make_unique<EnoughMatchesScorer>(std::move(scorers), minimums, snapshot.segment(segment), segment);
+  }));
   return bool_weight(compiler, std::move(clauses));
 }
 

@@ -267,7 +267,12 @@ void Program::read_lowest(Step& step) const {
 }
 
 void Program::read_matches(Step& step) const {
-  if (!step.matches) step.matches = matching_docs(*step.query, snapshot_.segment(segment_), segment_);
+  static const Deadline kNever;  // a negation of too few matches would be too many
+  if (!step.matches) step.matches.emplace(*step.query, snapshot_, segment_, kNever);
+  if (std::ranges::is_sorted(docs_))
+    step.matches->load(docs_);
+  else
+    step.matches->load_all();
   for (size_t i = 0; i < docs_.size(); ++i) step.out->values[i] = step.matches->get(docs_[i]);
 }
 

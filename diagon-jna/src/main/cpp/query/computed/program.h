@@ -9,7 +9,7 @@
 #include "columns/column.h"
 #include "query/computed/operations.h"
 #include "query/context.h"
-#include "query/scorer.h"
+#include "query/lazy_matches.h"
 
 namespace diagon {
 
@@ -72,7 +72,7 @@ class Program {
     const Column* column = nullptr;
     const Column* lowest_of = nullptr;
     std::optional<uint32_t> ordinal;  // of the term of LOWEST
-    std::optional<BitSet> matches;
+    std::optional<LazyMatches> matches;
   };
 
   void add(const v1::Step& spec);

@@ -5,6 +5,27 @@
 #include "query/scorers/window_scorer.h"
 
 namespace diagon {
+namespace {
+
+class DocRangeScorer final : public WindowScorer {
+ public:
+  DocRangeScorer(uint32_t from, uint32_t to, uint32_t max_doc)
+      : WindowScorer(max_doc, to - from), from_(from), to_(to) {}
+  Work work() const override { return {.list = (to_ - from_) / 64.0, .test = kLookupWork}; }
+
+ protected:
+  void evaluate(uint32_t from, uint32_t to, uint64_t* words) override {
+    to = std::min(to, to_);
+    for (uint32_t doc = std::max(from, from_); doc < to; doc = (doc | 63) + 1)
+      words[(doc - from) / 64] |= (UINT64_MAX >> (64 - std::min(to - doc, 64u))) << (doc % 64);
+  }
+  uint32_t next_candidate(uint32_t from) override { return from < to_ ? std::max(from, from_) : kNoMoreDocs; }
+
+ private:
+  uint32_t from_, to_;
+};
+
+}  // namespace
 
 WeightPtr compile_computed(Compiler& compiler, const v1::Program& spec) {
   auto program = std::make_shared<Program>(spec, compiler.context());
@@ -34,9 +55,7 @@ WeightPtr compile_doc_range(Compiler& compiler, const v1::DocRangeQuery& range) 
     const uint32_t base = snapshot.base_of(segment), end = base + snapshot.segment(segment).max_doc();
     const uint32_t from = std::clamp(range.from(), base, end), to = std::clamp(range.to(), from, end);
     if (from == to) return nullptr;
-    BitSet docs(end - base);
-    docs.set_range(from - base, to - base);
-    return std::make_unique<BitSetScorer>(std::move(docs), to - from);
+    return std::make_unique<DocRangeScorer>(from - base, to - base, end - base);
   });
 }
 

@@ -1,8 +1,11 @@
 #pragma once
 
+#include <array>
 #include <cmath>
 #include <cstdint>
 #include <limits>
+
+#include "query/scorer.h"
 
 namespace diagon {
 
@@ -41,6 +44,15 @@ void for_each_kept(const uint32_t* docs, const uint32_t* kept, uint32_t count, F
   for (uint32_t k = 0, i = 0; k < count; ++k, ++i) {
     while (docs[i] != kept[k]) ++i;
     f(k, i);
+  }
+}
+
+// Scorer::into_bit_set for a scorer that finds its matches as lists.
+inline void batches_into_bit_set(Scorer& scorer, uint32_t from, uint32_t to, uint64_t* words) {
+  std::array<uint32_t, kBatch> docs;
+  for (uint32_t at = from; at < to;) {
+    const uint32_t count = scorer.next_batch(at, to, docs.data(), nullptr);
+    for (uint32_t i = 0; i < count; ++i) words[(docs[i] - from) / 64] |= uint64_t{1} << (docs[i] % 64);
   }
 }
 

@@ -9,8 +9,6 @@
 namespace diagon {
 namespace {
 
-// Clauses are intersected as bit sets only if none matches more than this many times the documents of the rarest.
-constexpr uint64_t kMaxCostRatio = 16;
 constexpr uint32_t kMaxWindow = 4 * kBatch;
 // Few documents have a score above this share of the maximum score.
 constexpr double kHighScore = 0.95;
@@ -19,32 +17,40 @@ constexpr double kHighScore = 0.95;
 
 ConjunctionScorer::ConjunctionScorer(std::vector<RequiredClause> required, std::unique_ptr<Scorer> optional,
                                      std::unique_ptr<Scorer> prohibited, uint32_t max_doc)
-    : required_(std::move(required)), optional_(std::move(optional)), prohibited_(std::move(prohibited)) {
-  std::stable_sort(required_.begin(), required_.end(), [](const RequiredClause& a, const RequiredClause& b) {
-    return a.scorer->cost() < b.scorer->cost();
-  });
+    : required_(std::move(required)),
+      optional_(std::move(optional)),
+      prohibited_{std::move(prohibited), false},
+      max_doc_(max_doc),
+      work_(order_clauses(required_, prohibited_.scorer.get(), max_doc)) {
+  const uint64_t candidates = required_[0].scorer->cost();
+  prohibited_.is_listed = prohibited_.scorer == nullptr || is_cheaper_to_list(prohibited_.scorer->work(), candidates);
+  // Bit sets read all matches of all clauses, while apply looks up only the lead's documents. So a very rare lead uses
+  // apply. Scoring reads a window again after the intersection, so every clause must allow that.
+  use_bit_sets_ = candidates * 1024 >= max_doc;
   for (RequiredClause& clause : required_) {
+    cost_ = std::min(cost_, clause.scorer->cost());
+    clause.is_listed = &clause == &required_[0] || is_cheaper_to_list(clause.work, candidates);
+    use_bit_sets_ = use_bit_sets_ && clause.is_listed && clause.scorer->can_reread_window();
     if (clause.scoring) scoring_.push_back(clause.scorer.get());
   }
   if (optional_ != nullptr) scoring_.push_back(optional_.get());
   max_score_from_.resize(required_.size() + 1);
   // The lead of a top-hits search should be a scoring clause, because it can skip non-competitive blocks. A filter
-  // leads only if it is more than 16 times rarer.
+  // leads only if it is more than 16 times rarer, or much cheaper.
   lead_ = 0;
   while (lead_ < required_.size() && !required_[lead_].scoring) ++lead_;
-  if (lead_ == required_.size() || required_[lead_].scorer->cost() / 16 > required_[0].scorer->cost()) lead_ = 0;
-  uint64_t rarest = required_[0].scorer->cost();
+  if (lead_ == required_.size() || required_[lead_].scorer->cost() / 16 > candidates ||
+      required_[lead_].work.setup + required_[lead_].work.list > 4 * (work_.setup + work_.list))
+    lead_ = 0;
   // The matches of a window should fit into one batch. A sparse lead has few, so its window can be larger.
-  window_size_ = rarest * 32 >= max_doc ? kBatch : kMaxWindow;
-  // Bit sets read all postings of all clauses, while apply looks up only the lead's documents. So a very rare lead uses
-  // apply. Scoring reads a window again after the intersection, so every clause must allow that.
-  use_bit_sets_ = rarest * 1024 >= max_doc &&
-                  (required_.size() > 1 || prohibited_ == nullptr || prohibited_->cost() / kMaxCostRatio <= rarest);
-  for (size_t i = 0; i < required_.size(); ++i)
-    use_bit_sets_ = use_bit_sets_ && required_[i].scorer->can_reread_window() &&
-                    required_[i].scorer->cost() / kMaxCostRatio <= rarest;
+  window_size_ = candidates * 32 >= max_doc ? kBatch : kMaxWindow;
   // If the lead is the only scoring clause, it skips more without bit sets.
   use_bit_sets_for_top_ = use_bit_sets_ && required_.size() > 1 && !(scoring_.size() == 1 && required_[lead_].scoring);
+}
+
+uint32_t ConjunctionScorer::probe(RequiredClause& clause, uint32_t doc) {
+  if (clause.is_listed || clause.scoring) return clause.scorer->seek(doc);
+  return score_of(*clause.scorer, doc, false) ? doc : doc + 1;
 }
 
 uint32_t ConjunctionScorer::advance(uint32_t target) {
@@ -54,14 +60,14 @@ uint32_t ConjunctionScorer::advance(uint32_t target) {
   while (doc != kNoMoreDocs) {
     size_t i = 1;
     for (; i < required_.size(); ++i) {
-      uint32_t other = required_[i].scorer->seek(doc);
+      uint32_t other = probe(required_[i], doc);
       if (other != doc) {
         doc = other == kNoMoreDocs ? kNoMoreDocs : lead.seek(other);
         break;
       }
     }
     if (i < required_.size()) continue;
-    if (prohibited_ == nullptr || prohibited_->seek(doc) != doc) break;
+    if (prohibited_.scorer == nullptr || probe(prohibited_, doc) != doc) break;
     doc = lead.seek(doc + 1);
   }
   return doc_ = doc;
@@ -94,15 +100,6 @@ float ConjunctionScorer::max_score(uint32_t to) {
   return static_cast<float>(sum * kRoundingMargin);
 }
 
-uint32_t apply_filter(Scorer& clause, uint32_t* docs, double* scores, uint32_t count) {
-  if (scores == nullptr) return clause.apply(Occur::kMust, docs, nullptr, count);
-  std::array<uint32_t, kBatch> before;
-  std::copy_n(docs, count, before.begin());
-  uint32_t kept = clause.apply(Occur::kMust, docs, nullptr, count);
-  for_each_kept(before.data(), docs, kept, [&](uint32_t k, uint32_t i) { scores[k] = scores[i]; });
-  return kept;
-}
-
 uint32_t ConjunctionScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) {
   if (from >= limit) return 0;
   if (min_competitive_score_ >= 0 && scores != nullptr && !scoring_.empty())
@@ -110,7 +107,20 @@ uint32_t ConjunctionScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t*
   RequiredClause& lead = required_[0];
   uint32_t count = lead.scorer->next_batch(from, limit, docs, lead.scoring ? scores : nullptr);
   if (scores != nullptr && !lead.scoring) std::fill_n(scores, count, 0.0);
-  count = apply_required(1, docs, scores, count);
+  return apply_all(1, docs, scores, count);
+}
+
+uint32_t ConjunctionScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
+  if (doc_ != kBeforeFirst) return Scorer::apply(occur, docs, scores, count);  // advance has moved the clauses ahead
+  if (occur == Occur::kMust && scores == nullptr) return apply_all(0, docs, nullptr, count);
+  std::vector<uint32_t> matches(docs, docs + count);
+  std::vector<double> sums(scores == nullptr || occur == Occur::kMustNot ? 0 : count);
+  double* own = sums.empty() ? nullptr : sums.data();
+  return apply_matches(occur, docs, scores, count, matches.data(), own, apply_all(0, matches.data(), own, count));
+}
+
+uint32_t ConjunctionScorer::apply_all(size_t first, uint32_t* docs, double* scores, uint32_t count) {
+  count = apply_required(first, docs, scores, count);
   if (optional_ != nullptr && scores != nullptr && count != 0) optional_->apply(Occur::kShould, docs, scores, count);
   if (scores != nullptr) round_to_float(scores, count);
   return count;
@@ -118,10 +128,13 @@ uint32_t ConjunctionScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t*
 
 uint32_t ConjunctionScorer::apply_required(size_t first, uint32_t* docs, double* scores, uint32_t count) {
   for (size_t i = first; i < required_.size() && count != 0; ++i) {
-    count = required_[i].scoring ? required_[i].scorer->apply(Occur::kMust, docs, scores, count)
-                                 : apply_filter(*required_[i].scorer, docs, scores, count);
+    count = required_[i].scoring && scores != nullptr
+                ? required_[i].scorer->apply(Occur::kMust, docs, scores, count)
+                : apply_filter(*required_[i].scorer, Occur::kMust, docs, scores, count, max_doc_);
   }
-  return prohibited_ == nullptr || count == 0 ? count : prohibited_->apply(Occur::kMustNot, docs, scores, count);
+  return prohibited_.scorer == nullptr
+             ? count
+             : apply_filter(*prohibited_.scorer, Occur::kMustNot, docs, scores, count, max_doc_);
 }
 
 double ConjunctionScorer::max_score_of_others(uint32_t from, uint32_t end) {
@@ -143,13 +156,13 @@ uint32_t ConjunctionScorer::apply_others(bool filters_applied, uint32_t* docs, d
   for (size_t i = 0; i < required_.size() && count != 0; ++i) {
     if (i == lead_) continue;
     if (!required_[i].scoring) {
-      if (!filters_applied) count = apply_filter(*required_[i].scorer, docs, scores, count);
+      if (!filters_applied) count = apply_filter(*required_[i].scorer, Occur::kMust, docs, scores, count, max_doc_);
       continue;
     }
     count = required_[i].scorer->apply(Occur::kMust, docs, scores, count);
     count = drop_non_competitive(min_competitive_score_ - max_score_from_[i + 1], docs, scores, count);
   }
-  if (prohibited_ != nullptr && count != 0) count = prohibited_->apply(Occur::kMustNot, docs, scores, count);
+  count = apply_required(required_.size(), docs, scores, count);
   if (optional_ != nullptr && count != 0) optional_->apply(Occur::kShould, docs, scores, count);
   round_to_float(scores, count);
   return count;
@@ -177,7 +190,9 @@ uint32_t ConjunctionScorer::next_competitive_batch(uint32_t& from, uint32_t limi
   double rest = lead_max_score * kRoundingMargin + others - max_score_from_.back();
   if (optional_ != nullptr && rest <= next_float_below(min_competitive_score_)) {
     float least = next_float_below(min_competitive_score_ - rest);
-    if (optional_->cost() < lead.scorer->cost() / 4 || least > kHighScore * max_score_from_.back()) {
+    const bool is_rarer = optional_->cost() < lead.scorer->cost() / 4;
+    if (is_rarer ? is_cheaper_to_list(optional_->work(), lead.scorer->cost())
+                 : least > kHighScore * max_score_from_.back() && optional_->work().setup == 0) {
       optional_->set_min_competitive_score(least);
       return next_batch_by_optional(from, end, docs, scores);
     }
@@ -243,23 +258,19 @@ void ConjunctionScorer::required_into_bit_set(uint32_t from, uint32_t to, uint64
 
 void ConjunctionScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
   DIAGON_ASSERT(from % 64 == 0);
-  if (use_bit_sets_) {
+  if (use_bit_sets_ && prohibited_.is_listed) {
     while (from < to) {
       uint32_t end = from + std::min(window_size_, to - from), count = (end - from + 63) / 64;
       std::array<uint64_t, kMaxWindow / 64> all{}, excluded{};
       required_into_bit_set(from, end, all.data());
-      if (prohibited_ != nullptr) prohibited_->into_bit_set(from, end, excluded.data());
+      if (prohibited_.scorer != nullptr) prohibited_.scorer->into_bit_set(from, end, excluded.data());
       for (uint32_t w = 0; w < count; ++w) words[w] |= all[w] & ~excluded[w];
       words += count;
       from = end;
     }
     return;
   }
-  std::array<uint32_t, kBatch> docs;
-  for (uint32_t at = from; at < to;) {
-    uint32_t count = next_batch(at, to, docs.data(), nullptr);
-    for (uint32_t i = 0; i < count; ++i) words[(docs[i] - from) >> 6] |= uint64_t{1} << ((docs[i] - from) & 63);
-  }
+  batches_into_bit_set(*this, from, to, words);
 }
 
 }  // namespace diagon

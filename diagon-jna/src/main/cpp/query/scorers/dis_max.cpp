@@ -6,12 +6,18 @@
 #include <cmath>
 
 #include "query/scorers/batch.h"
+#include "query/scorers/clause_plan.h"
 #include "query/scorers/window_scorer.h"
 
 namespace diagon {
 
 DisMaxScorer::DisMaxScorer(Clauses clauses, std::function<Clauses()> make, float tie_breaker, uint32_t max_doc)
-    : first_clauses_(std::move(clauses)), make_clauses_(std::move(make)), tie_breaker_(tie_breaker), max_doc_(max_doc) {
+    : first_clauses_(std::move(clauses)),
+      make_clauses_(std::move(make)),
+      tie_breaker_(tie_breaker),
+      max_doc_(max_doc),
+      work_(sum_of_work(first_clauses_)),
+      has_many_clauses_(first_clauses_.size() > 12) {
   for (const auto& clause : first_clauses_) {
     cost_ += clause->cost();
     can_reread_window_ = can_reread_window_ && clause->can_reread_window();
@@ -148,11 +154,37 @@ uint32_t DisMaxScorer::next_batch_by_bit_sets(uint32_t& from, uint32_t limit, ui
   return list_bits(words.data(), (to - base + 63) / 64, base, docs);
 }
 
+uint32_t DisMaxScorer::next_batch_by_window(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) {
+  const uint32_t begin = std::exchange(from, std::min(limit, from + kBatch)), end = from;
+  std::vector<double>&best = clause_scores_.best, &sum = clause_scores_.sum;
+  best.resize(kBatch);
+  sum.resize(kBatch);
+  std::array<uint64_t, kBatch / 64> words{};
+  for (auto& clause : clauses()) {
+    clause->set_min_competitive_score(tie_breaker_ == 0 ? min_competitive_score_ : -1);
+    for (uint32_t at = begin; at < end;) {
+      for (uint32_t i = 0, count = clause->next_batch(at, end, docs, scores); i < count; ++i) {
+        const uint32_t place = docs[i] - begin;
+        if ((words[place / 64] >> (place % 64) & 1) == 0) best[place] = sum[place] = 0;
+        words[place / 64] |= uint64_t{1} << (place % 64);
+        best[place] = std::max(best[place], scores[i]);
+        sum[place] += scores[i];
+      }
+    }
+  }
+  const uint32_t count = list_few_bits(words.data(), kBatch / 64, begin, docs);
+  for (uint32_t i = 0; i < count; ++i) scores[i] = combine(best[docs[i] - begin], sum[docs[i] - begin]);
+  round_to_float(scores, count);
+  return count;
+}
+
 void DisMaxScorer::start_buffered() {
   if (!buffered_.empty()) return;
   for (auto& scorer : take_clauses()) {
     BufferedClause& clause = buffered_.emplace_back();
     clause.scorer = std::move(scorer);
+    clause.docs = std::make_unique_for_overwrite<uint32_t[]>(kBatch);
+    clause.scores = std::make_unique_for_overwrite<double[]>(kBatch);
     if (tie_breaker_ != 0) {
       clause.scorer->advance_shallow(0);
       clause.max_score = clause.scorer->max_score(max_doc_);
@@ -162,8 +194,6 @@ void DisMaxScorer::start_buffered() {
 }
 
 void DisMaxScorer::refill(BufferedClause& clause, uint32_t limit) {
-  clause.docs.resize(kBatch);
-  clause.scores.resize(kBatch);
   if (min_competitive_score_ >= 0) {
     may_have_skipped_ = true;
     // score = best + tie_breaker * others. If this clause is the best one of a competitive document, it has at least
@@ -173,7 +203,7 @@ void DisMaxScorer::refill(BufferedClause& clause, uint32_t limit) {
         next_float_below(min_competitive_score_ - others * static_cast<double>(tie_breaker_)));
   }
   clause.at = 0;
-  clause.count = clause.scorer->next_batch(clause.from, limit, clause.docs.data(), clause.scores.data());
+  clause.count = clause.scorer->next_batch(clause.from, limit, clause.docs.get(), clause.scores.get());
 }
 
 uint32_t DisMaxScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) {
@@ -183,6 +213,7 @@ uint32_t DisMaxScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t* docs
     return 0;
   }
   if (scores == nullptr) return next_batch_by_bit_sets(from, limit, docs);
+  if (has_many_clauses_) return next_batch_by_window(from, limit, docs, scores);
   start_buffered();
   for (BufferedClause& clause : buffered_) {
     while (clause.at < clause.count && clause.docs[clause.at] < from) ++clause.at;

@@ -25,6 +25,7 @@ class DisMaxScorer final : public Scorer {
   uint32_t advance(uint32_t target) override;
   float score() override;
   uint64_t cost() const override { return cost_; }
+  Work work() const override { return work_; }
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override;
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override;
   void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override;
@@ -39,8 +40,8 @@ class DisMaxScorer final : public Scorer {
     std::unique_ptr<Scorer> scorer;
     float max_score = 0;  // of any document in the segment
     uint32_t from = 0;    // where the next batch begins
-    std::vector<uint32_t> docs;
-    std::vector<double> scores;
+    std::unique_ptr<uint32_t[]> docs;
+    std::unique_ptr<double[]> scores;
     uint32_t at = 0, count = 0;  // docs[at, count) are not used yet
   };
   // The scores of a batch of documents.
@@ -55,6 +56,8 @@ class DisMaxScorer final : public Scorer {
   void start_buffered();
   void refill(BufferedClause& clause, uint32_t limit);
   uint32_t next_batch_by_bit_sets(uint32_t& from, uint32_t limit, uint32_t* docs);
+  // Merging buffers visits each clause for each match, so many clauses are combined in a window instead.
+  uint32_t next_batch_by_window(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores);
   // Fills clause_scores_ for docs[0, count). scores = false: only `hit`.
   void score_clauses(const uint32_t* docs, uint32_t count, bool scores);
   double combine(double best, double sum) const { return best + (sum - best) * static_cast<double>(tie_breaker_); }
@@ -64,6 +67,8 @@ class DisMaxScorer final : public Scorer {
   float tie_breaker_;
   uint32_t max_doc_;
   uint64_t cost_ = 0;
+  Work work_;
+  bool has_many_clauses_;
   bool can_reread_window_ = true;
   float min_competitive_score_ = -1;
   bool may_have_skipped_ = false;  // whether buffered clauses may have skipped matches

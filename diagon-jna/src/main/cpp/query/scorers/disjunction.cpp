@@ -6,6 +6,7 @@
 
 #include "postings/kernels.h"
 #include "query/scorers/batch.h"
+#include "query/scorers/clause_plan.h"
 #include "query/scorers/window_scorer.h"
 
 namespace diagon {
@@ -30,7 +31,10 @@ DisjunctionScorer::DisjunctionScorer(std::vector<std::unique_ptr<Scorer>> clause
     can_reread_window_ = can_reread_window_ && clause->can_reread_window();
   }
   max_score_sums_.resize(clauses_.size());
+  if (minimum_should_match_ > 2 && can_reread_window_) counting_gain_ = kBatch;
 }
+
+Work DisjunctionScorer::work() const { return sum_of_work(clauses_); }
 
 uint32_t DisjunctionScorer::advance(uint32_t target) {
   DIAGON_ASSERT(before(target));
@@ -93,16 +97,14 @@ uint32_t DisjunctionScorer::apply(Occur occur, uint32_t* docs, double* scores, u
   DIAGON_ASSERT(is_batch(docs, count));
   bool scoring = scores != nullptr && occur != Occur::kMustNot;
   if (occur == Occur::kShould && !scoring) return count;
-  // A bit set reads all postings of the window, while apply looks up each document in each clause. So only a large
-  // batch uses the bit set. It begins before docs[0], where an earlier batch may have read the clauses already.
-  if (!scoring && can_reread_window_ && count >= kSparse && docs[count - 1] - (docs[0] & ~63u) < kBatch)
-    return apply_as_bit_set(occur, docs, scores, count);
+  if (count == 0) return 0;
   std::vector<uint32_t> matching(count, 0), matched(count);
   std::vector<double> sums(count, 0), added(count);
   for (auto& clause : clauses_) {
     std::copy_n(docs, count, matched.begin());
     if (scoring) added.assign(count, 0);
-    uint32_t kept = clause->apply(Occur::kMust, matched.data(), scoring ? added.data() : nullptr, count);
+    uint32_t kept = scoring ? clause->apply(Occur::kMust, matched.data(), added.data(), count)
+                            : apply_filter(*clause, Occur::kMust, matched.data(), nullptr, count, max_doc_);
     for_each_kept(docs, matched.data(), kept, [&](uint32_t k, uint32_t i) {
       ++matching[i];
       sums[i] += added[k];
@@ -116,20 +118,6 @@ uint32_t DisjunctionScorer::apply(Occur occur, uint32_t* docs, double* scores, u
     if (scores != nullptr) scores[kept] = scores[i];
     if (scoring && hit) scores[kept] += static_cast<double>(static_cast<float>(sums[i]));
     ++kept;
-  }
-  return kept;
-}
-
-uint32_t DisjunctionScorer::apply_as_bit_set(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
-  const uint32_t base = docs[0] & ~63u;
-  std::array<uint64_t, kWords> words{};
-  into_bit_set(base, docs[count - 1] + 1, words.data());
-  uint32_t kept = 0;
-  for (uint32_t i = 0; i < count; ++i) {
-    const bool matches = (words[(docs[i] - base) / 64] >> (docs[i] % 64) & 1) != 0;
-    docs[kept] = docs[i];
-    if (scores != nullptr) scores[kept] = scores[i];
-    kept += matches == (occur == Occur::kMust) ? 1 : 0;
   }
   return kept;
 }
@@ -199,7 +187,8 @@ uint32_t DisjunctionScorer::next_exhaustive_batch(uint32_t& from, uint32_t limit
   size_t first = 0;
   uint32_t count;
   if (scores != nullptr) {
-    count = score_window(from, to, first, docs, scores);
+    count = is_sparse(first, to - from) ? score_sparse_window(from, to, first, docs, scores)
+                                        : score_window(from, to, first, docs, scores);
   } else {
     std::array<uint64_t, kWords> words{};
     for (auto& clause : clauses_) clause->into_bit_set(base, to, words.data());
@@ -243,17 +232,24 @@ uint32_t DisjunctionScorer::apply_non_essential(size_t clauses, uint32_t* docs, 
   return kept;
 }
 
+uint32_t DisjunctionScorer::next_batch_by_counting(uint32_t& from, uint32_t to, uint32_t* docs, double* scores) {
+  const uint32_t base = from & ~63u;
+  MatchCounts::Window words;
+  minimum_should_match_into_bit_set(base, to, words.data());
+  words[0] &= ~uint64_t{0} << (from - base);
+  from = to;
+  const uint32_t count = list_bits(words.data(), kWords, base, docs);
+  if (scores == nullptr) return count;
+  std::fill_n(scores, count, 0.0);
+  counting_gain_ += static_cast<int64_t>(cost_ * (to - base) / max_doc_ - count * clauses_.size() * kApplyCost);
+  return apply(Occur::kMust, docs, scores, count);
+}
+
 uint32_t DisjunctionScorer::next_minimum_should_match_batch(uint32_t& from, uint32_t limit, uint32_t* docs,
                                                             double* scores) {
   uint32_t base = from & ~63u;
   uint32_t to = std::min(limit, base + kBatch);
-  if (scores == nullptr) {
-    MatchCounts::Window words;
-    minimum_should_match_into_bit_set(base, to, words.data());
-    words[0] &= ~uint64_t{0} << (from - base);
-    from = to;
-    return list_bits(words.data(), kWords, base, docs);
-  }
+  if (scores == nullptr || counting_gain_ >= 0) return next_batch_by_counting(from, to, docs, scores);
   size_t first_essential = 0;
   if (min_competitive_score_ >= 0) {
     if (from >= window_end_) update_window_max_scores(from);

@@ -22,8 +22,8 @@ namespace diagon {
 //    competitive.
 //
 // A candidate is also dropped when it can no longer match minimum_should_match clauses: its matches so far plus the
-// clauses still to come are too few. minimum_should_match never skips blocks: the essential clauses are read whole, and
-// without scores all clauses are.
+// clauses still to come are too few. That reads the essential clauses whole. So if few documents match enough clauses,
+// they are found by bit sets first.
 //
 // A maximum score and the number of clauses to come are upper bounds, so the top hits are exactly those of a search
 // without pruning.
@@ -34,6 +34,7 @@ class DisjunctionScorer final : public Scorer {
   uint32_t advance(uint32_t target) override;
   float score() override;
   uint64_t cost() const override { return cost_; }
+  Work work() const override;
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override;
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override;
   void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override;
@@ -65,8 +66,8 @@ class DisjunctionScorer final : public Scorer {
   void update_window_max_scores(uint32_t from);
   // The index in by_max_score_ of the first essential clause; its size if there is none.
   size_t find_first_essential() const;
-  // Filters documents of one window, without adding scores.
-  uint32_t apply_as_bit_set(Occur occur, uint32_t* docs, double* scores, uint32_t count);
+  // Finds the documents that match enough clauses by bit sets, and scores only these.
+  uint32_t next_batch_by_counting(uint32_t& from, uint32_t to, uint32_t* docs, double* scores);
   // Applies the non-essential clauses by_max_score_[0, clauses) to the candidates. Drops those that cannot reach the
   // minimum competitive score or minimum_should_match. matching[i]: the number of clauses that docs[i] matches so far.
   uint32_t apply_non_essential(size_t clauses, uint32_t* docs, double* scores, uint32_t* matching, uint32_t count);
@@ -77,6 +78,7 @@ class DisjunctionScorer final : public Scorer {
   uint32_t minimum_should_match_;
   uint32_t max_doc_;
   uint64_t cost_ = 0;
+  int64_t counting_gain_ = -1;  // postings that next_batch_by_counting has saved; below 0 it is not used for scores
   float min_competitive_score_ = -1;
   uint32_t window_end_ = 0;                  // the maximum scores hold for documents before this one
   std::vector<BoundedClause> by_max_score_;  // ascending by maximum score

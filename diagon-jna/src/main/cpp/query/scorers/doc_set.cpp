@@ -16,15 +16,26 @@ class DocSetScorer final : public WindowScorer {
   explicit DocSetScorer(std::shared_ptr<const DocSet> docs)
       : WindowScorer(docs->max_doc(), docs->size()), docs_(std::move(docs)) {}
   uint32_t advance(uint32_t target) override { return doc_ = docs_->next(target); }
+  uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
+    if (docs_->size() > max_doc() / kBitsPerListedDoc * 4) return WindowScorer::next_batch(from, limit, docs, scores);
+    uint32_t count = 0;
+    for (; (from = std::min(next_candidate(from), limit)) < limit && count < kBatch; ++from) docs[count++] = from;
+    if (scores != nullptr) std::fill_n(scores, count, 0.0);
+    return count;
+  }
   Work work() const override { return docs_->work(); }
 
  protected:
   void evaluate(uint32_t from, uint32_t to, uint64_t* words) override { docs_->into_bit_set(from, to, words); }
   uint32_t keep_matches(uint32_t* docs, uint32_t count) override { return docs_->keep_matches(docs, count); }
-  uint32_t next_candidate(uint32_t from) override { return docs_->next(from); }
+  uint32_t next_candidate(uint32_t from) override {
+    if (from < gap_.first || from > gap_.second) gap_ = {from, docs_->next(from)};
+    return gap_.second;
+  }
 
  private:
   std::shared_ptr<const DocSet> docs_;
+  std::pair<uint32_t, uint32_t> gap_{1, 0};  // the last search, so that a long gap is read once
 };
 
 }  // namespace

@@ -50,6 +50,12 @@ uint32_t PositionsScorer::keep_matches(uint32_t* docs, double* scores, uint32_t 
   return kept;
 }
 
+Work PositionsScorer::work() const {
+  const Work work = approximation_->work();
+  const double positions = static_cast<double>(terms_.size()) * 4 * kLookupWork;
+  return {work.setup, work.list + static_cast<double>(cost()) * positions, work.test + positions};
+}
+
 uint32_t PositionsScorer::advance(uint32_t target) {
   DIAGON_ASSERT(before(target));
   for (uint32_t doc = approximation_->seek(target); doc != kNoMoreDocs; doc = approximation_->advance(doc + 1)) {
@@ -74,28 +80,15 @@ uint32_t PositionsScorer::apply(Occur occur, uint32_t* docs, double* scores, uin
   std::array<uint32_t, diagon::kBatch> found;
   std::array<double, diagon::kBatch> own;
   std::copy_n(docs, count, found.begin());
-  uint32_t matching = approximation_->apply(Occur::kMust, found.data(), nullptr, count), kept = 0;
+  uint32_t matching = approximation_->apply(Occur::kMust, found.data(), nullptr, count);
   bool scoring = scores != nullptr && occur != Occur::kMustNot;
   matching = keep_matches(found.data(), scoring ? own.data() : nullptr, matching);
-  for (uint32_t i = 0, at = 0; i < count; ++i) {
-    bool match = at < matching && found[at] == docs[i];
-    double added = match && scoring ? own[at] : 0;
-    at += match ? 1 : 0;
-    if (occur != Occur::kShould && match == (occur == Occur::kMustNot)) continue;
-    docs[kept] = docs[i];
-    if (scores != nullptr) scores[kept] = scores[i] + added;
-    ++kept;
-  }
-  return kept;
+  return apply_matches(occur, docs, scores, count, found.data(), scoring ? own.data() : nullptr, matching);
 }
 
 void PositionsScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
   DIAGON_ASSERT(from % 64 == 0);
-  std::array<uint32_t, diagon::kBatch> docs;
-  for (uint32_t at = from; at < to;) {
-    uint32_t count = next_batch(at, to, docs.data(), nullptr);
-    for (uint32_t i = 0; i < count; ++i) words[(docs[i] - from) >> 6] |= uint64_t{1} << ((docs[i] - from) & 63);
-  }
+  batches_into_bit_set(*this, from, to, words);
 }
 
 }  // namespace diagon

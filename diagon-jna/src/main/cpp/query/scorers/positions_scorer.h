@@ -38,6 +38,7 @@ class PositionsScorer final : public Scorer, private PositionReader {
   float score() override { return score_; }
   float frequency() const override { return frequency_; }
   uint64_t cost() const override { return approximation_->cost(); }
+  Work work() const override;
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override;
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override;
   void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override;

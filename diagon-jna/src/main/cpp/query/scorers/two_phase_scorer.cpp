@@ -4,6 +4,22 @@
 #include "query/scorers/window_scorer.h"
 
 namespace diagon {
+namespace {
+
+// Reads another scorer only by into_bit_set, so that its owner can read the same windows again.
+class SharedWindowsScorer final : public WindowScorer {
+ public:
+  SharedWindowsScorer(Scorer& shared, uint32_t max_doc) : WindowScorer(max_doc, shared.cost()), shared_(shared) {}
+  Work work() const override { return shared_.work(); }
+
+ protected:
+  void evaluate(uint32_t from, uint32_t to, uint64_t* words) override { shared_.into_bit_set(from, to, words); }
+
+ private:
+  Scorer& shared_;
+};
+
+}  // namespace
 
 TwoPhaseScorer::TwoPhaseScorer(const SegmentReader& reader, std::unique_ptr<Scorer> approximation, Scores scores,
                                Verify verify)
@@ -14,6 +30,14 @@ TwoPhaseScorer::TwoPhaseScorer(const SegmentReader& reader, std::unique_ptr<Scor
       verify_(std::move(verify)),
       docs_(kBatch),
       scores_(kBatch) {}
+
+std::unique_ptr<Scorer> TwoPhaseScorer::share_approximation(bool scoring) {
+  if (approximation_->cost() >= reader_.max_doc()) return nullptr;
+  if (score_buffer(scoring) == nullptr)
+    return std::exchange(approximation_, std::make_unique<MatchAllScorer>(reader_.max_doc()));
+  if (!approximation_->can_reread_window() || approximation_->work().setup != 0) return nullptr;
+  return std::make_unique<SharedWindowsScorer>(*approximation_, reader_.max_doc());
+}
 
 double* TwoPhaseScorer::score_buffer(bool requested) {
   return mode_ == Scores::kAlways || (mode_ == Scores::kOnRequest && requested) ? scores_.data() : nullptr;
@@ -57,13 +81,8 @@ uint32_t TwoPhaseScorer::apply(Occur occur, uint32_t* docs, double* scores, uint
   double* buffer = score_buffer(scoring);
   std::copy_n(docs, count, docs_.begin());
   std::fill_n(scores_.begin(), count, 0.0);
-  uint32_t matches = verify(buffer, approximation_->apply(Occur::kMust, docs_.data(), buffer, count)), next = 0;
-  return keep_if(docs, scores, count, [&](uint32_t i) {
-    if (next == matches || docs_[next] != docs[i]) return occur != Occur::kMust;
-    if (scoring) scores[i] += scores_[next];
-    ++next;
-    return occur != Occur::kMustNot;
-  });
+  uint32_t matches = verify(buffer, approximation_->apply(Occur::kMust, docs_.data(), buffer, count));
+  return apply_matches(occur, docs, scores, count, docs_.data(), scores_.data(), matches);
 }
 
 void TwoPhaseScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {

@@ -28,6 +28,10 @@ class TwoPhaseScorer final : public Scorer {
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override;
   void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override;
 
+  // Returns the approximation as a filter for the conjunction around this clause, which it may then lead; null if that
+  // is not possible. Afterwards, this scorer takes only `apply` with matches of the filter, and must outlive it.
+  std::unique_ptr<Scorer> share_approximation(bool scoring);
+
  private:
   // `advance` reads a batch ahead. The approximation can not go back, so all other methods then use `advance` too.
   bool has_read_ahead() const noexcept { return doc_ != kBeforeFirst; }
