@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Attempt.Abandoned} before anything is sent.
  */
 final class HttpResponseStream extends OutputStream {
-    private static final int FIRST_BYTES = 4 << 10;
+    private static final int GZIP_BUFFER_BYTES = 4 << 10;
     private static final int PART_BYTES = 256 << 10;
     private static final Pattern ACCEPTS_GZIP = Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0(\\.0*)?\\s*(,|$))");
     /** A shorter response fits into one packet, so compression would only cost time. */
@@ -53,7 +53,7 @@ final class HttpResponseStream extends OutputStream {
             DefaultHttpHeadersFactory.headersFactory().newHeaders();
     private boolean keepAlive;
     private int status = HttpResponseStatus.OK.code();
-    private byte[] bytes = new byte[FIRST_BYTES];
+    private byte[] bytes = {};
     private int size;
     private @Nullable ChannelFuture lastPart;
 
@@ -175,7 +175,7 @@ final class HttpResponseStream extends OutputStream {
         byte[] compress(byte[] part, int length, boolean isLast) {
             try {
                 if (stream == null) {
-                    stream = new GZIPOutputStream(compressed, FIRST_BYTES) {
+                    stream = new GZIPOutputStream(compressed, GZIP_BUFFER_BYTES) {
                         {
                             def.setLevel(Deflater.BEST_SPEED);
                         }

@@ -365,9 +365,11 @@ final class RestDispatcher {
         // The plugins of OpenSearch still answer under their name in Open Distro.
         String path =
                 rawPath.startsWith(OLD_PLUGINS) ? "/_plugins/" + rawPath.substring(OLD_PLUGINS.length()) : rawPath;
-        return RestRoutes.elements(path).stream()
-                .map(element -> decode(element.replace("+", "%2B")))
-                .toList();
+        List<String> elements = RestRoutes.elements(path);
+        if (path.indexOf('%') >= 0) {
+            elements.replaceAll(element -> decode(element.replace("+", "%2B")));
+        }
+        return elements;
     }
 
     private static Map<String, String> parseQuery(String rawQuery) {

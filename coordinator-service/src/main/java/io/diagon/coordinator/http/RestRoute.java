@@ -45,7 +45,7 @@ record RestRoute(
 
     /** Rejects parameters that the route does not accept, and suggests similar ones. */
     void checkParameters(String requestPath, Map<String, String> query) {
-        if (query.keySet().stream().allMatch(this::accepts)) {
+        if (query.isEmpty() || query.keySet().stream().allMatch(this::accepts)) {
             return;
         }
         Set<String> known = new HashSet<>(parameters.keySet());

@@ -5,6 +5,7 @@ import io.diagon.error.SearchException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
 
 /** The heap that one request has reserved in the breaker. {@link #close} releases it. Thread-safe. */
 public final class RequestMemory implements MemoryAccount, AutoCloseable {
@@ -66,14 +67,16 @@ public final class RequestMemory implements MemoryAccount, AutoCloseable {
 
     /** How much is reserved now. */
     public synchronized long bytes() {
-        return closed
-                ? 0
-                : held + parts.stream().mapToLong(RequestMemory::bytes).sum();
+        return closed ? 0 : withParts(RequestMemory::bytes);
     }
 
     /** How much was reserved in all, also after the release. */
     public synchronized long totalBytes() {
-        return held + parts.stream().mapToLong(RequestMemory::totalBytes).sum();
+        return withParts(RequestMemory::totalBytes);
+    }
+
+    private long withParts(ToLongFunction<RequestMemory> bytes) {
+        return parts.isEmpty() ? held : held + parts.stream().mapToLong(bytes).sum();
     }
 
     /** Whether the memory was released. {@link #add} then fails with TASK_CANCELLED. */

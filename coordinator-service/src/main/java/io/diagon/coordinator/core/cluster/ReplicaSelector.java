@@ -127,7 +127,9 @@ public final class ReplicaSelector {
             if (!candidates.isEmpty()) {
                 callsByNode.merge(candidates.getFirst().node().getId(), 1, Integer::sum);
             }
-            return candidates.stream().map(Candidate::node).toList();
+            return candidates.size() == 1
+                    ? List.of(candidates.getFirst().node)
+                    : candidates.stream().map(Candidate::node).toList();
         }
 
         private void addCandidate(ShardRouting copy, boolean hasSearchReplicas, List<Candidate> candidates) {

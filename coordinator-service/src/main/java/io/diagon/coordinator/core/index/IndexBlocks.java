@@ -8,11 +8,11 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.Setting;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Checks requests against the {@code index.blocks} settings of an index. */
 public final class IndexBlocks {
@@ -77,9 +77,12 @@ public final class IndexBlocks {
                     ErrorCode.CLUSTER_BLOCK,
                     "index [" + index.getName() + "] blocked by: [FORBIDDEN/13/remote index is read-only];");
         }
-        List<Block> blocks = Stream.of(Block.values())
-                .filter(block -> block.holds(index, level))
-                .toList();
+        List<Block> blocks = new ArrayList<>();
+        for (Block block : Block.values()) {
+            if (block.holds(index, level)) {
+                blocks.add(block);
+            }
+        }
         if (!blocks.isEmpty()) {
             throw new SearchException(
                     blocks.equals(List.of(Block.ALLOW_DELETE)) ? ErrorCode.DISK_FULL : ErrorCode.CLUSTER_BLOCK,

@@ -103,10 +103,11 @@ final class Calls {
         answerLater(observer, breaker, request, user, memory -> {
             List<CompletableFuture<ShardResult>> shards = work.apply(memory);
             return CompletableFuture.allOf(shards.toArray(CompletableFuture<?>[]::new))
-                    .thenApply(all -> NodeResponse.newBuilder()
-                            .addAllResults(
-                                    shards.stream().map(CompletableFuture::join).toList())
-                            .build());
+                    .thenApply(_ -> {
+                        NodeResponse.Builder response = NodeResponse.newBuilder();
+                        shards.forEach(shard -> response.addResults(shard.join()));
+                        return response.build();
+                    });
         });
     }
 

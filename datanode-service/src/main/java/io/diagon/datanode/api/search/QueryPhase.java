@@ -29,6 +29,7 @@ import io.diagon.protocol.node.ShardTarget;
 import io.diagon.protocol.search.ShardSearchResponse;
 import io.diagon.settings.BackpressureSettings;
 import io.diagon.tracing.Trace;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -135,9 +136,12 @@ public final class QueryPhase {
                 cancellation,
                 memory,
                 request.hasRequestCache() ? request.getRequestCache() : cachedByDefault(request));
-        List<ShardQuery> queries = request.getTargetsList().stream()
-                .map(target -> new ShardQuery(target, shared))
-                .toList();
+        List<ShardQuery> queries = new ArrayList<>(request.getTargetsCount());
+        CompletableFuture<?>[] results = new CompletableFuture<?>[request.getTargetsCount()];
+        for (int i = 0; i < results.length; i++) {
+            queries.add(new ShardQuery(request.getTargets(i), shared));
+            results[i] = queries.get(i).result;
+        }
         if (queries.size() > MAX_TASKS) {
             queries.stream()
                     .collect(Collectors.groupingBy(ShardQuery::threads))
@@ -151,9 +155,7 @@ public final class QueryPhase {
                 }
             }
         }
-        CompletableFuture<Void> answered = CompletableFuture.allOf(
-                queries.stream().map(query -> query.result).toArray(CompletableFuture<?>[]::new));
-        return answered.thenApply(all -> {
+        return CompletableFuture.allOf(results).thenApply(all -> {
             NodeResponse.Builder response = NodeResponse.newBuilder().setQueueSize(pool.queued());
             queries.forEach(query -> response.addResults(query.finish()));
             return response.build();

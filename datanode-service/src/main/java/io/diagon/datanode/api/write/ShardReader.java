@@ -180,14 +180,19 @@ public final class ShardReader {
     }
 
     private static long newest(GetResponse response) {
-        return response.getDocumentsList().stream()
-                .filter(document -> document.getPrimaryTerm() > 0)
-                .mapToLong(GetResponse.Document::getSeqNo)
-                .max()
-                .orElse(-1);
+        long newest = -1;
+        for (GetResponse.Document document : response.getDocumentsList()) {
+            if (document.getPrimaryTerm() > 0) {
+                newest = Math.max(newest, document.getSeqNo());
+            }
+        }
+        return newest;
     }
 
     private static GetRequest part(GetRequest request, int from, long maxBytes) {
+        if (request.getDocumentsCount() == 1) {
+            return request;
+        }
         int to = Math.min(from + PART_DOCUMENTS, request.getDocumentsCount());
         return request.toBuilder()
                 .setMaxSourceBytes(to - from == 1 ? 0 : maxBytes)
@@ -225,8 +230,10 @@ public final class ShardReader {
 
     /** The engine reads the documents together, so each gets an equal share of the time. */
     private static void count(ShardCounters counters, List<GetResponse.Document> documents, long nanos) {
-        long missing =
-                documents.stream().filter(document -> !document.getFound()).count();
+        long missing = 0;
+        for (GetResponse.Document document : documents) {
+            missing += document.getFound() ? 0 : 1;
+        }
         counters.get.record(documents.size(), nanos);
         counters.getMissing.record(missing, missing == 0 ? 0 : nanos * missing / documents.size());
     }

@@ -65,15 +65,17 @@ public final class DiskSpace {
     }
 
     /**
-     * Fails if the bytes do not fit beside the reserved space. Costs one system call.
+     * Fails if the bytes do not fit beside the reserved space. Costs one system call unless space is short.
      *
      * @throws SearchException {@code DISK_FULL}
      */
     public void requireFree(long bytes) {
-        long total = totalBytes();
-        long reserved = reservedBytes();
         long free = freeBytes();
-        if (total > 0 && free - bytes < reserved) {
+        if (free - bytes >= MAX_RESERVED_BYTES) {
+            return;
+        }
+        long reserved = reservedBytes();
+        if (totalBytes() > 0 && free - bytes < reserved) {
             throw new SearchException(
                     ErrorCode.DISK_FULL,
                     "disk is full, nothing more is written to this node, wanted bytes [" + bytes + "], free [" + free

@@ -4,9 +4,9 @@ import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.node.ShardTarget;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * A shard that a request goes to.
@@ -29,11 +29,20 @@ public record PlannedShard(
 
         /** Whether each shard has a further copy to try after this node. */
         public boolean hasOtherCopies() {
-            return shards.stream().allMatch(shard -> shard.hasCopyAfter(node));
+            for (PlannedShard shard : shards) {
+                if (shard.copies.getLast().getId().equals(node.getId())) {
+                    return false;
+                }
+            }
+            return true;
         }
 
         Map<Integer, PlannedShard> byOrdinal() {
-            return shards.stream().collect(Collectors.toMap(PlannedShard::ordinal, shard -> shard));
+            Map<Integer, PlannedShard> byOrdinal = HashMap.newHashMap(shards.size());
+            for (PlannedShard shard : shards) {
+                byOrdinal.put(shard.ordinal, shard);
+            }
+            return byOrdinal;
         }
     }
 
@@ -44,10 +53,6 @@ public record PlannedShard(
                 .setOrdinal(ordinal)
                 .setReaderId(readerId)
                 .build();
-    }
-
-    private boolean hasCopyAfter(Node node) {
-        return !copies.getLast().getId().equals(node.getId());
     }
 
     List<Node> copiesAfter(Node node) {

@@ -17,6 +17,7 @@ import io.diagon.protocol.node.ShardResult;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,7 +29,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -153,8 +153,12 @@ public final class ShardFanOut<R> {
      * Whether a response takes too long to process on an event loop, or has failed shards, which have to be retried.
      */
     private static boolean needsThread(NodeResponse response) {
-        return !EventLoops.isShortWork(response.getSerializedSize())
-                || response.getResultsList().stream().anyMatch(ShardResult::hasFailure);
+        for (ShardResult result : response.getResultsList()) {
+            if (result.hasFailure()) {
+                return true;
+            }
+        }
+        return !EventLoops.isShortWork(response.getSerializedSize());
     }
 
     /** Sends the requests and waits for all results. */
@@ -305,6 +309,9 @@ public final class ShardFanOut<R> {
         if (hedges) {
             responses.wakeOnEveryResponse();
         }
+        if (toSend.isEmpty()) {
+            return;
+        }
         Map<Destination, NodeGroup> groups = new LinkedHashMap<>();
         SearchException refusal = tracked == null ? null : tracked.refusal();
         for (ShardAttempts attempts : toSend) {
@@ -341,7 +348,8 @@ public final class ShardFanOut<R> {
             long hedgeDelayNanos = hedges || hedging == null
                     ? Hedging.NEVER
                     : hedging.onRequest(group.node().getId());
-            if (group.shards().stream().allMatch(shard -> attempts(shard).nextCopy() == null)) {
+            if (hedgeDelayNanos != Hedging.NEVER
+                    && group.shards().stream().allMatch(shard -> attempts(shard).nextCopy() == null)) {
                 hedgeDelayNanos = Hedging.NEVER; // a late request would move to another thread in vain
             }
             InFlightCall sent =
@@ -403,11 +411,10 @@ public final class ShardFanOut<R> {
 
     /** When to act if no response arrives before: the next hedge, the end of the next back-off, or the deadline. */
     private long wakeAt(Deadline deadline) {
-        long next = LongStream.concat(
-                        inFlight.stream().mapToLong(each -> each.hedgeAt),
-                        backingOff.values().stream().mapToLong(Long::longValue))
-                .min()
-                .orElse(Hedging.NEVER);
+        long next = backingOff.isEmpty() ? Hedging.NEVER : Collections.min(backingOff.values());
+        for (InFlightCall each : inFlight) {
+            next = Math.min(next, each.hedgeAt);
+        }
         return next != Hedging.NEVER && next - deadline.nanoTime() < 0 ? next : deadline.nanoTime();
     }
 

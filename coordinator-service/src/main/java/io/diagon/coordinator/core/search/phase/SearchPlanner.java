@@ -79,9 +79,8 @@ public final class SearchPlanner {
         List<PlannedShard> shards = new ArrayList<>();
         Map<Variant, Integer> variants = new LinkedHashMap<>();
         SearchLimits limits = new SearchLimits(request.body());
-        List<SearchRequest.Target> targets = request.targets().stream()
-                .sorted(Comparator.comparing(target -> target.index().getName()))
-                .toList();
+        List<SearchRequest.Target> targets = new ArrayList<>(request.targets());
+        targets.sort(Comparator.comparing(target -> target.index().getName()));
         for (SearchRequest.Target target : targets) {
             IndexBlocks.check(state, target.index(), IndexBlocks.Level.READ);
             limits.check(target.index());
