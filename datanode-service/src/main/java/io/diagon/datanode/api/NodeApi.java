@@ -7,6 +7,7 @@ import io.diagon.datanode.api.metrics.NodeStatistics;
 import io.diagon.datanode.api.metrics.OpenSearchMetrics;
 import io.diagon.datanode.api.metrics.RepositoryMetrics;
 import io.diagon.datanode.api.metrics.ShardStatistics;
+import io.diagon.datanode.api.rpc.CallStreams;
 import io.diagon.datanode.api.rpc.DanglingIndicesGrpcService;
 import io.diagon.datanode.api.rpc.LargeRequests;
 import io.diagon.datanode.api.rpc.ReplicationGrpcService;
@@ -56,6 +57,7 @@ public final class NodeApi {
     private final RequestCache cache;
     private final ReplicationGrpcService replication;
     private final QueryPhase queryPhase;
+    private final CallStreams streams;
     private final Services services;
     private final Runnable sample;
     private final NodeGauges gauges;
@@ -142,18 +144,19 @@ public final class NodeApi {
                 lifecycle.writes(),
                 metrics,
                 state);
+        this.streams = new CallStreams(write -> pools.write().executeBeside(write, virtualThreads));
         this.services = new Services(
-                LargeRequests.charged(
+                streams.addTo(LargeRequests.charged(
                         new ShardSearchGrpcService(queryPhase, fetch, shards, readers, breaker, metrics::slowLog),
-                        breaker),
-                LargeRequests.charged(
+                        breaker)),
+                streams.addTo(LargeRequests.charged(
                         new ShardWriteGrpcService(
                                 writer,
                                 new ShardReader(shards, lifecycle.groups(), pools.get(), shortTasks, virtualThreads),
                                 virtualThreads,
                                 breaker,
                                 state::current),
-                        breaker),
+                        breaker)),
                 replication,
                 LargeRequests.charged(
                         new ShardAdminGrpcService(
@@ -207,9 +210,10 @@ public final class NodeApi {
         queryPhase.cancelExpensive();
     }
 
-    /** Ends the streams from primaries, for which a server that stops would wait. */
+    /** Ends the streams from primaries and coordinators, for which a server that stops would wait. */
     public void closeStreams() {
         replication.close();
+        streams.close();
     }
 
     /** Ends all scrolls and points in time. */

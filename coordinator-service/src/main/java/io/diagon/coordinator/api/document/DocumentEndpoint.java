@@ -11,6 +11,7 @@ import io.diagon.coordinator.core.write.WriteValidation;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -43,13 +44,17 @@ final class DocumentEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.put("/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
-        routes.post("/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
-        routes.post("/{index}/_doc", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
-        routes.put("/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE, OP_TYPE);
-        routes.post("/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE, OP_TYPE);
-        routes.post("/{index}/_update/{id}", Action.UPDATE, this::update, UPDATE);
-        routes.delete("/{index}/_doc/{id}", Action.DELETE, this::delete, WriteParameters.ONE);
+        routes.onNonBlocking(
+                RestMethod.PUT, "/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
+        routes.onNonBlocking(
+                RestMethod.POST, "/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
+        routes.onNonBlocking(RestMethod.POST, "/{index}/_doc", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
+        routes.onNonBlocking(
+                RestMethod.PUT, "/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE, OP_TYPE);
+        routes.onNonBlocking(
+                RestMethod.POST, "/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE, OP_TYPE);
+        routes.onNonBlocking(RestMethod.POST, "/{index}/_update/{id}", Action.UPDATE, this::update, UPDATE);
+        routes.onNonBlocking(RestMethod.DELETE, "/{index}/_doc/{id}", Action.DELETE, this::delete, WriteParameters.ONE);
     }
 
     private RestResponse index(RestRequest request) {
@@ -105,7 +110,11 @@ final class DocumentEndpoint implements RestEndpoint {
                 request.get(WriteParameters.REQUIRE_ALIAS, false),
                 null,
                 request.find(WriteParameters.PIPELINE).orElse(null));
-        BulkItemResponse response = executor.execute(item, WriteParameters.options(request));
+        return new RestResponse.PendingResponse(
+                executor.start(item, WriteParameters.options(request)).then(DocumentEndpoint::answer));
+    }
+
+    private static RestResponse answer(BulkItemResponse response) {
         if (response.hasFailed()) {
             throw new SearchException(response.result().getFailure());
         }

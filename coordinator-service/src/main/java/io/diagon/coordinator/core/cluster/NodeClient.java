@@ -20,13 +20,8 @@ import io.diagon.protocol.node.OpenReadersRequest;
 import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardSearchServiceGrpc;
 import io.diagon.protocol.node.ShardWriteServiceGrpc;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -156,8 +151,10 @@ public final class NodeClient {
      * the requests.
      */
     public <Q, R> Map<Node, Outcome<R>> callAll(Map<Node, Q> requests, MethodDescriptor<Q, R> method, Duration limit) {
-        return awaitAll(
-                requests, (node, request) -> guard(node, request).write(() -> start(node, method, request, limit)));
+        return startAll(
+                        requests,
+                        (node, request) -> guard(node, request).write(() -> start(node, method, request, limit)))
+                .finish();
     }
 
     /**
@@ -166,16 +163,18 @@ public final class NodeClient {
      */
     public <Q, R> Map<Node, Outcome<R>> askAll(Map<Node, Q> requests, MethodDescriptor<Q, R> method, Duration wait) {
         Duration limit = Comparators.max(wait, limits.callTimeout());
-        return awaitAll(requests, (node, request) -> {
-            NodeCall<R> call = guard(node, request).write(() -> start(node, method, request, limit));
-            CompletableFuture<R> awaited = call.response().copy();
-            ifLate(
-                    call,
-                    wait,
-                    () -> awaited.completeExceptionally(new SearchException(
-                            ErrorCode.RECEIVE_TIMEOUT, "node has not answered in time [" + node.getName() + "]")));
-            return new NodeCall<>(awaited, call.cancellation());
-        });
+        return startAll(requests, (node, request) -> {
+                    NodeCall<R> call = guard(node, request).write(() -> start(node, method, request, limit));
+                    CompletableFuture<R> awaited = call.response().copy();
+                    ifLate(
+                            call,
+                            wait,
+                            () -> awaited.completeExceptionally(new SearchException(
+                                    ErrorCode.RECEIVE_TIMEOUT,
+                                    "node has not answered in time [" + node.getName() + "]")));
+                    return new NodeCall<>(awaited, call.cancellation());
+                })
+                .finish();
     }
 
     /**
@@ -184,9 +183,10 @@ public final class NodeClient {
      *
      * @param answerTime for a response, in addition to the time that the node may wait
      */
-    public Map<Node, Outcome<NodeBulkResponse>> bulk(Map<Node, NodeBulkRequest> requests, Duration answerTime) {
+    public PendingResult<Map<Node, Outcome<NodeBulkResponse>>> bulk(
+            Map<Node, NodeBulkRequest> requests, Duration answerTime) {
         var method = ShardWriteServiceGrpc.getBulkMethod();
-        return awaitAll(
+        return startAll(
                 requests,
                 (node, request) -> guard(node, request).write(() -> {
                     NodeCall<NodeBulkResponse> call =
@@ -219,13 +219,15 @@ public final class NodeClient {
                 });
     }
 
-    private static <Q, R> Map<Node, Outcome<R>> awaitAll(
+    private static <Q, R> PendingResult<Map<Node, Outcome<R>>> startAll(
             Map<Node, Q> requests, BiFunction<Node, Q, NodeCall<R>> start) {
         Map<Node, NodeCall<R>> calls = new LinkedHashMap<>();
         requests.forEach((node, request) -> calls.put(node, start.apply(node, request)));
-        Map<Node, Outcome<R>> outcomes = new LinkedHashMap<>();
-        calls.forEach((node, call) -> outcomes.put(node, outcome(call)));
-        return outcomes;
+        return PendingResult.afterAll(calls.values(), () -> {
+            Map<Node, Outcome<R>> outcomes = new LinkedHashMap<>();
+            calls.forEach((node, call) -> outcomes.put(node, outcome(call)));
+            return outcomes;
+        });
     }
 
     /** Like {@link #callAll}, but leaves out the nodes whose call has failed. */
@@ -277,8 +279,8 @@ public final class NodeClient {
         NodeGuard guard = guard(node, request);
         return guard.search(
                 () -> {
-                    Channel channel = connections.channel(node);
-                    NodeCall<R> call = start(channel, method, request, CallOptions.DEFAULT);
+                    NodeChannel channel = connections.channel(node);
+                    NodeCall<R> call = channel.call(method, request, null);
                     guard.watch(call, hasOtherCopies, () -> ping(channel));
                     return call;
                 },
@@ -286,8 +288,8 @@ public final class NodeClient {
     }
 
     /** Data nodes of all versions answer an empty fetch on their event loop. */
-    private NodeCall<NodeResponse> ping(Channel channel) {
-        return start(channel, FETCH, NodeFetchRequest.getDefaultInstance(), within(limits.callTimeout()));
+    private NodeCall<NodeResponse> ping(NodeChannel channel) {
+        return channel.call(FETCH, NodeFetchRequest.getDefaultInstance(), limits.callTimeout());
     }
 
     private <Q> NodeGuard guard(Node node, Q request) {
@@ -308,19 +310,7 @@ public final class NodeClient {
     }
 
     private <Q, R> NodeCall<R> start(Node node, MethodDescriptor<Q, R> method, Q request, Duration limit) {
-        return start(connections.channel(node), method, request, within(limit));
-    }
-
-    private static CallOptions within(Duration limit) {
-        return CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    private static <Q, R> NodeCall<R> start(
-            Channel channel, MethodDescriptor<Q, R> method, Q request, CallOptions options) {
-        UnaryFuture<R> future = new UnaryFuture<>();
-        ClientCall<Q, R> call = channel.newCall(method, options);
-        ClientCalls.asyncUnaryCall(call, request, future);
-        return new NodeCall<>(future.result, () -> call.cancel("response is not needed any more", null));
+        return connections.channel(node).call(method, request, limit);
     }
 
     /** Null if no shard was searched: a node that rejects quickly is not a fast node. */
@@ -336,23 +326,5 @@ public final class NodeClient {
             }
         }
         return hasResult ? new NodeLoad.Report(searched == 0 ? 0 : nanos / searched, response.getQueueSize()) : null;
-    }
-
-    /** Completes on the event loop, so dependent actions must not block. */
-    private static final class UnaryFuture<R> implements StreamObserver<R> {
-        private final CompletableFuture<R> result = new CompletableFuture<>();
-
-        @Override
-        public void onNext(R value) {
-            result.complete(value);
-        }
-
-        @Override
-        public void onError(Throwable error) {
-            result.completeExceptionally(error);
-        }
-
-        @Override
-        public void onCompleted() {}
     }
 }

@@ -2,7 +2,6 @@ package io.diagon.coordinator.core.cluster;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.protocol.cluster.Node;
-import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoop;
@@ -54,7 +53,7 @@ public final class NodeConnections implements AutoCloseable {
     }
 
     /** Returns a shared channel. Closes and replaces a channel to an earlier process of the node. */
-    public Channel channel(Node node) {
+    NodeChannel channel(Node node) {
         Route route = new Route(node.getId(), loop.getAsInt());
         Connection connection = connections.get(route);
         if (connection == null || !connection.isTo(node)) {
@@ -69,7 +68,7 @@ public final class NodeConnections implements AutoCloseable {
             });
         }
         connection.resetBackoff();
-        return connection.channel;
+        return connection.calls;
     }
 
     /** Closes the channels to nodes that are not in the state. */
@@ -92,11 +91,13 @@ public final class NodeConnections implements AutoCloseable {
     private final class Connection {
         private final Node node;
         private final ManagedChannel channel;
+        private final NodeChannel calls;
         private final AtomicLong lastReset = new AtomicLong(System.nanoTime());
 
         Connection(Node node, ManagedChannel channel) {
             this.node = node;
             this.channel = channel;
+            this.calls = new NodeChannel(channel);
             watch(channel.getState(false));
         }
 

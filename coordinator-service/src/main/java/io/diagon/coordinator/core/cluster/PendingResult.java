@@ -1,5 +1,7 @@
 package io.diagon.coordinator.core.cluster;
 
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +32,11 @@ public final class PendingResult<T> {
         boolean tryComplete();
     }
 
-    private static final Responses NONE = new Responses() {
+    /** Calls that need nothing before all of them have ended. */
+    private record AllCalls(CompletableFuture<?> ended) implements Responses {
         @Override
         public void whenReady(Runnable action) {
-            action.run();
+            var _ = ended.whenComplete((_, _) -> action.run());
         }
 
         @Override
@@ -43,9 +46,11 @@ public final class PendingResult<T> {
 
         @Override
         public boolean tryComplete() {
-            return true;
+            return ended.isDone();
         }
-    };
+    }
+
+    private static final Responses NONE = new AllCalls(CompletableFuture.allOf());
 
     private final Responses responses;
     private final Supplier<PendingResult<T>> step;
@@ -67,6 +72,14 @@ public final class PendingResult<T> {
      */
     public static <T> PendingResult<T> after(Responses responses, Supplier<T> work) {
         return new PendingResult<>(responses, () -> done(work.get()), true, null);
+    }
+
+    /** @param work blocks until all calls have ended, and not longer */
+    static <T> PendingResult<T> afterAll(Collection<? extends NodeCall<?>> calls, Supplier<T> work) {
+        return after(
+                new AllCalls(CompletableFuture.allOf(
+                        calls.stream().map(NodeCall::response).toArray(CompletableFuture<?>[]::new))),
+                work);
     }
 
     /** A result that has to be computed by a thread that may block. */

@@ -7,6 +7,7 @@ import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.access.ComplianceLog;
 import io.diagon.coordinator.core.cluster.CrashingRequests;
 import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
 import io.diagon.error.ConnectionLoss;
@@ -148,7 +149,8 @@ final class BulkAttempt {
             int retriesBefore = toRetry.size();
             // Diffs make many small parts, and each would wait for another refresh.
             boolean forcesRefresh = hasDiffs && next < items.size() && options.refresh() == RefreshPolicy.WAIT_FOR;
-            send(part, forcesRefresh ? RefreshPolicy.IMMEDIATE : options.refresh());
+            send(part, forcesRefresh ? RefreshPolicy.IMMEDIATE : options.refresh())
+                    .finish();
             toRetry.subList(retriesBefore, toRetry.size()).forEach(item -> waiting.add(shardOf(item)));
         }
     }
@@ -157,7 +159,8 @@ final class BulkAttempt {
         return new ShardKey(item.index().getUuid(), item.shard());
     }
 
-    private void send(List<RoutedItem> items, RefreshPolicy refresh) {
+    /** Sends the items with one call for each node, and does not wait. The result has all items to retry so far. */
+    PendingResult<List<RoutedItem>> send(List<RoutedItem> items, RefreshPolicy refresh) {
         Map<ShardKey, ActiveCopies> copies = new HashMap<>();
         Map<Node, Map<ShardKey, List<RoutedItem>>> itemsByNode = new LinkedHashMap<>();
         for (RoutedItem item : items) {
@@ -180,16 +183,19 @@ final class BulkAttempt {
         }
         Map<Node, NodeBulkRequest> requests = new LinkedHashMap<>();
         itemsByNode.forEach((node, byShard) -> requests.put(node, request(byShard, refresh)));
-        client.bulk(requests, ANSWER_TIME).forEach((node, outcome) -> {
-            Collection<List<RoutedItem>> shards =
-                    itemsByNode.getOrDefault(node, Map.of()).values();
-            switch (outcome) {
-                case NodeClient.Answered<NodeBulkResponse> answered -> {
-                    crashes.onResponse(node);
-                    onResponse(shards, answered.response());
+        return client.bulk(requests, ANSWER_TIME).then(outcomes -> {
+            outcomes.forEach((node, outcome) -> {
+                Collection<List<RoutedItem>> shards =
+                        itemsByNode.getOrDefault(node, Map.of()).values();
+                switch (outcome) {
+                    case NodeClient.Answered<NodeBulkResponse> answered -> {
+                        crashes.onResponse(node);
+                        onResponse(shards, answered.response());
+                    }
+                    case NodeClient.Failed<NodeBulkResponse> failed -> onNodeFailure(node, shards, failed.failure());
                 }
-                case NodeClient.Failed<NodeBulkResponse> failed -> onNodeFailure(node, shards, failed.failure());
-            }
+            });
+            return toRetry;
         });
     }
 
@@ -208,6 +214,11 @@ final class BulkAttempt {
             items.forEach(item -> shard.addOperations(item.operation()));
         });
         return request.build();
+    }
+
+    /** The state in which this attempt looks for primaries. */
+    ClusterState state() {
+        return state;
     }
 
     /** Whether the state is at least as new as those that the nodes had after the writes. */

@@ -5,10 +5,12 @@ import io.diagon.cluster.ClusterBlocks;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.access.ComplianceLog;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CrashingRequests;
 import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.embedding.Embeddings;
 import io.diagon.coordinator.core.index.IndexBlocks;
 import io.diagon.coordinator.core.index.WriteTarget;
@@ -135,13 +137,17 @@ public final class BulkExecutor {
         try (RequestMemory added = breaker.open()) {
             List<RoutedItem> routed = route(items, responses, options, added.inSteps());
             List<RoutedItem> embedded = new SemanticDocuments(embeddings, breaker, added).embed(routed, responses);
-            send(embedded, responses, options);
-            for (BulkItemResponse response : responses) {
-                metrics.recordWrite(response.result().getOutcome());
-            }
-            repeatUnparsedQueries(routed, responses, options);
+            new Attempts(responses, options).send(embedded);
+            finish(routed, responses, options);
         }
         return List.of(responses);
+    }
+
+    private void finish(List<RoutedItem> routed, BulkItemResponse[] responses, BulkOptions options) {
+        for (BulkItemResponse response : responses) {
+            metrics.recordWrite(response.result().getOutcome());
+        }
+        repeatUnparsedQueries(routed, responses, options);
     }
 
     /**
@@ -168,33 +174,56 @@ public final class BulkExecutor {
         }
     }
 
-    private void send(List<RoutedItem> items, BulkItemResponse[] responses, BulkOptions options) {
-        long end = System.nanoTime() + options.timeout().toNanos();
-        List<RoutedItem> pending = items;
-        for (int round = 1; !pending.isEmpty(); round++) {
-            ClusterState state = watcher.current();
+    /** The attempts of one request until its timeout. */
+    private final class Attempts {
+        private final BulkItemResponse[] responses;
+        private final BulkOptions options;
+        private final long end;
+        private int round;
+
+        Attempts(BulkItemResponse[] responses, BulkOptions options) {
+            this.responses = responses;
+            this.options = options;
+            this.end = System.nanoTime() + options.timeout().toNanos();
+        }
+
+        BulkAttempt next(ClusterState state) {
+            round++;
             Duration timeout = Duration.ofNanos(Math.max(0, end - System.nanoTime()));
-            BulkAttempt attempt = new BulkAttempt(client, crashes, state, options, timeout, responses);
-            List<RoutedItem> toRetry = attempt.run(
-                    state.table().unlisted().isEmpty()
-                            ? pending
-                            : pending.stream().map(item -> item.after(state)).toList());
+            return new BulkAttempt(client, crashes, state, options, timeout, responses);
+        }
+
+        void send(List<RoutedItem> items) {
+            for (List<RoutedItem> pending = items; !pending.isEmpty(); ) {
+                ClusterState state = watcher.current();
+                BulkAttempt attempt = next(state);
+                List<RoutedItem> toRetry = attempt.run(
+                        state.table().unlisted().isEmpty()
+                                ? pending
+                                : pending.stream()
+                                        .map(item -> item.after(state))
+                                        .toList());
+                pending = awaitRetry(attempt, toRetry);
+            }
+        }
+
+        /** Waits for a newer state if it is needed, and returns the items for the next attempt. */
+        List<RoutedItem> awaitRetry(BulkAttempt attempt, List<RoutedItem> toRetry) {
             awaitState(attempt);
             long remaining = end - System.nanoTime();
             // A first attempt that has waited for a handoff is repeated on the new primary, even after the timeout.
             if (!toRetry.isEmpty() && remaining <= 0 && round > 1) {
                 toRetry.forEach(item -> responses[item.position()] = unavailable(item, watcher.current(), options));
-                break;
+                return List.of();
             }
-            pending = withoutBlocked(toRetry, responses);
+            List<RoutedItem> pending = withoutBlocked(toRetry, responses);
             if (!pending.isEmpty()) {
-                if (!watcher.await(
-                        next -> next.newerThan(state),
-                        Duration.ofNanos(
-                                Math.clamp(remaining, 0, TimeUnit.MILLISECONDS.toNanos(BACKOFF.apply(round)))))) {
+                long backoff = Math.clamp(remaining, 0, TimeUnit.MILLISECONDS.toNanos(BACKOFF.apply(round)));
+                if (!watcher.await(next -> next.newerThan(attempt.state()), Duration.ofNanos(backoff))) {
                     watcher.refresh();
                 }
             }
+            return pending;
         }
     }
 
@@ -222,8 +251,67 @@ public final class BulkExecutor {
         return open;
     }
 
-    /** As in OpenSearch, the pipelines of an update get the merged document here, but only the upsert in a bulk. */
+    /** Executes a single write. */
     public BulkItemResponse execute(BulkItem item, BulkOptions options) {
+        return start(item, options).finish();
+    }
+
+    /**
+     * Like {@link #execute(BulkItem, BulkOptions)}, but may run on an event loop. A write that needs only one call of
+     * its primary has no step that blocks.
+     */
+    public PendingResult<BulkItemResponse> start(BulkItem given, BulkOptions options) {
+        ClusterState state = watcher.current();
+        BulkItem item = authorized(List.of(given), options).getFirst();
+        try {
+            if (item.rejection() != null) {
+                throw item.rejection();
+            }
+            if (needsOnlyPrimary(state, item, options)) {
+                RoutedItem routed = RoutedItem.of(
+                        0, withPinnedScript(item), writableTarget(state, item, options.accessOf(item)), ids);
+                crashes.check(routed::fingerprint);
+                return start(state, List.of(routed), options);
+            }
+        } catch (SearchException failure) {
+            metrics.recordWrite(WriteResult.Outcome.FAILED);
+            return PendingResult.done(
+                    BulkItemResponse.failed(item, item.index(), item.operation().getId(), failure));
+        }
+        return PendingResult.blocking(() -> executeAlone(given, options));
+    }
+
+    private static boolean needsOnlyPrimary(ClusterState state, BulkItem item, BulkOptions options) {
+        ComplianceLog log = options.access().compliance();
+        return item.pipeline() == null
+                && !log.watchesWrites()
+                && !log.watchesReads()
+                && WriteTarget.find(state, item.index(), false)
+                        .map(WriteTarget::index)
+                        .filter(index -> !IndexPipelines.isUsed(index.getSettingsMap())
+                                && !TranslatedUpdates.needsCoordinator(index.getMapping()))
+                        .isPresent();
+    }
+
+    private PendingResult<BulkItemResponse> start(ClusterState state, List<RoutedItem> one, BulkOptions options) {
+        BulkItemResponse[] responses = new BulkItemResponse[1];
+        Attempts attempts = new Attempts(responses, options);
+        BulkAttempt first = attempts.next(state);
+        return first.send(one, options.refresh()).thenStart(toRetry -> {
+            if (toRetry.isEmpty() && !responses[0].hasFailed() && first.isReached(watcher.current())) {
+                finish(one, responses, options);
+                return PendingResult.done(responses[0]);
+            }
+            return PendingResult.blocking(() -> {
+                attempts.send(attempts.awaitRetry(first, toRetry));
+                finish(one, responses, options);
+                return responses[0];
+            });
+        });
+    }
+
+    /** As in OpenSearch, the pipelines of an update get the merged document here, but only the upsert in a bulk. */
+    private BulkItemResponse executeAlone(BulkItem item, BulkOptions options) {
         if (item.operation().getType() == WriteOperation.Type.UPDATE
                 && !new IndexPipelines(watcher.current())
                         .of(options.access().inTenant(item.index()))
@@ -308,14 +396,17 @@ public final class BulkExecutor {
                 access.checkAutoCreate(item.index());
                 creation.create(item.index(), isTenant, options.timeout());
             }
-            ClusterState state = watcher.current();
-            WriteTarget target = WriteTarget.get(state, item.index(), item.requireAlias());
-            access.checkName(state, target.index().getName());
-            IndexBlocks.check(state, target.index(), IndexBlocks.Level.WRITE);
-            return target;
+            return writableTarget(watcher.current(), item, access);
         } catch (SearchException failure) {
             return failure;
         }
+    }
+
+    private static WriteTarget writableTarget(ClusterState state, BulkItem item, Access access) {
+        WriteTarget target = WriteTarget.get(state, item.index(), item.requireAlias());
+        access.checkName(state, target.index().getName());
+        IndexBlocks.check(state, target.index(), IndexBlocks.Level.WRITE);
+        return target;
     }
 
     private static BulkItemResponse unavailable(RoutedItem item, ClusterState state, BulkOptions options) {

@@ -42,7 +42,7 @@ final class IndexPipelines {
                         .anyMatch(template -> isUsed(template.getDefinition().getSettingsMap()));
     }
 
-    private static boolean isUsed(Map<String, String> settings) {
+    static boolean isUsed(Map<String, String> settings) {
         return settings.containsKey(IndexSettings.DEFAULT_PIPELINE.name())
                 || settings.containsKey(IndexSettings.FINAL_PIPELINE.name());
     }

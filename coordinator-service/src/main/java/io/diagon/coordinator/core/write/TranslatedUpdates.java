@@ -11,6 +11,7 @@ import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
@@ -66,15 +67,19 @@ final class TranslatedUpdates {
 
     private boolean needsCoordinator(String name) {
         try {
-            List<FieldMapping> fields = WriteTarget.find(state.get(), name, false)
+            return needsCoordinator(WriteTarget.find(state.get(), name, false)
                     .map(target -> target.index().getMapping())
                     .orElseGet(() -> IndexTemplates.forIndex(state.get(), name, false)
-                            .getMapping()) // an upsert creates the index
-                    .getPropertiesList();
-            return FieldTypes.occursIn(FieldType.PERCOLATOR, fields) || FieldTypes.occursIn(FieldType.SEMANTIC, fields);
+                            .getMapping())); // an upsert creates the index
         } catch (SearchException invalid) {
             return false; // reported when the operation is routed
         }
+    }
+
+    /** Whether the coordinator has to add parsed queries or embeddings to the documents. */
+    static boolean needsCoordinator(IndexMapping mapping) {
+        List<FieldMapping> fields = mapping.getPropertiesList();
+        return FieldTypes.occursIn(FieldType.PERCOLATOR, fields) || FieldTypes.occursIn(FieldType.SEMANTIC, fields);
     }
 
     /** Starts again, until the timeout, if the document has changed before the merged one is written. */

@@ -61,13 +61,13 @@ class LateNodeTest {
 
     @Test
     void aShortTimeoutEndsTheWaitForANodeThatHangs() {
-        assertTimeout(client.bulk(BULK, Duration.ofMillis(1)));
+        assertTimeout(client.bulk(BULK, Duration.ofMillis(1)).finish());
     }
 
     @Test
     void aBusyNodeMayAnswerAfterTheTimeout() {
         hangs = false;
-        assertThat(client.bulk(BULK, Duration.ofDays(1)).get(NODE)).isInstanceOf(NodeClient.Answered.class);
+        assertThat(client.bulk(BULK, Duration.ofDays(1)).finish().get(NODE)).isInstanceOf(NodeClient.Answered.class);
     }
 
     @Test

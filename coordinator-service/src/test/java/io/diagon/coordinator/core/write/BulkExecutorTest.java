@@ -14,6 +14,7 @@ import io.diagon.protocol.write.WriteOperation;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,17 @@ class BulkExecutorTest {
         assertThat(response.totalCopies()).isEqualTo(2);
         assertThat(response.successfulCopies()).isEqualTo(2);
         assertThat(cluster.node("b").bulks).isEmpty();
+    }
+
+    @Test
+    void aPlainWriteHasNoStepThatBlocks() throws InterruptedException {
+        cluster.started("a", "b").known();
+        var write = cluster.writes().start(item(index("1")), LONG_TIMEOUT);
+        CountDownLatch responded = new CountDownLatch(1);
+        write.responses().whenReady(responded::countDown);
+        responded.await();
+        assertThat(write.isReady()).isTrue();
+        assertThat(write.advance().isDone()).isTrue();
     }
 
     @Test

@@ -1,8 +1,10 @@
 package io.diagon.datanode.api.rpc;
 
+import io.diagon.cluster.StreamedMethods;
 import io.diagon.protocol.node.ShardSearchServiceGrpc;
 import io.diagon.protocol.node.ShardWriteServiceGrpc;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import java.util.Set;
@@ -29,6 +31,11 @@ public final class HandlerExecutors implements ServerCallExecutorSupplier {
     /** Null: the server's own executor, the thread of the connection. */
     @Override
     public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
-        return DIRECT.contains(call.getMethodDescriptor().getFullMethodName()) ? null : virtualThreads;
+        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+        return mayBlock(method) && !StreamedMethods.isStream(method) ? virtualThreads : null;
+    }
+
+    static boolean mayBlock(MethodDescriptor<?, ?> method) {
+        return !DIRECT.contains(method.getFullMethodName());
     }
 }

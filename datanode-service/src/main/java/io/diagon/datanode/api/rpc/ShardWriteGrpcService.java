@@ -23,7 +23,7 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
     private final RequestBreaker breaker;
     private final Supplier<ClusterState> state;
 
-    /** @param executor of virtual threads, one for each shard of a request */
+    /** @param executor of virtual threads, for the shards of a request that has several */
     public ShardWriteGrpcService(
             PrimaryWriter writer,
             ShardReader reader,
@@ -44,7 +44,7 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
             NodeBulkResponse.Builder response = NodeBulkResponse.newBuilder()
                     .addAllShards(Calls.each(
                             request.getShardsList(),
-                            executor,
+                            request.getShardsCount() == 1 ? Runnable::run : executor,
                             bulk -> CurrentUser.call(
                                     request.getUser(),
                                     () -> writer.write(

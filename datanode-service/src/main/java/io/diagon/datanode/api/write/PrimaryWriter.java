@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Carries out bulk requests on primaries. A result is returned only when the operations are replicated, and refreshed
- * if the request asks for it. Runs on virtual threads; native calls run in the write pool.
+ * if the request asks for it. Runs on threads that may block; native calls go through the write pool.
  */
 public final class PrimaryWriter {
     private static final long DEFAULT_TIMEOUT_MILLIS = 60_000;
