@@ -16,17 +16,20 @@ const std::unordered_set<std::string>& DuplicateTextFilter::terms_of(size_t segm
   std::string source = context_.snapshot.segment(segment).document(doc, true).source;
   if (source.empty()) return terms_;
   values_.parse(source);
-  for (const std::string& text : values_.at({&path_, 1})) add(text, owner);
+  for (const std::string& text : values_.at({&path_, 1})) {
+    field_.analyzer->analyze(text, tokens_);
+    drop_repeats(tokens_, owner);
+    for (size_t i = 0; i < tokens_.size(); ++i) terms_.emplace(tokens_[i].text);
+  }
   return terms_;
 }
 
-void DuplicateTextFilter::add(std::string_view text, uint32_t owner) {
-  field_.analyzer->analyze(text, tokens_);
-  std::vector<bool> repeated(tokens_.size());
-  std::vector<uint64_t> hashes(tokens_.size());
+void DuplicateTextFilter::drop_repeats(TokenStream& tokens, uint32_t owner) {
+  std::vector<bool> repeated(tokens.size());
+  std::vector<uint64_t> hashes(tokens.size());
   size_t before = seen_.size();
-  for (size_t i = 0; i < tokens_.size(); ++i) {
-    hashes[i] = murmur3_64(tokens_[i].text);
+  for (size_t i = 0; i < tokens.size(); ++i) {
+    hashes[i] = murmur3_64(tokens[i].text);
     if (i + 1 < kSequence) continue;
     uint64_t sequence = owner;
     for (size_t j = i + 1 - kSequence; j <= i; ++j) sequence = mix_bits(sequence ^ hashes[j]);
@@ -35,9 +38,11 @@ void DuplicateTextFilter::add(std::string_view text, uint32_t owner) {
   }
   constexpr uint64_t kEntryBytes = 32;
   reserve_memory(context_, (seen_.size() - before) * kEntryBytes);
-  for (size_t i = 0; i < tokens_.size(); ++i) {
-    if (!repeated[i]) terms_.emplace(tokens_[i].text);
+  size_t kept = 0;
+  for (size_t i = 0; i < tokens.size(); ++i) {
+    if (!repeated[i]) tokens[kept++] = tokens[i];
   }
+  tokens.truncate(kept);
 }
 
 }  // namespace diagon

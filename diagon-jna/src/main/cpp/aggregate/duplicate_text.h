@@ -16,13 +16,13 @@ class DuplicateTextFilter {
  public:
   DuplicateTextFilter(const FieldDef& field, const AggregationContext& context);
 
+  // Removes the tokens of repeated text.
+  void drop_repeats(TokenStream& tokens, uint32_t owner);
   // Returns the terms that a document has outside of repeated text. Valid until the next call.
   const std::unordered_set<std::string>& terms_of(size_t segment, uint32_t doc, uint32_t owner);
 
  private:
   static constexpr size_t kSequence = 6;  // tokens
-
-  void add(std::string_view text, uint32_t owner);
 
   const FieldDef& field_;
   const AggregationContext& context_;

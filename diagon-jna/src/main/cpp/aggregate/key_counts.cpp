@@ -20,14 +20,14 @@ BucketKeys::BucketKeys(const ValuesSource& source, const QueryContext& context, 
     : source_(source), context_(context), kind_(source.kind()) {
   if (!source.is_string()) {
     missing_ = source.missing();
-    find_range();
+    find_range(max_docs);
     return;
   }
   uint64_t terms = 0;
   for (size_t segment = 0; segment < context.snapshot.segment_count(); ++segment) {
     if (const Column* column = source.column(segment)) terms += column->terms.size();
   }
-  if (max_docs < terms / kTermsPerLookup) {
+  if (source.reads_texts() || max_docs < terms / kTermsPerLookup) {
     seen_.emplace();
     if (source.missing_term()) missing_ = number(*source.missing_term());
     return;
@@ -56,13 +56,14 @@ int64_t BucketKeys::number(std::string_view term) {
   return key;
 }
 
-void BucketKeys::find_range() {
+void BucketKeys::find_range(uint64_t max_docs) {
   const auto bounds = source_.bounds();
   if (!bounds) return;
   uint64_t spread = static_cast<uint64_t>(bounds->max) - static_cast<uint64_t>(bounds->min);
   // An array needs no hashing, but all its slots are cleared and scanned. So a large one may have at most one slot per
   // document.
   if (spread >= std::max(kAlwaysDenseKeys, bounds->docs_with_value)) return;
+  if (spread >= kAlwaysDenseKeys && max_docs < spread / kTermsPerLookup) return;
   first_ = bounds->min;
   size_ = spread + 1;
 }

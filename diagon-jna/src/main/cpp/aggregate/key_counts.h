@@ -36,6 +36,8 @@ class BucketKeys {
   // Maps the segment's ordinals to keys; null: column values are keys.
   const uint32_t* map() const noexcept { return map_; }
   int64_t key_of(int64_t value) { return seen_ ? number(column_->term(value)) : map_ == nullptr ? value : map_[value]; }
+  // The key of a term, unless keys are global.
+  int64_t number(std::string_view term);
   // The key of documents without a value; empty: they are not counted.
   std::optional<int64_t> missing() const noexcept { return missing_; }
 
@@ -53,8 +55,7 @@ class BucketKeys {
     if (ordinals_ == nullptr) return kind_ == Column::Kind::kUnsigned ? key ^ INT64_MIN : key;
     return key == ordinals_->size() ? missing_rank_ : 2 * key + 1;
   }
-  int64_t number(std::string_view term);
-  void find_range();
+  void find_range(uint64_t max_docs);
 
   const ValuesSource& source_;
   const QueryContext& context_;

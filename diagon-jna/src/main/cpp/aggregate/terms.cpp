@@ -18,6 +18,7 @@
 #include "aggregate/values_source.h"
 #include "base/hash.h"
 #include "query/script/script.h"
+#include "segment/field_texts.h"
 
 namespace diagon {
 namespace {
@@ -35,7 +36,7 @@ class TermsAggregator final : public Aggregator {
         source_(spec_.source(), context, aggregation_type(spec_),
                 spec_.significant_text() ? Accepts::kTokens : Accepts::kKeys),
         filter_(aggregation, source_, context),
-        keys_(source_, context, spec_.has_significance() || wants_empty_buckets() ? UINT64_MAX : context.max_matches),
+        keys_(source_, context, wants_empty_buckets() ? UINT64_MAX : context.max_matches),
         buckets_(context),
         sub_aggregators_(aggregation.sub_aggregations(), context) {
     if (spec_.filter_duplicate_text() && source_.field() != nullptr && source_.field()->is_text())
@@ -54,6 +55,7 @@ class TermsAggregator final : public Aggregator {
     segment_ = segment;
     column_ = source_.column(segment);
     max_doc_ = context_.snapshot.segment(segment).max_doc();
+    if (source_.reads_texts()) texts_.emplace(context_.schema(), *source_.field(), context_.snapshot.segment(segment));
     keys_.begin_segment(segment);
     sub_aggregators_.begin_segment(segment);
   }
@@ -88,9 +90,13 @@ class TermsAggregator final : public Aggregator {
       }
       add(i, keys_.key_of(value));
     };
-    each_value(column_, docs, add_value, [&](size_t i) {
+    auto add_missing = [&](size_t i) {
       if (keys_.missing()) add(i, *keys_.missing());
-    });
+    };
+    if (!texts_) each_value(column_, docs, add_value, add_missing);
+    for (size_t i = 0; texts_ && i < docs.size() && !context_.deadline->expired(); ++i) {
+      for (int64_t key : keys_of_texts(docs[i], owner_at(owners, i))) add(i, key);
+    }
     sub_aggregators_.collect(matched_, matched_buckets_.data());
   }
 
@@ -209,6 +215,19 @@ class TermsAggregator final : public Aggregator {
     sub_aggregators_.collect(with.docs, matched_buckets_.data());
   }
 
+  // For significant_text: the keys of a document's tokens, ascending.
+  std::vector<int64_t> keys_of_texts(uint32_t doc, uint32_t owner) {
+    std::vector<int64_t> found;
+    for (std::string_view text : texts_->of(doc)) {
+      analyze_indexed(*source_.field(), text, tokens_);
+      if (duplicates_) duplicates_->drop_repeats(tokens_, owner);
+      if (found.empty()) found.reserve(tokens_.size());
+      for (size_t i = 0; i < tokens_.size(); ++i) found.push_back(keys_.number(tokens_[i].text));
+    }
+    std::ranges::sort(found);
+    return found;
+  }
+
   KeyCounts& key_counts() {
     if (!key_counts_) key_counts_.emplace(keys_, context_);
     return *key_counts_;
@@ -308,7 +327,14 @@ class TermsAggregator final : public Aggregator {
   }
 
   void order_by_significance(std::vector<Candidate>& all, size_t wanted, uint32_t owner, v1::TermsPartial& partial) {
-    if (!background_) background_.emplace(spec_.significance(), source_, scripted_field_, keys_, context_);
+    if (!background_) {
+      std::vector<int64_t> keys = live_keys_.value_or(std::vector<int64_t>());
+      for (uint32_t bucket = 0; bucket < buckets_.size(); ++bucket) {
+        if (sub_aggregators_.doc_count(bucket, buckets_.counts[bucket]) >= spec_.shard_min_doc_count())
+          keys.push_back(buckets_.key(bucket));
+      }
+      background_.emplace(spec_.significance(), source_, scripted_field_, keys_, std::move(keys), context_);
+    }
     uint64_t size = owner < owner_counts_.size() ? owner_counts_[owner] : 0;
     partial.set_doc_count(size);
     partial.set_background_doc_count(background_->size());
@@ -341,6 +367,8 @@ class TermsAggregator final : public Aggregator {
   std::optional<KeyCounts> key_counts_;
   SubAggregators sub_aggregators_;
   std::optional<DuplicateTextFilter> duplicates_;
+  std::optional<FieldTexts> texts_;
+  TokenStream tokens_;
   size_t segment_ = 0;
   const Column* column_ = nullptr;
   uint32_t max_doc_ = 0;

@@ -40,10 +40,12 @@ ValuesSource::ValuesSource(const v1::ValueSource& requested, const QueryContext&
     reject_field_type(source.field(), "flat_object", aggregation);
   if (field_ != nullptr) {
     const std::string& name = field_->name;
-    if (accepts == Accepts::kTokens && field_->is_text())
+    if (accepts != Accepts::kTokens || !field_->is_text())
+      field_ = &require_doc_values(context, *field_);
+    else if (field_->fielddata || !context.schema().is_in_source(*field_))
       load_fielddata(context, *field_);
     else
-      field_ = &require_doc_values(context, *field_);
+      reads_texts_ = true;
     if (field_->millis != nullptr) field_ = field_->millis;
     kind_ = field_->column_kind();
     bool points = field_->type == v1::GEO_POINT;
@@ -107,7 +109,7 @@ void ValuesSource::reject(double number) {
 }
 
 const Column* ValuesSource::column(size_t segment) const {
-  if (field_ == nullptr) return nullptr;
+  if (field_ == nullptr || reads_texts_) return nullptr;
   const Column* column = context_.snapshot.segment(segment).column(field_->name);
   return column != nullptr && column->kind == kind_ ? column : nullptr;
 }

@@ -49,6 +49,8 @@ class ValuesSource {
   const std::optional<std::string>& missing_term() const noexcept { return missing_term_; }
   const std::optional<v1::ValueFormat>& format() const noexcept { return format_; }
   const Column* column(size_t segment) const;
+  // Whether the values are the tokens of texts in the sources. Then there are no columns.
+  bool reads_texts() const noexcept { return reads_texts_; }
 
   struct Bounds {
     int64_t min, max;  // column values, including the missing value
@@ -70,6 +72,7 @@ class ValuesSource {
 
   const QueryContext& context_;
   const FieldDef* field_ = nullptr;
+  bool reads_texts_ = false;
   Column::Kind kind_ = Column::Kind::kLong;
   std::optional<int64_t> missing_;           // for numbers: as a column value
   std::optional<std::string> missing_term_;  // for strings

@@ -33,6 +33,7 @@ class Analyzer {
 
   const v1::AnalyzerName& name() const noexcept { return name_; }
   bool is_native() const noexcept { return chain_.has_value(); }
+  const std::optional<NativeChain>& chain() const noexcept { return chain_; }
   const Description& description() const noexcept { return description_; }
 
  private:

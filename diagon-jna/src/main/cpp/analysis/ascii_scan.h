@@ -61,4 +61,23 @@ class AsciiScan {
   Bits bits_{};
 };
 
+// These two compare bytes without the bit that tells the case of an ASCII letter. So they also confuse a few other
+// bytes, and only select candidates for an analyzer.
+inline bool starts_with_folded(std::string_view text, std::string_view word) noexcept {
+  if (text.size() < word.size()) return false;
+  for (size_t i = 0; i < word.size(); ++i) {
+    if (((text[i] ^ word[i]) & ~0x20) != 0) return false;
+  }
+  return true;
+}
+// Returns the first offset of the word from `from` on, or the size of the text. The word is not empty.
+size_t find_folded(std::string_view text, std::string_view word, size_t from) noexcept;
+
+// Extends the bytes [begin, end) of a text to the spaces around them.
+inline std::string_view between_spaces(std::string_view text, size_t begin, size_t end) {
+  while (begin > 0 && text[begin - 1] != ' ') --begin;
+  while (end < text.size() && text[end] != ' ') ++end;
+  return text.substr(begin, end - begin);
+}
+
 }  // namespace diagon

@@ -40,7 +40,7 @@ class ChainBuilder {
       return start(standard_tokens) && lower_case() && (definition.parameters().empty() || stop(definition));
     if (type == "stop") return start(letter_tokens) && lower_case() && stop(definition);
     return type == "english" && start(standard_tokens) && add(remove_possessives) && lower_case() && stop(definition) &&
-           add(stem_by_porter);
+           stem();
   }
 
   bool normalizer(const Component& definition) {
@@ -62,7 +62,7 @@ class ChainBuilder {
   bool filter(const Component& definition) {
     const std::string& type = definition.type();
     if (type == "lowercase") return has_only(definition, {}) && lower_case();
-    if (type == "porter_stem") return has_only(definition, {}) && add(stem_by_porter);
+    if (type == "porter_stem") return has_only(definition, {}) && stem();
     if (type == "stop") return has_only(definition, {"stopwords"}) && stop(definition);
     const uint32_t min = gram_size(definition, "min_gram"), max = gram_size(definition, "max_gram");
     return type == "edge_ngram" && has_only(definition, {"min_gram", "max_gram"}) && min > 0 && max >= min &&
@@ -95,6 +95,10 @@ class ChainBuilder {
   bool add(std::function<bool(TokenStream&)> step) {
     chain.filters_.push_back(std::move(step));
     return true;
+  }
+  bool stem() {
+    chain.changed_bytes_ += 2;  // "biliti" becomes "ble"
+    return add(stem_by_porter);
   }
   bool lower_case() {
     chain.lowercases_ = true;
@@ -152,6 +156,16 @@ bool NativeChain::analyze(std::string_view text, TokenStream& out) const {
 
 std::optional<std::string> NativeChain::normalize(std::string_view text) const {
   return lowercases_ ? lower_case_of(text) : std::string(text);
+}
+
+bool NativeChain::splits_at_spaces() const noexcept { return tokenizer_ != keyword_token; }
+
+bool NativeChain::keeps_words() const noexcept {
+  return splits_at_spaces() && tokenizer_ != letter_tokens && filters_.size() == (lowercases_ ? 1u : 0u);
+}
+
+std::string_view NativeChain::literal_prefix(std::string_view term) const noexcept {
+  return term.substr(0, term.size() > changed_bytes_ ? term.size() - changed_bytes_ : 1);
 }
 
 }  // namespace diagon

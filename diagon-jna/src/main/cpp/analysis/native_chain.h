@@ -27,12 +27,20 @@ class NativeChain {
   bool analyze(std::string_view text, TokenStream& out) const;
   std::optional<std::string> normalize(std::string_view text) const;
 
+  // Whether each part of a text between two spaces has the tokens that it has alone.
+  bool splits_at_spaces() const noexcept;
+  // Whether also each letter and digit is in one token, and the filters change only the case.
+  bool keeps_words() const noexcept;
+  // Returns the beginning of a term that each ASCII text with this token contains, in any case.
+  std::string_view literal_prefix(std::string_view term) const noexcept;
+
  private:
   friend class ChainBuilder;
 
   bool (*tokenizer_)(std::string_view text, TokenStream& out) = nullptr;
   std::vector<std::function<bool(TokenStream&)>> filters_;
   bool lowercases_ = false;
+  size_t changed_bytes_ = 0;  // at the end of a token, at most
 };
 
 }  // namespace diagon

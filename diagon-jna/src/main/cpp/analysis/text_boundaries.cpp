@@ -30,7 +30,7 @@ class Reader {
     }
     end_ = decode_utf8(text_, at, character_);
     category_ = U_GET_GC_MASK(static_cast<UChar32>(character_));
-    while (end_ < text_.size()) {
+    while (end_ < text_.size() && static_cast<uint8_t>(text_[end_]) >= 0x80) {
       char32_t c;
       size_t after = decode_utf8(text_, end_, c);
       if ((U_GET_GC_MASK(static_cast<UChar32>(c)) & ignored_) == 0) return;
@@ -61,6 +61,10 @@ bool opens(const Reader& c) {
   if (c.is(U_GC_PS_MASK | U_GC_PI_MASK) || is_quote(c)) return true;
   return !c.is(U_GC_L_MASK | U_GC_N_MASK | kMarks | U_GC_CF_MASK) && !is_space(c) && !closes(c) && !is_period(c) &&
          !ends_surely(c);
+}
+
+bool is_within_sentence(char byte) {
+  return static_cast<uint8_t>(byte) < 0x80 && byte != '.' && byte != '!' && byte != '?';
 }
 
 enum class AfterPeriod { kNewSentence, kSameSentence, kUndecided };
@@ -107,7 +111,9 @@ size_t next_sentence(std::string_view text, size_t start) {
       return c.at();
     }
     if (!is_period(c)) {
-      c.next();
+      size_t next = c.end();
+      while (next < text.size() && is_within_sentence(text[next])) ++next;
+      c.move_to(next);
       continue;
     }
     size_t period = c.at();
@@ -218,6 +224,13 @@ size_t next_word(std::string_view text, size_t start) {
   }
   while (c.is(kMarks)) c.next();
   return c.at();
+}
+
+size_t find_safe_start(std::string_view text, size_t from) {
+  while ((from = text.find(' ', from)) != std::string_view::npos) {
+    if (Reader(text, ++from, 0).is(U_GC_L_MASK)) return from;
+  }
+  return text.size();
 }
 
 }  // namespace diagon

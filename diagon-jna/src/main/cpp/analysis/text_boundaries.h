@@ -11,5 +11,8 @@ namespace diagon {
 // `start` is a boundary in the UTF-8 text. Returns the next one; the last is the end of the text.
 size_t next_sentence(std::string_view text, size_t start);
 size_t next_word(std::string_view text, size_t start);
+// Returns the first letter after a space behind `from`, or the size of the text. No rule looks back across such a
+// letter, so it may be the `start` of both functions.
+size_t find_safe_start(std::string_view text, size_t from);
 
 }  // namespace diagon

@@ -56,4 +56,40 @@ void append_utf8(std::string& out, char32_t c) {
   }
 }
 
+size_t find_non_ascii(std::string_view text, size_t from) noexcept {
+  for (uint64_t words[4]; from + sizeof(words) <= text.size(); from += sizeof(words)) {
+    std::memcpy(words, text.data() + from, sizeof(words));
+    if (((words[0] | words[1] | words[2] | words[3]) & 0x8080808080808080u) != 0) break;
+  }
+  while (from < text.size() && static_cast<uint8_t>(text[from]) < 0x80) ++from;
+  return from;
+}
+
+Utf16Offsets::Utf16Offsets(std::string_view text) : bytes_(static_cast<uint32_t>(text.size())) {
+  for (size_t byte = 0; (byte = find_non_ascii(text, byte)) < text.size(); ++byte) {
+    if (blocks_.empty()) blocks_.resize(text.size() / 64 + 1);
+    char32_t c;
+    for (const size_t last = decode_utf8(text, byte, c) - 1; byte < last; ++byte)
+      blocks_[byte / 64].ends &= ~(uint64_t{1} << byte % 64);
+    blocks_[byte / 64].pairs |= uint64_t{c > 0xFFFF} << byte % 64;
+  }
+  uint32_t units = 0;
+  for (Block& block : blocks_) {
+    block.units = units;
+    units += static_cast<uint32_t>(std::popcount(block.ends) + std::popcount(block.pairs));
+  }
+}
+
+uint32_t Utf16Offsets::byte_at(uint32_t units) const noexcept {
+  uint32_t low = std::min(units, bytes_);
+  for (uint32_t high = std::min(bytes_, low + (bytes_ - total())); low < high;) {
+    const uint32_t middle = low + (high - low) / 2;
+    if (at(middle) < units)
+      low = middle + 1;
+    else
+      high = middle;
+  }
+  return low;
+}
+
 }  // namespace diagon

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <algorithm>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -32,6 +33,8 @@ inline bool is_ascii(std::string_view text) noexcept {
   }
   return (all & kHighest) == 0;
 }
+// Returns the offset of the first byte from `from` on that is not ASCII, or the size of the text.
+size_t find_non_ascii(std::string_view text, size_t from) noexcept;
 // Counts the bytes that start a code point. In valid UTF-8 that is the number of code points.
 size_t count_code_points(std::string_view text) noexcept;
 // Returns the beginning of the text with at most this many code points.
@@ -52,31 +55,29 @@ std::string map_code_points(std::string_view text, F&& map) {
 // Maps byte offsets of a UTF-8 text to offsets in UTF-16 code units, which the REST API uses.
 class Utf16Offsets {
  public:
-  explicit Utf16Offsets(std::string_view text) : bytes_(static_cast<uint32_t>(text.size())) {
-    if (is_ascii(text)) return;
-    lengths_.resize(text.size() + 1);
-    uint32_t length = 0;
-    for (size_t at = 0; at < text.size();) {
-      char32_t c;
-      size_t next = decode_utf8(text, at, c);
-      std::fill(lengths_.begin() + static_cast<ptrdiff_t>(at), lengths_.begin() + static_cast<ptrdiff_t>(next), length);
-      length += c > 0xFFFF ? 2 : 1;
-      at = next;
-    }
-    lengths_.back() = length;
-  }
+  explicit Utf16Offsets(std::string_view text);
 
-  uint32_t at(uint32_t byte) const noexcept { return lengths_.empty() ? byte : lengths_[byte]; }
+  // A byte inside a character has the offset of that character.
+  uint32_t at(uint32_t byte) const noexcept {
+    if (blocks_.empty()) return byte;
+    const Block& block = blocks_[byte / 64];
+    const uint64_t before = (uint64_t{1} << byte % 64) - 1;
+    return block.units +
+           static_cast<uint32_t>(std::popcount(block.ends & before) + std::popcount(block.pairs & before));
+  }
   uint32_t total() const noexcept { return at(bytes_); }
   // The first byte of the character at an offset in UTF-16 units.
-  uint32_t byte_at(uint32_t units) const noexcept {
-    if (lengths_.empty()) return std::min(units, bytes_);
-    return static_cast<uint32_t>(std::lower_bound(lengths_.begin(), lengths_.end() - 1, units) - lengths_.begin());
-  }
+  uint32_t byte_at(uint32_t units) const noexcept;
 
  private:
+  // For 64 bytes: a bit for the last byte of each character, and of each that takes two units.
+  struct Block {
+    uint64_t ends = UINT64_MAX, pairs = 0;
+    uint32_t units = 0;  // before the block
+  };
+
   uint32_t bytes_;
-  std::vector<uint32_t> lengths_;
+  std::vector<Block> blocks_;  // none if the text is ASCII
 };
 
 }  // namespace diagon

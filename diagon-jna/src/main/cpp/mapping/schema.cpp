@@ -115,9 +115,12 @@ void Schema::find_members() {
   for (auto& [path, object] : objects_) object.members = Members(by_parent[path]);
 }
 
+bool Schema::has_whole_sources() const noexcept {
+  return !mapping_.has_source_filter() && (!mapping_.has_source_enabled() || mapping_.source_enabled());
+}
+
 void Schema::find_stored_paths() {
-  bool is_complete = !mapping_.has_source_filter() && (!mapping_.has_source_enabled() || mapping_.source_enabled());
-  if (is_complete) return;
+  if (has_whole_sources()) return;
   std::set<std::string_view> stored;
   for (const auto& [path, field] : fields_) {
     if (field.stored || field.keeps_terms) stored.insert(field.outermost().name);
@@ -231,10 +234,7 @@ FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& 
     field.freqs = options != "docs";
     field.positions = options.empty() || options == "positions" || options == "offsets";
     field.offsets = options == "offsets";
-    // A nested document has no source of its own, and a filtered source may lack the text.
-    field.positions_in_source = field.type == v1::MATCH_ONLY_TEXT && nested == nullptr &&
-                                !mapping_.has_source_filter() &&
-                                (!mapping_.has_source_enabled() || mapping_.source_enabled());
+    field.positions_in_source = field.type == v1::MATCH_ONLY_TEXT && is_in_source(field);
     if (field.positions_in_source) field.freqs = field.positions = false;
     auto vectors = mapping.other_parameters().find("term_vector");  // JSON
     field.keeps_terms = vectors != mapping.other_parameters().end() && vectors->second != "\"no\"";

@@ -78,10 +78,10 @@ struct FieldDef {
   bool freqs = false;
   bool positions = false;
   bool positions_in_source = false;  // match_only_text: phrases analyze the source again
-  bool offsets = false;       // text: in the postings, according to the mapping. Highlighting then accepts long texts.
-  bool term_vectors = false;  // text: with positions and offsets, according to the mapping
-  bool keeps_terms = false;   // text: has term vectors of any kind, according to the mapping
-  bool ignores_repeats = false;  // has norms, but a term counts once for each document
+  bool offsets = false;              // text: the mapping asks for StoredOffsets. Highlighting then accepts long texts.
+  bool term_vectors = false;         // text: with positions and offsets, according to the mapping
+  bool keeps_terms = false;          // text: has term vectors of any kind, according to the mapping
+  bool ignores_repeats = false;      // has norms, but a term counts once for each document
   bool ignore_malformed = false;
   bool ignore_z_value = true;                   // geo_point, geo_shape: points may have a height
   bool clockwise = false;                       // geo_shape: the direction of outer rings
@@ -240,6 +240,8 @@ class Schema {
   // The paths of documents that are stored outside of the source, because fields have "store" or "term_vector" and
   // the mapping disables or filters the source.
   const std::optional<v1::SourceFilter>& stored_paths() const noexcept { return stored_paths_; }
+  // Whether the sources of the documents have all values of a field. A nested document has no source of its own.
+  bool is_in_source(const FieldDef& field) const noexcept { return field.nested == nullptr && has_whole_sources(); }
   const v1::SchemaSettings& settings() const noexcept { return mapping_.settings(); }
   // An empty name stands for the default of the index. Throws kMapperParsing if there is no such similarity.
   const v1::Similarity& similarity(const std::string& name = "") const;
@@ -261,6 +263,7 @@ class Schema {
   void add_phrases_and_prefixes(const v1::FieldMapping& mapping, FieldDef& text);
   void add_filtered(const std::string& filter, FieldDef& text);
   void find_members();
+  bool has_whole_sources() const noexcept;
   void find_stored_paths();
   void add_join(const v1::FieldMapping& mapping, FieldDef& field);
 

@@ -275,7 +275,7 @@ void DocumentFetcher::Parts::add(uint32_t doc, v1::FetchedDocument& out) {
        [&] { (fields ? *fields : fields.emplace(context, spec)).add(reader, doc, out); });
   step("script_fields", !scripts.empty(), [&] { add_script_fields(segment, doc, out); });
   step("fields", !spec.fields().empty(), [&] { source_fields.add(stored.source, out); });
-  step("highlight", spec.has_highlight(), [&] { highlights.add(stored, out); });
+  step("highlight", spec.has_highlight(), [&] { highlights.add(stored, out, &reader, doc); });
   step("matched_queries", !named.empty(), [&] { named.add(segment, doc, out); });
   step("explain", spec.explain(), [&] { explainer.add(segment, doc, out); });
   percolated.add(reader, doc, out);

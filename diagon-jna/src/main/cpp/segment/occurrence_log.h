@@ -14,7 +14,7 @@ class OccurrenceLog {
     uint32_t doc, position;
   };
 
-  // Call begin() for each document, then add its terms. Documents ascend, and positions never decrease.
+  // Call begin() for each document, then add its terms. Documents ascend, and the positions of a term never decrease.
   void begin(uint32_t doc) {
     documents_.push_back({doc, 0});
     next_position_ = 0;

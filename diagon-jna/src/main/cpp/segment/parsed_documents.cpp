@@ -15,6 +15,7 @@
 #include "mapping/source_filter.h"
 #include "segment/source_shape.h"
 #include "segment/stored_fields.h"
+#include "segment/stored_offsets.h"
 #include "segment/term_table.h"
 
 namespace diagon {
@@ -26,6 +27,8 @@ constexpr size_t kMaxDocumentMemory = size_t{256} << 20;
 constexpr size_t kBufferedTokenBytes = 24;  // here and in the buffer
 // The most that a value or a token needs in the buffer and while its segment is written. That is if its term is new.
 constexpr size_t kMaxIndexedBytes = 120;
+// Of one document. They need as much memory as tokens, and must not make a huge document fail.
+constexpr size_t kMaxStoredOffsets = 1 << 18;
 
 FieldDef metadata_field(const char* name, uint32_t index, v1::FieldType type, bool has_column) {
   FieldDef field;
@@ -33,6 +36,7 @@ FieldDef metadata_field(const char* name, uint32_t index, v1::FieldType type, bo
   field.number = index - ParsedDocuments::kMetadataFields;
   field.type = type;
   field.doc_values = has_column;
+  field.freqs = field.positions = field.is_text();
   return field;
 }
 
@@ -41,6 +45,7 @@ struct MetadataFields {
   FieldDef ignored = metadata_field("_ignored", 1, v1::KEYWORD, false);
   FieldDef routing = metadata_field("_routing", 2, v1::KEYWORD, true);
   FieldDef doc_count = metadata_field("_doc_count", 3, v1::LONG, true);
+  FieldDef offsets = metadata_field(StoredOffsets::kField, 4, v1::TEXT, false);
 };
 
 const MetadataFields& metadata_fields() {
@@ -79,7 +84,8 @@ class ParsedDocuments::Builder final : public FieldSink {
     first_value_ = out_.values_.size();
     first_nested_ = out_.nested_.size();
     current_ = 0;
-    text_memory_ = 0;
+    text_memory_ = offset_count_ = 0;
+    offsets_.clear();
     acknowledged_ = options.acknowledged;
     texts_.clear();
     completions_.clear();
@@ -280,7 +286,16 @@ class ParsedDocuments::Builder final : public FieldSink {
       }
       add({first.field, length, range(first_token, out_.tokens_.size()), first.document, Value::Kind::kText});
       if (!first.field->norms || length == 0) add_name(*first.field, first.document);
+      if (!offsets_.empty()) add_offsets(first.document);
     }
+  }
+  void add_offsets(uint32_t document) {
+    const size_t first_token = out_.tokens_.size();
+    for (const auto& [term, numbers] : std::exchange(offsets_, {})) {
+      const Range bytes = keep(term);
+      for (uint32_t number : numbers) out_.tokens_.push_back({bytes, number});
+    }
+    add({&metadata_fields().offsets, 0, range(first_token, out_.tokens_.size()), document, Value::Kind::kText});
   }
   void add_tokens(const FieldDef& field, std::string_view text, int64_t& position, int64_t& length) {
     field.analyzer->analyze(text, stream_);
@@ -293,6 +308,11 @@ class ParsedDocuments::Builder final : public FieldSink {
     if ((text_memory_ += bytes + stream_.size() * kBufferedTokenBytes) > kMaxDocumentMemory)
       reject_argument("the texts of a document take more than [" + std::to_string(kMaxDocumentMemory) +
                       "] bytes of memory");
+    if (auto numbers = StoredOffsets::encode(field, text, stream_, position + 1, kMaxStoredOffsets - offset_count_);
+        !numbers.empty() && FeatureLevelScope::allows_version_1_1()) {
+      offset_count_ += numbers.size();
+      offsets_.emplace(StoredOffsets::term_of(field, text), std::move(numbers));
+    }
     uint32_t at = range(out_.bytes_.size(), out_.bytes_.size() + bytes).begin;
     out_.bytes_.resize(at + bytes);
     const bool counts_overlaps = field.similarity->counts_overlaps();
@@ -369,10 +389,11 @@ class ParsedDocuments::Builder final : public FieldSink {
   ParsedDocuments& out_;
   DocumentParser parser_;
   TokenStream stream_;
-  size_t first_value_ = 0, first_nested_ = 0, text_memory_ = 0;
+  size_t first_value_ = 0, first_nested_ = 0, text_memory_ = 0, offset_count_ = 0;
   uint32_t current_ = 0;  // like Value::document
   bool acknowledged_ = false;
   std::vector<Text> texts_;
+  std::map<std::string, std::vector<uint32_t>> offsets_;  // of the texts of one field, by term
   std::vector<Completed> completions_;
   std::set<std::tuple<const FieldDef*, uint32_t, std::string>> features_;
   std::set<std::string_view> ignored_;

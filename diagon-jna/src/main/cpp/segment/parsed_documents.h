@@ -19,8 +19,9 @@ class ParsedDocuments {
   struct Range {
     uint32_t begin, size;
   };
-  // The fields _field_names, _ignored, _routing and _doc_count have the numbers from -kMetadataFields to -1.
-  static constexpr uint32_t kMetadataFields = 4;
+  // The fields _field_names, _ignored, _routing, _doc_count and that of StoredOffsets have the numbers from
+  // -kMetadataFields to -1.
+  static constexpr uint32_t kMetadataFields = 5;
   // A token's own frequency is in the place of its position, with this bit.
   static constexpr uint32_t kFrequencyMark = 1u << 31;
 

@@ -269,13 +269,12 @@ void cut_source(std::string_view source, std::span<const ColumnValue> values, st
   record.clear();
 }
 
-std::string example_source(std::string_view shape, std::string_view uncut) {
+std::string example_source(std::string_view shape, const std::function<std::string(const ShapeHole&)>& fill) {
   std::string source;
   for (source += take_string(shape); !shape.empty(); source += take_string(shape)) {
     const auto hole = static_cast<Hole>(shape.front());
     shape.remove_prefix(1);
-    source += hole == Hole::kUncut ? uncut : "0";
-    if (hole != Hole::kUncut) take_string(shape);
+    source += fill({hole, hole == Hole::kUncut ? "" : take_string(shape), source.ends_with('"')});
     if (hole == Hole::kNestedVector) take_vint(shape);
   }
   return source;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -59,8 +60,13 @@ struct ColumnValue {
 // any bytes. It is fastest if it has the shape that `shape` had before, from a source of the same shard.
 void cut_source(std::string_view source, std::span<const ColumnValue> values, std::string& shape, std::string& record);
 
-// Returns a source of this shape that has `uncut` for each value of its record, and 0 for all others.
-std::string example_source(std::string_view shape, std::string_view uncut);
+struct ShapeHole {
+  Hole kind;
+  std::string_view field;  // empty for kUncut
+  bool is_string;          // it is between quotes
+};
+// Returns a source of this shape that has the result of `fill` in each hole.
+std::string example_source(std::string_view shape, const std::function<std::string(const ShapeHole&)>& fill);
 
 // A shape with the columns of one segment, which must outlive it. Immutable. Throws kCorruptIndex if they do not fit.
 class SourceShape {

@@ -1,6 +1,8 @@
 #include <algorithm>
 #include <random>
+#include <set>
 
+#include "query/scorers/phrase_matcher.h"
 #include "search/search_fixture.h"
 #include "suite.h"
 
@@ -64,6 +66,39 @@ TEST_F(PositionQueriesTest, PhrasesWithoutPositionsMatchWhatThoseWithPositionsMa
       for (const auto& [id, score] : scores(query)) ids[i].push_back(id);
     }
     ASSERT_EQ(ids[0], ids[1]) << phrase << "~" << slop;
+  }
+}
+
+TEST_F(PositionQueriesTest, SloppyPhrasesScoreInBatchesAsOneByOne) {
+  for (int round = 0; round < test_volume(10, 100); ++round) {
+    v1::ShardSearchRequest request;
+    request.set_size(5);
+    auto& phrase = *request.mutable_query()->mutable_match_phrase();
+    std::vector<std::vector<std::string>> terms;
+    std::string& text = *phrase.mutable_query()->mutable_string_value();
+    for (int n = 2 + pick(3); n > 0; --n) text += terms.emplace_back(1, word())[0] + " ";
+    phrase.set_field("body");
+    phrase.set_slop(1 + pick(4));
+    const auto all = scores(request.query());
+    // Documents with the same length and frequency have the same score.
+    PhraseMatcher matcher(phrase_slots(terms, {0, 1, 2, 3}, phrase.slop()), phrase.slop());
+    std::map<std::pair<size_t, float>, float> known;
+    std::multiset<float, std::greater<>> best;
+    for (const auto& [id, words] : documents_) {
+      for (size_t slot = 0; slot < terms.size(); ++slot) {
+        matcher.positions(slot).clear();
+        for (uint32_t at = 0; at < words.size(); ++at) {
+          if (words[at] == terms[slot][0]) matcher.positions(slot).push_back(at);
+        }
+      }
+      const float frequency = matcher.frequency();
+      ASSERT_EQ(all.contains(id), frequency > 0) << text << id;
+      if (frequency == 0) continue;
+      const float score = *best.insert(all.at(id));
+      ASSERT_EQ(known.try_emplace({words.size(), frequency}, score).first->second, score) << text << id;
+    }
+    const auto top = fixture_.search(request).top_hits().scores();
+    ASSERT_TRUE(std::equal(top.begin(), top.end(), best.begin())) << text;
   }
 }
 

@@ -46,8 +46,8 @@ struct ModelDocument {
 
 class SearchFixture {
  public:
-  // sort: a field that the documents of each segment are sorted by.
-  explicit SearchFixture(const char* sort = nullptr) {
+  // sort: a field that the documents of each segment are sorted by. add_fields: extends the mapping.
+  explicit SearchFixture(const char* sort = nullptr, void (*add_fields)(v1::IndexMapping&) = nullptr) {
     char pattern[] = "/tmp/diagon-test-XXXXXX";
     path_ = ::mkdtemp(pattern);
     v1::ShardConfig config;
@@ -89,6 +89,7 @@ class SearchFixture {
     add_to(comments, "author", v1::KEYWORD);
     add_to(comments, "stars", v1::LONG);
     add_to(add_to(comments, "replies", v1::NESTED), "word", v1::KEYWORD);
+    if (add_fields != nullptr) add_fields(*config.mutable_mapping());
     if (sort != nullptr) config.add_index_sort()->set_field(sort);
     shard_ = std::make_unique<Shard>(path_, config);
   }

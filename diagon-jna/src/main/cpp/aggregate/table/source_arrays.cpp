@@ -26,8 +26,9 @@ class ArrayFinder {
   }
 
   Place place_in(std::string_view shape) {
-    auto finds_with = [&](std::string_view uncut) {
-      std::string source = example_source(shape, uncut), stored_fields;
+    auto finds_with = [&](const char* uncut) {
+      auto fill = [uncut](const ShapeHole& hole) { return hole.kind == Hole::kUncut ? uncut : "0"; };
+      std::string source = example_source(shape, fill), stored_fields;
       split_stored_fields(source, stored_fields);
       return finds(source);
     };

@@ -4,23 +4,20 @@
 #include <vector>
 
 #include "query/scorer.h"
+#include "query/scorers/phrase_matcher.h"
 #include "query/similarity.h"
 
 namespace diagon {
 
 // One position of a phrase with the postings of its alternative terms.
-struct PhrasePosition {
-  std::vector<std::unique_ptr<PostingsCursor>> cursors;
-  uint32_t offset = 0;           // in the phrase
-  uint64_t cost = 0;             // documents that contain one of the terms
-  std::vector<uint32_t> blocks;  // by cursor: where the search for the next document starts
-  int repeat_group = -1;         // positions with the same term have the same group; -1: none
-  bool has_alternatives = false;
+struct PhrasePosition : PhraseSlot {
+  std::vector<std::unique_ptr<PostingsCursor>> cursors{};
+  uint64_t cost = 0;               // documents that contain one of the terms
+  std::vector<uint32_t> blocks{};  // by cursor: where the search for the next document starts
 };
 
-// Documents that contain a phrase: sloppy phrases, and phrases with several alternatives at a position. The frequency
-// is the sum over all matches of 1 / (1 + distance), as in Lucene; exact matches have distance 0. ExactPhraseScorer
-// does the common case faster.
+// Documents that contain any phrase, also one with several alternatives at a position. BatchPhraseScorer does the
+// common case faster.
 class PhraseScorer final : public Scorer {
  public:
   PhraseScorer(std::vector<PhrasePosition> positions, uint32_t slop, const uint8_t* norms, const Bm25& similarity,
@@ -30,6 +27,7 @@ class PhraseScorer final : public Scorer {
   uint32_t advance(uint32_t target) override;
   float score() override;
   uint64_t cost() const override { return cost_; }
+  Work work() const override { return work_; }
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override;
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override;
   void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override;
@@ -38,14 +36,6 @@ class PhraseScorer final : public Scorer {
   float max_score(uint32_t) override { return weight_; }
 
  private:
-  struct PositionIterator {
-    PhrasePosition* position = nullptr;
-    std::vector<uint32_t> found;  // positions in the current document, ascending
-    size_t next = 0;
-    int64_t start = 0;  // current position - offset in the phrase
-    size_t index = 0;
-  };
-
   uint32_t next_candidate(uint32_t target);
   // Sets the bits of the documents in [from, to) that have a term at every position. `from` is a multiple of 64.
   void candidates_into_bit_set(uint32_t from, uint32_t to, uint64_t* words);
@@ -57,26 +47,17 @@ class PhraseScorer final : public Scorer {
   // Calls f for each match from `from` on until it returns false, and moves `from` to where to continue.
   template <typename F>
   void for_each_match(uint32_t& from, uint32_t limit, float min_score, F&& f);
-  void load_positions(PositionIterator& iterator);
-  float exact_frequency();
-  float sloppy_frequency();
-  bool next_position(PositionIterator& iterator, int64_t& end) const;
-  bool advance_repeats(size_t moved, int64_t& end, std::vector<size_t>& queue);
-  bool separate(size_t current, int64_t& end);
-  bool place_repeats();
+  void load_positions(PhrasePosition& position, std::vector<uint32_t>& found);
 
   std::vector<PhrasePosition> positions_;
-  std::vector<PositionIterator> iterators_;
+  PhraseMatcher matcher_;
   std::vector<uint32_t> scratch_;
-  size_t first_ = 0;  // the index of the position with the lowest offset
-  uint32_t slop_;
   const uint8_t* norms_;
   const float* norm_inverse_;
   float weight_;
   uint64_t cost_;
+  Work work_;
   float frequency_ = 0;
-  bool repeats_ = false;
-  bool repeats_have_alternatives_ = false;
   bool use_bit_sets_ = false;  // whether candidates are found by intersecting bit sets
   float min_competitive_score_ = -1;
 };

@@ -38,19 +38,14 @@ struct Fragment {
 };
 
 // Returns the matches of one value in the order of the text. Of overlapping ones, only the first counts.
-void add_phrases(std::string_view text, uint32_t offset, const HighlightSource& source, size_t limit,
-                 std::vector<Phrase>& out) {
-  TokenStream tokens;
-  source.analyzer->analyze(text, tokens);
-  auto places = term_matches(tokens, source.terms);
-  Utf16Offsets lengths(text);
+void add_phrases(std::string_view text, const Utf16Offsets& lengths, uint32_t offset, const HighlightSource& source,
+                 size_t limit, std::vector<Phrase>& out) {
+  const TokenStream tokens = candidate_tokens(text, source);
+  const TextMatches places(tokens, source.terms);
   std::vector<uint32_t> positions;
   uint32_t position = UINT32_MAX;
   for (size_t i = 0; i < tokens.size(); ++i) positions.push_back(position += tokens[i].position_increment);
-  auto place_of = [&](size_t i) {
-    auto found = places.find(std::string(tokens[i].text));
-    return found == places.end() ? nullptr : &found->second;
-  };
+  auto place_of = [&](size_t i) { return places.find(tokens[i].text); };
   uint32_t written = 0;
   for (size_t i = 0; i < tokens.size() && out.size() < limit; ++i) {
     const TermMatches* place = place_of(i);
@@ -209,11 +204,14 @@ std::vector<std::string> highlight_fvh(const std::vector<std::string>& values,
   std::vector<Phrase> phrases;
   uint32_t offset = 0;
   for (const std::string& value : values) {
-    for (const HighlightSource& source : sources) add_phrases(value, offset, source, options.phrase_limit, phrases);
-    uint32_t length = Utf16Offsets(value).total();
+    const Utf16Offsets own(value);
+    for (const HighlightSource& source : sources)
+      add_phrases(value, own, offset, source, options.phrase_limit, phrases);
+    uint32_t length = own.total();
     ranges.push_back({offset, offset + length});
     offset += length + 1;
-    text += value + ' ';
+    text.reserve(text.size() + value.size() + 1);
+    (text += value) += ' ';
   }
   if (values.empty()) return {};
   if (sources.size() > 1) phrases = merge_overlapping(std::move(phrases));

@@ -34,6 +34,18 @@ class HighlightTermCollector final : public QueryVisitor {
                          HighlightTerms& out)
       : only_(std::move(only)), numbers_terms_(numbers_terms), deadline_(deadline), out_(out) {}
 
+  // Only the terms of two patterns tell whether these are the same. So a single one is not expanded.
+  void collect(const QueryContext& context, const v1::Query& query) {
+    Compiler(context, false, this).compile(query, 1);
+    if (numbers_terms_) return join_overlapping_phrases();
+    if (out_.expansions.size() < 2 ||
+        std::ranges::none_of(out_.expansions, [](const auto& each) { return each.terms.empty(); }))
+      return;
+    out_ = {};
+    expands_ = true;
+    Compiler(context, false, this).compile(query, 1);
+  }
+
   void visit_term(const FieldDef& field, const std::string& term) override {
     add_number(field, term);
     if (!accepts(field)) return;
@@ -56,7 +68,8 @@ class HighlightTermCollector final : public QueryVisitor {
   }
   void visit_pattern(const FieldDef& field, const TermFilter& matches,
                      const std::function<std::vector<std::string>()>& expand) override {
-    if (accepts(field) || numbers_terms_) visit_expansion(field, expand());
+    if (accepts(field) || numbers_terms_)
+      visit_expansion(field, numbers_terms_ || expands_ ? expand() : std::vector<std::string>());
     if (accepts(field)) out_.expansions.back().matches = cancellable(matches);
   }
   void visit_range(const FieldDef& field, const TermFilter& matches, const std::string& name) override {
@@ -116,12 +129,14 @@ class HighlightTermCollector final : public QueryVisitor {
     };
   }
   void add_number(const FieldDef& field, const std::string& term) {
+    if (!numbers_terms_) return;
     const uint32_t number = numbers_.try_emplace({&field, {{term}}}, numbers_.size()).first->second;
     if (accepts(field)) out_.numbers[term] = number;
   }
 
   std::vector<const FieldDef*> only_;
   bool numbers_terms_;  // for the tags of fvh, which count the terms of all fields
+  bool expands_ = false;
   const Deadline& deadline_;
   HighlightTerms& out_;
   std::map<Key, uint32_t> numbers_;
@@ -237,14 +252,13 @@ void FieldHighlighter::add_field(const QueryContext& context, const v1::Highligh
       const Analyzer* analyzer = !source->is_keyword()           ? source->analyzer
                                  : source->normalizer != nullptr ? source->normalizer
                                                                  : schema.analyzers().analyzer("keyword");
-      HighlightSource& terms = added.sources.emplace_back(analyzer, HighlightTerms{});
+      HighlightSource& terms = added.sources.emplace_back(analyzer, HighlightTerms{}, StoredOffsets{source});
       // unified looks for the terms of all these fields among the tokens of each of them.
       std::vector<const FieldDef*> searched;
       if (asked.require_field_match()) searched = added.highlight == highlight_unified ? matched : std::vector{source};
       HighlightTermCollector collector(std::move(searched), added.highlight == highlight_fvh, *context.deadline,
                                        terms.terms);
-      if (query != nullptr) Compiler(context, false, &collector).compile(positive_query, 1);
-      if (added.highlight == highlight_fvh) collector.join_overlapping_phrases();
+      if (query != nullptr) collector.collect(context, positive_query);
     }
     fields_.push_back(std::move(added));
   }
@@ -259,7 +273,8 @@ void FieldHighlighter::require_short(const std::vector<std::string>& values, con
   }
 }
 
-void FieldHighlighter::add(const StoredDocument& document, v1::FetchedDocument& out) {
+void FieldHighlighter::add(const StoredDocument& document, v1::FetchedDocument& out, const SegmentReader* segment,
+                           uint32_t doc) {
   std::vector<std::vector<std::string>> all_values(fields_.size());
   for (bool outside : {false, true}) {
     const std::string& json = outside ? document.stored_fields : document.source;
@@ -273,7 +288,8 @@ void FieldHighlighter::add(const StoredDocument& document, v1::FetchedDocument& 
     }
   }
   for (size_t i = 0; i < fields_.size(); ++i) {
-    const HighlightField& highlight_field = fields_[i];
+    HighlightField& highlight_field = fields_[i];
+    for (HighlightSource& source : highlight_field.sources) source.offsets = {source.offsets.field, segment, doc};
     std::vector<std::string>& values = all_values[i];
     if (highlight_field.highlight == highlight_fvh && !highlight_field.field->term_vectors) {
       reject_argument(

@@ -19,7 +19,9 @@ class FieldHighlighter {
 
   bool needs_source() const noexcept { return !fields_.empty(); }
   // Fails with kIllegalArgument if a value is too long to be analyzed.
-  void add(const StoredDocument& document, v1::FetchedDocument& out);
+  // segment: has the document as `doc`; null if it is in no index.
+  void add(const StoredDocument& document, v1::FetchedDocument& out, const SegmentReader* segment = nullptr,
+           uint32_t doc = 0);
 
  private:
   struct HighlightField {

@@ -11,6 +11,7 @@
 
 #include "analysis/analyzer.h"
 #include "query/positions/query.h"
+#include "segment/stored_offsets.h"
 
 namespace diagon {
 
@@ -58,6 +59,7 @@ struct HighlightTerms {
 struct HighlightSource {
   const Analyzer* analyzer;
   HighlightTerms terms;
+  StoredOffsets offsets = {};  // of the current hit
 };
 
 enum class BoundaryScanner { kSentence, kWord, kWholeValue, kCharacters };

@@ -6,7 +6,24 @@
 
 namespace diagon {
 
-void Boundaries::find_until_after(uint32_t offset) {
+void Boundaries::skip_towards(uint32_t offset) {
+  const size_t target = lengths_.byte_at(offset);
+  for (size_t distance = next_ == next_word ? 24 : 256; byte_ + distance < target; distance *= 4) {
+    const size_t start = find_safe_start(text_.substr(0, target), target - distance);
+    const size_t boundary = start < target ? next_(text_, start) : target;
+    if (boundary >= target) continue;
+    byte_ = boundary;
+    found_ = {lengths_.at(static_cast<uint32_t>(boundary))};
+    return;
+  }
+}
+
+void Boundaries::find_around(uint32_t offset) {
+  if (offset <= found_.front()) {
+    byte_ = 0;
+    found_ = {0};
+  }
+  if (found_.back() < offset) skip_towards(offset);
   while (found_.back() <= offset && byte_ < text_.size()) {
     byte_ = next_(text_, byte_);
     found_.push_back(lengths_.at(static_cast<uint32_t>(byte_)));
@@ -14,12 +31,12 @@ void Boundaries::find_until_after(uint32_t offset) {
 }
 
 uint32_t Boundaries::before(uint32_t offset) {
-  find_until_after(offset);
+  find_around(offset);
   return *(std::lower_bound(found_.begin() + 1, found_.end(), offset) - 1);
 }
 
 uint32_t Boundaries::after(uint32_t offset) {
-  find_until_after(offset);
+  find_around(offset);
   auto found = std::upper_bound(found_.begin(), found_.end(), offset);
   return found == found_.end() ? found_.back() : *found;
 }

@@ -9,8 +9,8 @@
 
 namespace diagon {
 
-// Finds the boundaries of the sentences or words of a text. Reads the text only as far as needed. Offsets are in
-// UTF-16 units.
+// Finds the boundaries of the sentences or words of a text. Reads the text only around the offsets that are asked for.
+// Offsets are in UTF-16 units.
 class Boundaries {
  public:
   using Next = size_t (*)(std::string_view text, size_t start);
@@ -24,13 +24,15 @@ class Boundaries {
   uint32_t after(uint32_t offset);
 
  private:
-  void find_until_after(uint32_t offset);
+  void find_around(uint32_t offset);
+  // Goes on at a boundary shortly before the offset, if it finds one.
+  void skip_towards(uint32_t offset);
 
   std::string_view text_;
   const Utf16Offsets& lengths_;
   Next next_;
-  size_t byte_ = 0;
-  std::vector<uint32_t> found_{0};
+  size_t byte_ = 0;                 // of the last boundary found
+  std::vector<uint32_t> found_{0};  // consecutive boundaries
 };
 
 struct Range {

@@ -1,9 +1,8 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
-#include <unordered_map>
-#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -48,51 +47,62 @@ class FragmentBuilder {
  public:
   FragmentBuilder(std::string_view text, const TokenStream& tokens, const HighlightTerms& terms,
                   const HighlightOptions& options)
-      : text_(text), tokens_(tokens), options_(options), matches_(term_matches(tokens, terms)), lengths_(text) {
-    for (const std::string& term : terms.unscored) matches_[term].anywhere = false;
+      : text_(text), tokens_(tokens), options_(options), matches_(tokens, terms), lengths_(text) {
+    for (const std::string& term : terms.unscored) matches_.of(term).anywhere = false;
   }
 
+  // Returns the fragments that have a match.
   std::vector<PlainFragment> fragments() {
-    fragments_.emplace_back();
     for (size_t i = 0; i < tokens_.size(); ++i) {
       const Token& token = tokens_[i];
       position_ += token.position_increment;
-      auto found = matches_.find(std::string(token.text));
-      const TermMatches* places = found == matches_.end() ? nullptr : &found->second;
+      const TermMatches* places = matches_.find(token.text);
       if (group_.count > 0 && token.start >= group_.end) {
         flush();
-        if (starts_fragment(token, places)) {
-          fragments_.emplace_back();
-          counted_.clear();
-        }
+        if (starts_fragment(token, places)) end_fragment();
       }
       bool match = places != nullptr && (places->at(position_) || !places->expansions.empty());
-      if (match && counted_.emplace(token.text).second) fragments_.back().score += 1;
+      if (match) counted_.insert(places);
       group_.add(token, match);
     }
     if (group_.count > 0) flush();
-    fragments_.back().text += encode(text_.substr(std::min<size_t>(written_, text_.size())), options_.html_encoder);
+    end_ = static_cast<uint32_t>(text_.size());
+    end_fragment();
     return std::move(fragments_);
   }
 
  private:
+  void write() {
+    current_ += encode(text_.substr(written_, end_ - written_), options_.html_encoder);
+    written_ = end_;
+  }
   void flush() {
-    std::string& out = fragments_.back().text;
-    uint32_t start = std::max(group_.match_start, written_);
-    if (start > written_) out += encode(text_.substr(written_, start - written_), options_.html_encoder);
-    if (group_.match_end > start) {
-      std::string word = encode(text_.substr(start, group_.match_end - start), options_.html_encoder);
-      out += group_.matches ? options_.pre_tags[0] + word + options_.post_tags[0] : word;
-      written_ = group_.match_end;
+    end_ = std::max(end_, group_.match_start);
+    if (group_.matches && group_.match_end > end_) {
+      write();
+      current_ += options_.pre_tags[0];
+      end_ = group_.match_end;
+      write();
+      current_ += options_.post_tags[0];
     }
+    end_ = std::max(end_, group_.match_end);
     group_ = {};
+  }
+  void end_fragment() {
+    if (!counted_.empty()) {
+      write();
+      fragments_.push_back({std::exchange(current_, {}), static_cast<float>(counted_.size())});
+      counted_.clear();
+    }
+    written_ = end_;
+    ++number_;
   }
 
   bool starts_fragment(const Token& token, const TermMatches* places) {
     if (options_.number_of_fragments == 0) return false;
     const uint64_t end = lengths_.at(token.end);
     // The limit counts from the start of the text. So a fragment that is too long shortens the next one.
-    const bool is_full = end >= uint64_t{options_.fragment_size} * fragments_.size();
+    const bool is_full = end >= uint64_t{options_.fragment_size} * number_;
     if (options_.simple_fragments) return is_full;
     // As in Lucene, the count starts at the second token, so the token after a phrase belongs to its fragment too.
     fragmenter_position_ += token.position_increment;
@@ -113,14 +123,16 @@ class FragmentBuilder {
   std::string_view text_;
   const TokenStream& tokens_;
   const HighlightOptions& options_;
-  std::unordered_map<std::string, TermMatches> matches_;
+  TextMatches matches_;
   Utf16Offsets lengths_;
   std::vector<PlainFragment> fragments_;
-  std::unordered_set<std::string> counted_;  // terms that the current fragment contains
+  uint32_t number_ = 1;                   // of the current fragment
+  std::string current_;                   // its text up to written_
+  std::set<const TermMatches*> counted_;  // terms that the current fragment contains
   TokenGroup group_;
   uint32_t position_ = UINT32_MAX;  // before the first token
   uint32_t fragmenter_position_ = UINT32_MAX;
-  uint32_t written_ = 0;
+  uint32_t written_ = 0, end_ = 0;
   std::optional<uint32_t> phrase_end_;
 };
 
@@ -137,20 +149,20 @@ size_t no_match_end(std::string_view text, const TokenStream& tokens, uint32_t l
 
 std::vector<std::string> highlight_plain(const std::vector<std::string>& values,
                                          const std::vector<HighlightSource>& sources, const HighlightOptions& options) {
-  const auto& [source_analyzer, terms] = sources.front();
-  const Analyzer& analyzer = *source_analyzer;
+  const HighlightTerms& terms = sources.front().terms;
+  const Analyzer& analyzer = *sources.front().analyzer;
   std::vector<PlainFragment> found;
   TokenStream tokens;
   bool whole = options.number_of_fragments == 0;
   auto better = [](const PlainFragment& a, const PlainFragment& b) { return a.score > b.score; };
-  for (std::string value : values) {
+  for (std::string_view value : values) {
     if (terms.empty()) break;
-    if (value.size() > options.max_analyzed) value.resize(Utf16Offsets(value).byte_at(options.max_analyzed));
+    if (value.size() > options.max_analyzed) value = value.substr(0, Utf16Offsets(value).byte_at(options.max_analyzed));
     analyzer.analyze(value, tokens);
     auto fragments = FragmentBuilder(value, tokens, terms, options).fragments();
     std::stable_sort(fragments.begin(), fragments.end(), better);
     size_t kept = std::min<size_t>(fragments.size(), whole ? 1 : options.number_of_fragments);
-    for (size_t i = 0; i < kept && fragments[i].score > 0; ++i) found.push_back(std::move(fragments[i]));
+    for (size_t i = 0; i < kept; ++i) found.push_back(std::move(fragments[i]));
   }
   if (options.order_by_score) std::stable_sort(found.begin(), found.end(), better);
   if (!whole && found.size() > options.number_of_fragments) found.resize(options.number_of_fragments);

@@ -1,9 +1,11 @@
 #include "search/highlight/term_matches.h"
 
 #include <algorithm>
-#include <set>
-#include <unordered_set>
+#include <unordered_map>
 #include <utility>
+
+#include "analysis/ascii_scan.h"
+#include "base/utf8.h"
 
 namespace diagon {
 namespace {
@@ -98,6 +100,34 @@ std::vector<PositionSpan> needed_positions(const HighlightSpans& wanted, const s
   return needed;
 }
 
+std::vector<std::string_view> terms_with_positions(const HighlightTerms& terms) {
+  std::vector<std::string_view> all;
+  for (const auto& spans : terms.spans) {
+    for (const PositionTerms& each : spans.query->terms()) all.insert(all.end(), each.terms.begin(), each.terms.end());
+  }
+  for (const auto& phrase : terms.phrases) {
+    for (const auto& alternatives : phrase.terms) all.insert(all.end(), alternatives.begin(), alternatives.end());
+  }
+  return all;
+}
+
+// Returns the text with spaces in the place of the words that cannot give one of the terms.
+std::string blank_other_words(std::string_view text, const NativeChain& chain,
+                              const std::vector<std::string_view>& terms) {
+  std::string kept(text.size(), ' ');
+  auto keep = [&](size_t at) {
+    const std::string_view word = between_spaces(text, at, at + 1);
+    const auto begin = static_cast<size_t>(word.data() - text.data());
+    return begin + word.copy(kept.data() + begin, word.size());
+  };
+  for (size_t at = 0; (at = find_non_ascii(text, at)) < text.size();) at = keep(at);
+  for (std::string_view term : terms) {
+    if (term.empty() || !is_ascii(term)) continue;
+    for (size_t at = 0; (at = find_folded(text, chain.literal_prefix(term), at)) < text.size();) at = keep(at);
+  }
+  return kept;
+}
+
 }  // namespace
 
 bool TermMatches::at(uint32_t position) const noexcept {
@@ -106,40 +136,68 @@ bool TermMatches::at(uint32_t position) const noexcept {
          });
 }
 
-std::unordered_map<std::string, TermMatches> term_matches(const TokenStream& tokens, const HighlightTerms& terms,
-                                                          SpanMatches in_spans) {
-  std::unordered_map<std::string, TermMatches> places;
-  for (const std::string& term : terms.terms) places[term].anywhere = true;
+TokenStream candidate_tokens(std::string_view text, const HighlightSource& source) {
+  // The search for so many terms takes about as long as the analysis.
+  constexpr size_t kMaxSearchedTerms = 16;
+  constexpr size_t kShortText = 128;
+  TokenStream tokens;
+  const auto& [analyzer, terms, offsets] = source;
+  auto is_listed = [](const HighlightExpansion& each) { return !each.matches; };
+  std::string blanked;
+  if (text.size() > kShortText && std::ranges::all_of(terms.expansions, is_listed)) {
+    std::vector<std::string_view> all = terms_with_positions(terms);
+    const bool needs_positions = !all.empty();
+    all.insert(all.end(), terms.terms.begin(), terms.terms.end());
+    for (const auto& each : terms.expansions) all.insert(all.end(), each.terms.begin(), each.terms.end());
+    std::sort(all.begin(), all.end());
+    all.erase(std::unique(all.begin(), all.end()), all.end());
+    if (offsets.read(text, all, tokens)) return tokens;
+    if (!needs_positions && all.size() <= kMaxSearchedTerms && analyzer->is_native() &&
+        analyzer->chain()->splits_at_spaces())
+      text = blanked = blank_other_words(text, *analyzer->chain(), all);
+  }
+  analyzer->analyze(text, tokens);
+  return tokens;
+}
+
+TermMatches& TextMatches::of(std::string_view term) {
+  const uint32_t number = terms_.intern(term);
+  matches_.resize(terms_.size());
+  return matches_[number];
+}
+
+void TextMatches::add_expansions(const TokenStream& tokens, const std::vector<HighlightExpansion>& expansions) {
   // Each pattern tests each distinct token once.
-  std::unordered_set<std::string_view> distinct;
-  for (size_t at = 0; !terms.expansions.empty() && at < tokens.size(); ++at) distinct.insert(tokens[at].text);
-  for (uint32_t i = 0; i < terms.expansions.size(); ++i) {
-    const HighlightExpansion& expansion = terms.expansions[i];
+  TermTable distinct;
+  for (size_t at = 0; at < tokens.size(); ++at) distinct.intern(tokens[at].text);
+  for (uint32_t i = 0; i < expansions.size(); ++i) {
     auto add = [&](std::string_view term) {
-      std::vector<uint32_t>& own = places[std::string(term)].expansions;
+      std::vector<uint32_t>& own = of(term).expansions;
       if (own.empty() || own.back() != i) own.push_back(i);
     };
-    if (!expansion.matches) {
-      std::ranges::for_each(expansion.terms, add);
+    if (!expansions[i].matches) {
+      for (const std::string& term : expansions[i].terms) {
+        if (distinct.find(term) != TermTable::kNone) add(term);
+      }
       continue;
     }
-    for (std::string_view token : distinct) {
-      if (expansion.matches(token)) add(token);
+    for (uint32_t token = 0; token < distinct.size(); ++token) {
+      if (expansions[i].matches(distinct.term(token))) add(distinct.term(token));
     }
   }
-  if (terms.phrases.empty() && terms.spans.empty()) return places;
-  std::set<std::string, std::less<>> wanted;
-  for (const auto& spans : terms.spans) {
-    for (const PositionTerms& each : spans.query->terms()) wanted.insert(each.terms.begin(), each.terms.end());
-  }
-  for (const auto& phrase : terms.phrases) {
-    for (const auto& alternatives : phrase.terms) wanted.insert(alternatives.begin(), alternatives.end());
-  }
+}
+
+TextMatches::TextMatches(const TokenStream& tokens, const HighlightTerms& terms, SpanMatches in_spans) {
+  for (const std::string& term : terms.terms) of(term).anywhere = true;
+  if (!terms.expansions.empty()) add_expansions(tokens, terms.expansions);
+  if (terms.phrases.empty() && terms.spans.empty()) return;
+  TermTable wanted;
+  for (std::string_view term : terms_with_positions(terms)) wanted.intern(term);
   Positions positions;
   uint32_t position = UINT32_MAX;
   for (size_t i = 0; i < tokens.size(); ++i) {
     position += tokens[i].position_increment;
-    if (wanted.contains(tokens[i].text)) positions[std::string(tokens[i].text)].push_back(position);
+    if (wanted.find(tokens[i].text) != TermTable::kNone) positions[std::string(tokens[i].text)].push_back(position);
   }
   for (const auto& phrase : terms.phrases) {
     std::vector<std::vector<uint32_t>> found;
@@ -150,7 +208,7 @@ std::unordered_map<std::string, TermMatches> term_matches(const TokenStream& tok
     for (PositionSpan& span : spans) span.number = phrase.number;
     for (const auto& alternatives : phrase.terms) {
       for (const std::string& term : alternatives) {
-        auto& own = places[term].spans;
+        auto& own = of(term).spans;
         own.insert(own.end(), spans.begin(), spans.end());
       }
     }
@@ -160,11 +218,10 @@ std::unordered_map<std::string, TermMatches> term_matches(const TokenStream& tok
     Positions left = positions;
     for (const std::string& term : wanted_spans.terms) {
       const auto found = in_spans == SpanMatches::kNeeded ? needed_positions(wanted_spans, spans, term, left) : spans;
-      auto& own = places[term].spans;
+      auto& own = of(term).spans;
       own.insert(own.end(), found.begin(), found.end());
     }
   }
-  return places;
 }
 
 std::string encode(std::string_view text, bool html) {

@@ -3,10 +3,10 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "search/highlight/highlighter.h"
+#include "segment/term_table.h"
 
 namespace diagon {
 
@@ -31,9 +31,29 @@ struct TermMatches {
 // Which words of a span query match inside its spans: all, or those that the spans consist of.
 enum class SpanMatches { kAll, kNeeded };
 
-// Returns the query terms that can match in this text.
-std::unordered_map<std::string, TermMatches> term_matches(const TokenStream& tokens, const HighlightTerms& terms,
-                                                          SpanMatches in_spans = SpanMatches::kAll);
+// The query terms that can match in one text.
+class TextMatches {
+ public:
+  TextMatches(const TokenStream& tokens, const HighlightTerms& terms, SpanMatches in_spans = SpanMatches::kAll);
+
+  // Null if the term cannot match.
+  const TermMatches* find(std::string_view term) const {
+    const uint32_t number = terms_.find(term);
+    return number == TermTable::kNone ? nullptr : &matches_[number];
+  }
+  // Adds the term if it is new.
+  TermMatches& of(std::string_view term);
+
+ private:
+  void add_expansions(const TokenStream& tokens, const std::vector<HighlightExpansion>& expansions);
+
+  TermTable terms_;
+  std::vector<TermMatches> matches_;  // by term
+};
+
+// Returns at least those tokens of the text that can match. They come from stored offsets, or from the words that look
+// like terms, or else from the whole text. Their distances are exact if the query has phrases or spans.
+TokenStream candidate_tokens(std::string_view text, const HighlightSource& source);
 
 // Returns the text, with html encoded for use in HTML.
 std::string encode(std::string_view text, bool html);

@@ -50,14 +50,13 @@ struct Value {
 // Returns the matches of one source in ascending order, and adds them to the counts by term.
 std::vector<TokenMatch> find_matches(const Value& value, const HighlightSource& source, uint32_t max_analyzed,
                                      std::map<std::string, uint32_t>& counts) {
-  const auto& [analyzer, terms] = source;
+  const HighlightTerms& terms = source.terms;
   if (terms.empty()) return {};
-  TokenStream tokens;
-  analyzer->analyze(value.text, tokens);
-  for (size_t i = 0; i < tokens.size(); ++i) {
+  TokenStream tokens = candidate_tokens(value.text, source);
+  for (size_t i = 0; max_analyzed < value.text.size() && i < tokens.size(); ++i) {
     if (value.lengths.at(tokens[i].start) > max_analyzed) tokens.truncate(i);
   }
-  auto places = term_matches(tokens, terms, SpanMatches::kNeeded);
+  const TextMatches places(tokens, terms, SpanMatches::kNeeded);
   std::vector<size_t> first_equal;
   for (const auto& expansion : terms.expansions)
     first_equal.push_back(
@@ -67,15 +66,15 @@ std::vector<TokenMatch> find_matches(const Value& value, const HighlightSource& 
   for (size_t i = 0; i < tokens.size(); ++i) {
     const Token& token = tokens[i];
     position += token.position_increment;
-    auto place = places.find(std::string(token.text));
-    if (place == places.end()) continue;
+    const TermMatches* place = places.find(token.text);
+    if (place == nullptr) continue;
     auto add = [&](const std::string& term, bool is_counted) {
       uint32_t& count = counts[term] += is_counted;
       matches.push_back({value.lengths.at(token.start), value.lengths.at(token.end), term, &count});
     };
-    if (place->second.at(position)) add(place->first, true);
+    if (place->at(position)) add(std::string(token.text), true);
     // The query may have the same prefix twice. It then matches twice, but is one term with the frequency of one.
-    for (uint32_t each : place->second.expansions)
+    for (uint32_t each : place->expansions)
       add(terms.expansions[each].field + ":" + std::to_string(first_equal[each]), each == first_equal[each]);
   }
   std::stable_sort(matches.begin(), matches.end());
@@ -85,6 +84,7 @@ std::vector<TokenMatch> find_matches(const Value& value, const HighlightSource& 
 // Merges the matches of all sources. Of equal matches, that of the source comes first that has waited longest, as in
 // the queue of Lucene. `waiting` has the sources in this order.
 std::vector<TokenMatch> merge(std::vector<std::vector<TokenMatch>> by_source, std::vector<size_t>& waiting) {
+  if (by_source.size() == 1) return std::move(by_source[0]);
   std::vector<TokenMatch> merged;
   std::vector<size_t> next(by_source.size());
   for (;;) {

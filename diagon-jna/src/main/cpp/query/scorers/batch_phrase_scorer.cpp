@@ -1,4 +1,4 @@
-#include "query/scorers/exact_phrase_scorer.h"
+#include "query/scorers/batch_phrase_scorer.h"
 
 #include <algorithm>
 #include <bit>
@@ -13,11 +13,20 @@ namespace {
 // The two rarest terms supply the candidates.
 constexpr size_t kLeadTerms = 2;
 
+// Whether two ascending lists have positions that are at most `slop` apart.
+bool are_near(const uint32_t* a, uint32_t a_size, const uint32_t* b, uint32_t b_size, uint32_t slop) {
+  for (uint32_t i = 0, k = 0; i < a_size && k < b_size; ++(a[i] < b[k] ? i : k)) {
+    if (std::max(a[i], b[k]) - std::min(a[i], b[k]) <= slop) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
-ExactPhraseScorer::ExactPhraseScorer(const std::vector<PhraseTerm>& terms, uint32_t max_doc, const uint8_t* norms,
-                                     const Bm25& similarity, float weight)
+BatchPhraseScorer::BatchPhraseScorer(const std::vector<PhraseTerm>& terms, uint32_t slop, uint32_t max_doc,
+                                     const uint8_t* norms, const Bm25& similarity, float weight)
     : max_doc_(max_doc), norms_(norms), norm_inverse_(similarity.norm_inverse.data()), weight_(weight) {
+  if (slop > 0) sloppy_.emplace(std::vector<PhraseSlot>(terms.begin(), terms.end()), slop);
   uint32_t last_offset = 0;
   for (const PhraseTerm& term : terms) last_offset = std::max(last_offset, term.offset);
   for (const PhraseTerm& term : terms) terms_.push_back(std::make_unique<Term>(term, last_offset));
@@ -26,14 +35,21 @@ ExactPhraseScorer::ExactPhraseScorer(const std::vector<PhraseTerm>& terms, uint3
   use_bit_sets_ = cost() >= kBatch && terms_.back()->finder.list().doc_freq / 32 <= cost();
 }
 
-void ExactPhraseScorer::Term::make_room(uint32_t count) {
+void BatchPhraseScorer::Term::make_room(uint32_t count) {
   if (count <= room) return;
   room = count;
   for (auto* values : {&places, &freqs, &starts})
     *values = std::make_unique_for_overwrite<uint32_t[]>(size_t{count} + kKernelPadding);
 }
 
-uint32_t ExactPhraseScorer::advance_shallow(uint32_t target) {
+inline uint32_t BatchPhraseScorer::Term::read(uint32_t i, std::vector<uint32_t>& positions) {
+  if (positions.size() < freqs[i] + kKernelPadding) positions.resize(freqs[i] + kKernelPadding);
+  finder.read(starts[i], freqs[i], shift, positions.data());
+  return freqs[i];
+}
+
+uint32_t BatchPhraseScorer::advance_shallow(uint32_t target) {
+  if (sloppy_) return kNoMoreDocs;
   uint32_t last = kNoMoreDocs;
   for (auto& term : terms_) {
     const PostingsList& list = term->finder.list();
@@ -48,14 +64,15 @@ uint32_t ExactPhraseScorer::advance_shallow(uint32_t target) {
   return last;
 }
 
-float ExactPhraseScorer::max_score(uint32_t to) {
+float BatchPhraseScorer::max_score(uint32_t to) {
+  if (sloppy_) return weight_;
   // The frequency of each term bounds that of the phrase, so the lowest bound of the terms holds.
   float bound = weight_;
   for (auto& term : terms_) bound = std::min(bound, max_score_of(*term, term->shallow_block, to));
   return bound;
 }
 
-float ExactPhraseScorer::max_score_of(Term& term, uint32_t first, uint32_t to) {
+float BatchPhraseScorer::max_score_of(Term& term, uint32_t first, uint32_t to) {
   const PostingsList& list = term.finder.list();
   if (list.is_short()) {
     if (first != 0) return 0;
@@ -67,13 +84,13 @@ float ExactPhraseScorer::max_score_of(Term& term, uint32_t first, uint32_t to) {
   return max_score_cache(term).of_range(first, std::min(list.find_block(first, to), list.block_count - 1));
 }
 
-MaxScoreCache& ExactPhraseScorer::max_score_cache(Term& term) {
+MaxScoreCache& BatchPhraseScorer::max_score_cache(Term& term) {
   if (!term.max_score_cache)
     term.max_score_cache.emplace(term.finder.list(), norms_ != nullptr, norm_inverse_, weight_);
   return *term.max_score_cache;
 }
 
-uint32_t ExactPhraseScorer::candidates(uint32_t& from, uint32_t limit, float min_score, uint32_t* docs) {
+uint32_t BatchPhraseScorer::candidates(uint32_t& from, uint32_t limit, float min_score, uint32_t* docs) {
   limit = std::min(limit, max_doc_);
   if (from >= limit) {
     from = kNoMoreDocs;
@@ -92,7 +109,7 @@ uint32_t ExactPhraseScorer::candidates(uint32_t& from, uint32_t limit, float min
   return candidates_by_bit_sets(from, to, docs);
 }
 
-uint32_t ExactPhraseScorer::candidates_by_bit_sets(uint32_t& from, uint32_t to, uint32_t* docs) {
+uint32_t BatchPhraseScorer::candidates_by_bit_sets(uint32_t& from, uint32_t to, uint32_t* docs) {
   uint32_t base = from & ~63u, width = (to - base + 63) / 64;
   std::array<uint64_t, kBatch / 64> words;
   words.fill(~uint64_t{0});
@@ -112,7 +129,7 @@ uint32_t ExactPhraseScorer::candidates_by_bit_sets(uint32_t& from, uint32_t to, 
   return count;
 }
 
-uint32_t ExactPhraseScorer::candidates_by_lead(uint32_t& from, uint32_t limit, float min_score, uint32_t* docs) {
+uint32_t BatchPhraseScorer::candidates_by_lead(uint32_t& from, uint32_t limit, float min_score, uint32_t* docs) {
   Term& lead = *terms_[0];
   const PostingsList& list = lead.finder.list();
   lead.make_room(std::min(kChunk, list.doc_freq));
@@ -151,7 +168,7 @@ uint32_t ExactPhraseScorer::candidates_by_lead(uint32_t& from, uint32_t limit, f
   return keep_docs_with_terms(docs, count, 1, kLeadTerms);
 }
 
-uint32_t ExactPhraseScorer::keep_docs_with_terms(uint32_t* docs, uint32_t count, size_t first, size_t end) {
+uint32_t BatchPhraseScorer::keep_docs_with_terms(uint32_t* docs, uint32_t count, size_t first, size_t end) {
   std::array<uint32_t, kBatch> held;
   for (size_t t = first; t < end && count != 0; ++t) {
     Term& term = *terms_[t];
@@ -177,16 +194,17 @@ uint32_t ExactPhraseScorer::keep_docs_with_terms(uint32_t* docs, uint32_t count,
   return count;
 }
 
-uint32_t ExactPhraseScorer::keep_matches(uint32_t* docs, uint32_t count, float min_score) {
+uint32_t BatchPhraseScorer::keep_matches(uint32_t* docs, uint32_t count, float min_score) {
   count = keep_matches_of_first(kLeadTerms, docs, count, min_score);
   if (terms_.size() == kLeadTerms || count == 0) return count;
   // Few candidates are left, so looking up each in the lists of all terms is cheap.
   return keep_matches_of_first(terms_.size(), docs, keep_docs_with_terms(docs, count, 0, terms_.size()), min_score);
 }
 
-uint32_t ExactPhraseScorer::keep_matches_of_first(size_t terms, uint32_t* docs, uint32_t count, float min_score) {
+uint32_t BatchPhraseScorer::keep_matches_of_first(size_t terms, uint32_t* docs, uint32_t count, float min_score) {
   std::array<uint32_t, kChunk> few, many, min_freqs, max_freqs;
   if (frequencies_.size() < count) frequencies_.resize(count);
+  if (sloppy_) return keep_sloppy_matches_of_first(terms, docs, count, min_score);
   for (uint32_t from = 0; from < count; from += kChunk) {
     uint32_t n = std::min(count - from, kChunk), few_count = 0, many_count = 0;
     std::copy_n(terms_[0]->freqs.get() + from, n, min_freqs.data());
@@ -215,12 +233,42 @@ uint32_t ExactPhraseScorer::keep_matches_of_first(size_t terms, uint32_t* docs, 
   for (uint32_t i = 0; i < count; ++i) {
     docs[kept] = docs[i];
     frequencies_[kept] = frequencies_[i];
-    kept += frequencies_[i] != 0 ? 1 : 0;
+    kept += frequencies_[i] > 0 ? 1 : 0;
   }
   return kept;
 }
 
-void ExactPhraseScorer::count_few_positions(size_t terms, const uint32_t* which, uint32_t count) {
+uint32_t BatchPhraseScorer::keep_sloppy_matches_of_first(size_t terms, uint32_t* docs, uint32_t count,
+                                                         float min_score) {
+  const bool has_all = terms == terms_.size();
+  auto frequency_of = [&](uint32_t i) -> float {
+    // Each match but the first moves one term to its next position.
+    uint32_t most = 1;
+    for (size_t t = 0; t < terms; ++t) most += terms_[t]->freqs[i] - 1;
+    if (has_all && min_score >= 0 && score_of(docs[i], most) <= min_score) return 0;
+    const uint32_t first = terms_[0]->read(i, many_);
+    for (size_t t = 1; t < terms; ++t) {
+      const uint32_t size = terms_[t]->read(i, other_many_);
+      if (!are_near(many_.data(), first, other_many_.data(), size, sloppy_->slop())) return 0;
+      if (has_all) sloppy_->positions(t).assign(other_many_.data(), other_many_.data() + size);
+    }
+    if (!has_all) return 1;
+    sloppy_->positions(0).assign(many_.data(), many_.data() + first);
+    for (size_t t = 0; t < terms; ++t) {
+      for (uint32_t& position : sloppy_->positions(t)) position -= terms_[t]->shift;
+    }
+    return sloppy_->frequency();
+  };
+  uint32_t kept = 0;
+  for (uint32_t i = 0; i < count; ++i) {
+    frequencies_[kept] = frequency_of(i);
+    docs[kept] = docs[i];
+    kept += frequencies_[kept] > 0 ? 1 : 0;
+  }
+  return kept;
+}
+
+void BatchPhraseScorer::count_few_positions(size_t terms, const uint32_t* which, uint32_t count) {
   std::array<uint64_t, kChunk * kFewPositions / 64> kept;
   for (size_t t = 0; t < terms; ++t) {
     Term& term = *terms_[t];
@@ -237,27 +285,21 @@ void ExactPhraseScorer::count_few_positions(size_t terms, const uint32_t* which,
   }
 }
 
-uint32_t ExactPhraseScorer::count_many_positions(size_t terms, uint32_t i) {
-  auto read = [i](Term& term, std::vector<uint32_t>& positions) {
-    uint32_t freq = term.freqs[i];
-    if (positions.size() < freq + kKernelPadding) positions.resize(freq + kKernelPadding);
-    term.finder.read(term.starts[i], freq, term.shift, positions.data());
-    return freq;
-  };
-  uint32_t found = read(*terms_[0], many_);
+uint32_t BatchPhraseScorer::count_many_positions(size_t terms, uint32_t i) {
+  uint32_t found = terms_[0]->read(i, many_);
   for (size_t t = 1; t < terms && found != 0; ++t) {
-    uint32_t count = read(*terms_[t], other_many_);
+    uint32_t count = terms_[t]->read(i, other_many_);
     std::fill_n(other_many_.data() + count, kKernelPadding, kNoPosition);
     found = kernels().intersect_positions(many_.data(), found, other_many_.data());
   }
   return found;
 }
 
-uint32_t ExactPhraseScorer::next_matches(uint32_t& from, uint32_t limit, float min_score, uint32_t* docs) {
-  return keep_matches(docs, candidates(from, limit, min_score, docs), min_score);
+uint32_t BatchPhraseScorer::next_matches(uint32_t& from, uint32_t limit, float min_score, uint32_t* docs) {
+  return keep_matches(docs, candidates(from, limit, sloppy_ ? -1 : min_score, docs), min_score);
 }
 
-uint32_t ExactPhraseScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) {
+uint32_t BatchPhraseScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) {
   float min_score = scores == nullptr ? -1 : min_competitive_score_;
   uint32_t count = 0;
   while (count == 0 && from < limit) count = next_matches(from, limit, min_score, docs);
@@ -265,7 +307,7 @@ uint32_t ExactPhraseScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t*
   return count;
 }
 
-uint32_t ExactPhraseScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
+uint32_t BatchPhraseScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
   DIAGON_ASSERT(is_batch(docs, count));
   if (occur == Occur::kShould && scores == nullptr) return count;
   std::array<uint32_t, kBatch> found;
@@ -274,7 +316,7 @@ uint32_t ExactPhraseScorer::apply(Occur occur, uint32_t* docs, double* scores, u
            kept = 0;
   for (uint32_t i = 0, at = 0; i < count; ++i) {
     bool match = at < matching && found[at] == docs[i];
-    uint32_t frequency = match ? frequencies_[at++] : 0;
+    float frequency = match ? frequencies_[at++] : 0;
     if (occur != Occur::kShould && match == (occur == Occur::kMustNot)) continue;
     docs[kept] = docs[i];
     if (scores != nullptr) scores[kept] = scores[i];
@@ -284,7 +326,7 @@ uint32_t ExactPhraseScorer::apply(Occur occur, uint32_t* docs, double* scores, u
   return kept;
 }
 
-void ExactPhraseScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
+void BatchPhraseScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
   DIAGON_ASSERT(from % 64 == 0);
   std::array<uint32_t, kBatch> docs;
   for (uint32_t at = from; at < to;) {
@@ -293,7 +335,7 @@ void ExactPhraseScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words
   }
 }
 
-uint32_t ExactPhraseScorer::advance(uint32_t target) {
+uint32_t BatchPhraseScorer::advance(uint32_t target) {
   DIAGON_ASSERT(before(target));
   std::array<uint32_t, kBatch> docs;
   for (;; ++buffer_at_) {

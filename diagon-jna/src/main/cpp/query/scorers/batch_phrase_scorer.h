@@ -8,33 +8,37 @@
 #include "postings/position_finder.h"
 #include "query/scorer.h"
 #include "query/scorers/max_score_cache.h"
+#include "query/scorers/phrase_matcher.h"
 #include "query/similarity.h"
 
 namespace diagon {
 
 // One term of a phrase.
-struct PhraseTerm {
+struct PhraseTerm : PhraseSlot {
   PostingsList list;
-  uint32_t offset = 0;  // position in the phrase
 };
 
-// Documents that contain the terms at consecutive positions (slop 0, one term per position). PhraseScorer does all
-// other phrases.
+// Documents that contain a phrase with one term per position. PhraseScorer does all other phrases.
 //
 // Works on batches, in three steps:
 // 1. Find the documents that contain the two rarest terms.
 // 2. Drop those that could not compete even if the phrase occurred as often as the less frequent of the two. Compare
 //    the positions of the two terms in the rest.
 // 3. Look up the other terms only in the documents where the two rarest are at the right distance.
-class ExactPhraseScorer final : public Scorer {
+//
+// The frequency of a sloppy phrase can exceed that of its terms, so it skips no blocks.
+class BatchPhraseScorer final : public Scorer {
  public:
   // terms: at least two, the rarest first.
-  ExactPhraseScorer(const std::vector<PhraseTerm>& terms, uint32_t max_doc, const uint8_t* norms,
+  BatchPhraseScorer(const std::vector<PhraseTerm>& terms, uint32_t slop, uint32_t max_doc, const uint8_t* norms,
                     const Bm25& similarity, float weight);
 
   uint32_t advance(uint32_t target) override;
   float score() override { return score_; }
   uint64_t cost() const override { return terms_[0]->finder.list().doc_freq; }
+  Work work() const override {
+    return {.list = static_cast<double>(cost()) * kPositionsWork, .test = kLookupWork + kPositionsWork};
+  }
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override;
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override;
   void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override;
@@ -50,6 +54,8 @@ class ExactPhraseScorer final : public Scorer {
     Term(const PhraseTerm& term, uint32_t last_offset) : finder(term.list), shift(last_offset - term.offset) {}
     // Resizes the arrays below; their contents are lost.
     void make_room(uint32_t count);
+    // Writes the shifted positions of candidate i, and returns their number.
+    uint32_t read(uint32_t i, std::vector<uint32_t>& positions);
 
     PositionFinder finder;
     uint32_t shift;                                // position + shift is the same for all terms of one match
@@ -63,8 +69,8 @@ class ExactPhraseScorer final : public Scorer {
     std::unique_ptr<uint32_t[]> places, freqs, starts;
   };
 
-  float score_of(uint32_t doc, uint32_t freq) const noexcept {
-    return Bm25::score(weight_, static_cast<float>(freq), norm_inverse_[norms_ == nullptr ? kNoNorm : norms_[doc]]);
+  float score_of(uint32_t doc, float freq) const noexcept {
+    return Bm25::score(weight_, freq, norm_inverse_[norms_ == nullptr ? kNoNorm : norms_[doc]]);
   }
   // Returns documents of [from, limit) that contain the two rarest terms and may score above min_score. Moves `from` to
   // where to continue.
@@ -79,6 +85,8 @@ class ExactPhraseScorer final : public Scorer {
   uint32_t keep_matches(uint32_t* docs, uint32_t count, float min_score);
   // The same for the phrase of the first `terms` terms.
   uint32_t keep_matches_of_first(size_t terms, uint32_t* docs, uint32_t count, float min_score);
+  // The same with a slop. For some of the terms, it only tests whether they are near enough.
+  uint32_t keep_sloppy_matches_of_first(size_t terms, uint32_t* docs, uint32_t count, float min_score);
   // Sets frequencies_ for the documents which[0, count), at most kChunk. Each term occurs at most kFewPositions times
   // in them.
   void count_few_positions(size_t terms, const uint32_t* which, uint32_t count);
@@ -96,7 +104,8 @@ class ExactPhraseScorer final : public Scorer {
   float weight_;
   bool use_bit_sets_;  // whether candidates are found by intersecting bit sets
   float min_competitive_score_ = -1;
-  std::vector<uint32_t> frequencies_;  // of the phrase, by candidate
+  std::optional<PhraseMatcher> sloppy_;
+  std::vector<float> frequencies_;  // of the phrase, by candidate
   std::array<uint32_t, kChunk * kFewPositions> few_, other_few_;
   std::vector<uint32_t> many_, other_many_;  // positions in one document
   // Matches behind doc_ that advance has found already.
