@@ -11,7 +11,7 @@ namespace {
 
 std::string number_key(int64_t key) { return std::to_string(key); }
 
-void add(const v1::Value& value, const ValuesSource& source, std::set<std::string>& keys) {
+void add(const v1::Value& value, const ValuesSource& source, std::set<std::string, std::less<>>& keys) {
   const FieldDef* field = source.field();
   if (source.is_string()) {
     keys.insert(field == nullptr ? text_of(value) : field->column_term(text_of(value)));
@@ -57,12 +57,30 @@ IncludeExclude::IncludeExclude(const v1::Aggregation& aggregation, const ValuesS
   exclude_regexp_ = compile_term_pattern(spec.exclude_regexp(), context);
 }
 
-bool IncludeExclude::accepts(const std::string& key) const {
+bool IncludeExclude::accepts(std::string_view key) const {
   if (num_partitions_ != 0) return in_partition(static_cast<int32_t>(murmur3_32(key, kPartitionSeed)));
   if (has_include_ && !include_.contains(key)) return false;
   if (include_regexp_ && !include_regexp_->matches(key)) return false;
   if (exclude_.contains(key)) return false;
   return !exclude_regexp_ || !exclude_regexp_->matches(key);
+}
+
+BitSet IncludeExclude::accepted_in(const TermDictionary& terms, const Deadline& deadline) const {
+  BitSet accepted(terms.size(), num_partitions_ == 0 && !has_include_ && !include_regexp_);
+  auto test = [&](std::string_view term, uint32_t ordinal) {
+    accepts(term) ? accepted.set(ordinal) : accepted.clear(ordinal);
+  };
+  auto test_matches = [&](TermPattern& pattern) {
+    for (MatchingTerms each(pattern, terms, deadline); each.next();) test(each.term(), each.ordinal());
+  };
+  for (const std::string& value : has_include_ ? include_ : exclude_) {
+    if (const auto ordinal = terms.find(value)) test(value, *ordinal);
+  }
+  if (TermPattern all(""); num_partitions_ != 0)
+    test_matches(all);
+  else if (!has_include_ && (include_regexp_ || exclude_regexp_))
+    test_matches(include_regexp_ ? *include_regexp_ : *exclude_regexp_);
+  return accepted;
 }
 
 bool IncludeExclude::accepts(int64_t key) const {

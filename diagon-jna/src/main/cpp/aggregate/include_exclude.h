@@ -16,9 +16,11 @@ class IncludeExclude {
   IncludeExclude(const v1::Aggregation& aggregation, const ValuesSource& source, const QueryContext& context);
 
   bool active() const noexcept { return active_; }
-  bool accepts(const std::string& key) const;
+  bool accepts(std::string_view key) const;
   // Compares numbers as column values.
   bool accepts(int64_t key) const;
+  // The ordinals of all accepted terms. It seeks to those that are included.
+  BitSet accepted_in(const TermDictionary& terms, const Deadline& deadline) const;
 
  private:
   // The partitions are those of OpenSearch.
@@ -30,7 +32,7 @@ class IncludeExclude {
 
   bool active_ = false, has_include_ = false;
   uint32_t partition_ = 0, num_partitions_ = 0;
-  std::set<std::string> include_, exclude_;
+  std::set<std::string, std::less<>> include_, exclude_;
   std::unique_ptr<Regexp> include_regexp_, exclude_regexp_;
 };
 

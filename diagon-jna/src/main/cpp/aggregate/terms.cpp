@@ -240,8 +240,19 @@ class TermsAggregator final : public Aggregator {
     if (verdict == 0) {
       bool taken = source_.is_string() ? filter_.accepts(keys_.term(key)) : filter_.accepts(key);
       verdict = taken ? 1 : 2;
+      // A term is read about ten times as fast in a walk of the dictionary, which also skips.
+      if (++single_verdicts_ == keys_.size() / 64 + 16 && source_.is_string()) find_all_verdicts();
     }
     return verdict == 1;
+  }
+  void find_all_verdicts() {
+    // The errors of a regular expression must not reveal hidden terms.
+    for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) {
+      if (context_.snapshot.segment(i).counted_docs() != context_.snapshot.segment(i).max_doc()) return;
+    }
+    const BitSet accepted =
+        filter_.accepted_in(context_.snapshot.ordinals(source_.field()->name).terms(), *context_.deadline);
+    for (uint32_t key = 0; key < accepted.size(); ++key) verdicts_[key] = accepted.get(key) ? 1 : 2;
   }
 
   // The buckets that may be among the first. documents: those of all buckets.
@@ -378,6 +389,7 @@ class TermsAggregator final : public Aggregator {
   std::optional<Script> heuristic_;
   std::vector<uint64_t> owner_counts_;  // documents of each owner, for significant_terms
   std::vector<uint8_t> verdicts_;       // by key: 0 not checked yet, 1 accepted, 2 rejected
+  uint64_t single_verdicts_ = 0;
   std::vector<uint32_t> matched_, matched_buckets_;
   BatchCodes<uint32_t> batch_;
   std::optional<DeferredDocs> deferred_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <memory>
 #include <tuple>
 
 namespace diagon {
@@ -19,22 +20,13 @@ uint64_t first_bytes(uint64_t word, uint32_t count) noexcept {
 }  // namespace
 
 void SymbolTable::decode(std::string_view codes, std::string& out) const {
-  constexpr size_t kStep = 64;
-  std::array<char, kStep * 8> buffer;
-  for (size_t at = 0; at < codes.size();) {
-    char* next = buffer.data();
-    for (const size_t end = std::min(at + kStep, codes.size()); at < end; ++at) {
-      const auto code = static_cast<uint8_t>(codes[at]);
-      if (code == kEscape) [[unlikely]] {
-        if (++at < codes.size()) *next++ = codes[at];
-        continue;
-      }
-      // A copy of constant size is a single store. The next symbol overwrites the excess bytes.
-      std::memcpy(next, &symbols[code], 8);
-      next += std::min<uint8_t>(sizes[code], 8);
-    }
-    out.append(buffer.data(), static_cast<size_t>(next - buffer.data()));
+  std::array<char, 4096> buffer;
+  if (8 * codes.size() <= buffer.size()) {
+    out.append(buffer.data(), static_cast<size_t>(decode(codes, buffer.data()) - buffer.data()));
+    return;
   }
+  const auto large = std::make_unique_for_overwrite<char[]>(8 * codes.size());
+  out.append(large.get(), decode(codes, large.get()));
 }
 
 template <typename F>

@@ -1,7 +1,9 @@
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
+#include <cstring>
 #include <span>
 #include <string>
 #include <string_view>
@@ -20,6 +22,20 @@ struct SymbolTable {
   std::array<uint64_t, 256> symbols{};  // little-endian, padded with zeros
   std::array<uint8_t, 256> sizes{};
 
+  // Returns the end of the text. `out` has room for 8 bytes per code.
+  char* decode(std::string_view codes, char* out) const noexcept {
+    for (size_t at = 0; at < codes.size(); ++at) {
+      const auto code = static_cast<uint8_t>(codes[at]);
+      if (code == kEscape) [[unlikely]] {
+        if (++at < codes.size()) *out++ = codes[at];
+        continue;
+      }
+      // A copy of constant size is a single store. The next symbol overwrites the excess bytes.
+      std::memcpy(out, &symbols[code], 8);
+      out += std::min<uint8_t>(sizes[code], 8);
+    }
+    return out;
+  }
   void decode(std::string_view codes, std::string& out) const;  // appends
 };
 

@@ -75,17 +75,21 @@ uint16_t base_for(std::vector<size_t>& numbers) {
 
 }  // namespace
 
-TermDictionaryWriter::TermDictionaryWriter(SectionWriter& out, Compression compression)
+TermDictionaryWriter::TermDictionaryWriter(SectionWriter& out, Compression compression, bool with_trigrams)
     : out_(out),
       terms_(out.spool()),
       blocks_(out.spool()),
       doc_freqs_(out.spool()),
-      is_sampling_(compression == Compression::kIfLarge) {}
+      is_sampling_(compression == Compression::kIfLarge) {
+  if (with_trigrams && written_file_version() >= kNewestFileVersion)
+    trigrams_ = std::make_unique<TrigramIndexWriter>(out);
+}
 
 void TermDictionaryWriter::add(std::string_view term, uint32_t doc_freq) {
   format_limits::terms.check(meta_.count + uint64_t{1});
   const size_t shared = meta_.count++ % kTermsPerBlock == 0 ? 0 : common_prefix(previous_, term);
   previous_ = term;
+  if (trigrams_ != nullptr) trigrams_->add((meta_.count - 1) / kTermsPerBlock, term, shared);
   doc_freqs_.add(doc_freq);
   if (!is_sampling_) return write(shared, term.substr(shared));
   waiting_.push_back({static_cast<uint32_t>(shared), static_cast<uint32_t>(term.size() - shared)});
@@ -162,6 +166,7 @@ void TermDictionaryWriter::finish(const std::string& prefix) {
   blocks_.finish(prefix + "term_blocks", out_);
   if (encoder_ != nullptr) out_.add_value(prefix + "term_symbols", encoder_->table());
   out_.add_value(prefix + "term_meta", meta_);
+  if (trigrams_ != nullptr) trigrams_->finish(prefix);
 }
 
 TermDictionary::TermDictionary(const SectionFile& file, const std::string& prefix, uint32_t max_doc) {
@@ -173,6 +178,7 @@ TermDictionary::TermDictionary(const SectionFile& file, const std::string& prefi
                         (meta_.count + uint64_t{kTermsPerBlock} - 1) / kTermsPerBlock, terms_.size());
   doc_freqs_ = PackedLongs(file.section(prefix + "doc_freqs"), meta_.count, max_doc);
   if (file.has(prefix + "term_symbols")) symbols_ = &file.value<SymbolTable>(prefix + "term_symbols");
+  if (TrigramIndex::exists(file, prefix)) trigrams_ = std::make_shared<TrigramIndex>(file, prefix, block_count());
   pivot_count_ = std::min(block_count() / 2, 4096u);
   if (pivot_count_ > 1) pivots_ = std::make_unique<std::atomic<uint64_t>[]>(pivot_count_);
 }
@@ -322,42 +328,74 @@ uint32_t TermDictionary::lower_bound(std::string_view term) const {
   return terms.seek_ceil(term) ? terms.ordinal() : size();
 }
 
+inline char* TermIterator::reserve(size_t size) {
+  if (term_.size() < size + kPadding) [[unlikely]]
+    term_.resize(2 * (size + kPadding));
+  return term_.data();
+}
+
+[[gnu::always_inline]] inline void TermIterator::read_term() {
+  const TermDictionary& from = *dictionary_;
+  const uint8_t* at = at_;
+  const auto [shared, suffix] =
+      next_ % kTermsPerBlock == 0 ? from.read_first(next_ / kTermsPerBlock, at) : from.read_next(at);
+  at_ = at;
+  ++next_;
+  const size_t kept = shared_ = std::min(shared, size_);
+  if (from.symbols_ != nullptr) {
+    char* const text = reserve(kept + 8 * suffix.size());
+    size_ = static_cast<size_t>(from.symbols_->decode(suffix, text + kept) - text);
+    return;
+  }
+  char* const to = reserve(size_ = kept + suffix.size()) + kept;
+  // A copy of constant size needs no call. The bytes after the suffix are verified, as the head of the next entry.
+  static_assert(kPadding <= kMaxEntryHead);
+  if (suffix.size() <= kPadding && static_cast<size_t>(from.end() - at) >= kPadding)
+    std::memcpy(to, suffix.data(), kPadding);
+  else
+    std::memcpy(to, suffix.data(), suffix.size());
+}
+
 bool TermIterator::next() {
   if (next_ >= dictionary_->size()) {
     next_ = dictionary_->size() + 1;
     return false;
   }
-  if (next_ % kTermsPerBlock == 0) {
-    const std::string_view first =
-        dictionary_->suffix_of(dictionary_->read_first(next_ / kTermsPerBlock, at_), buffer_);
-    shared_ = common_prefix(term_, first);
-    term_ = first;
-  } else {
-    const TermDictionary::Entry entry = dictionary_->read_next(at_);
-    shared_ = std::min(entry.shared, term_.size());
-    term_.erase(shared_);
-    dictionary_->append_suffix(entry, term_);
-  }
-  ++next_;
+  read_term();
   return true;
+}
+
+void TermIterator::seek_ordinal(uint32_t wanted) {
+  DIAGON_ASSERT(wanted < dictionary_->size());
+  const uint32_t first = wanted - wanted % kTermsPerBlock;
+  if (next_ < first || next_ > wanted) next_ = first;
+  size_t shared = SIZE_MAX;
+  for (; next_ <= wanted; shared = std::min(shared, shared_)) read_term();
+  shared_ = shared;
+}
+
+void TermIterator::scan_for(const SubstringFilter& filter, uint32_t last) {
+  DIAGON_ASSERT(last < dictionary_->size());
+  static_assert(kPadding >= SubstringFilter::kPadding);
+  for (size_t known = 0; next_ <= last && !filter.may_match(term(), known); known = shared_) read_term();
 }
 
 bool TermIterator::seek_ceil(std::string_view wanted) {
   const uint32_t count = dictionary_->size();
   if (count == 0) return false;
-  const bool forwards = next_ > 0 && next_ <= count && term_ < wanted;
+  const bool forwards = next_ > 0 && next_ <= count && term() < wanted;
   const uint32_t current = forwards ? (next_ - 1) / kTermsPerBlock : 0;
   const uint32_t block = dictionary_->block_of(wanted, current);
   size_t shared = SIZE_MAX;
   if (!forwards || block != current) {
     next_ = block * kTermsPerBlock;
     next();
-    if (term_ >= wanted) return true;
+    if (term() >= wanted) return true;
     shared = shared_;
   }
   // `common` is the length of the prefix that `wanted` shares with the previous entry. An entry has to be compared only
   // if it shares exactly that much with the previous one.
-  const size_t first_common = common_prefix(term_, wanted);
+  const size_t first_common = common_prefix(term(), wanted);
   size_t common = first_common;
   for (const uint64_t end = std::min<uint64_t>(count, (block + uint64_t{1}) * kTermsPerBlock); next_ < end;) {
     const TermDictionary::Entry entry = dictionary_->read_next(at_);
@@ -375,9 +413,7 @@ bool TermIterator::seek_ceil(std::string_view wanted) {
     }
     // term_ was not updated for the skipped entries. The shared prefix of this entry is also a prefix of `wanted`.
     const size_t kept = std::min(first_common, entry.shared);
-    term_.resize(kept);
-    term_ += wanted.substr(kept, entry.shared - kept);
-    term_ += suffix;
+    std::ranges::copy(suffix, std::copy_n(wanted.data(), entry.shared, reserve(size_ = entry.shared + suffix.size())));
     shared_ = std::min(shared, kept);
     return true;
   }

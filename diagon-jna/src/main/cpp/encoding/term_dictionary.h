@@ -11,6 +11,7 @@
 
 #include "encoding/packed_longs.h"
 #include "encoding/symbol_table.h"
+#include "encoding/trigram_index.h"
 #include "store/section_file.h"
 
 namespace diagon {
@@ -23,6 +24,7 @@ namespace diagon {
 //   term_symbols  a SymbolTable that the suffixes are compressed with. Only large dictionaries of long terms have one
 //   doc_freqs     PackedLongs: the number of documents of each term
 //   term_meta     a DictionaryMeta
+//   trigram_…     a TrigramIndex. Only wildcard fields have one
 //
 // A term is stored as the length of the prefix that it shares with the previous one, and its suffix:
 //
@@ -46,7 +48,8 @@ class TermDictionaryWriter {
   // Compressed terms take about half of the space. Scans of the dictionary take longer, as for a fuzzy query.
   enum class Compression { kNever, kIfLarge };
 
-  TermDictionaryWriter(SectionWriter& out, Compression compression);
+  // Files of the oldest version get no trigrams.
+  TermDictionaryWriter(SectionWriter& out, Compression compression, bool with_trigrams = false);
 
   // Terms ascend. Throws kIllegalState after 2^32 - 2 terms.
   void add(std::string_view term, uint32_t doc_freq);
@@ -74,6 +77,7 @@ class TermDictionaryWriter {
   bool is_sampling_;
   std::vector<Waiting> waiting_;
   std::string waiting_suffixes_;
+  std::unique_ptr<TrigramIndexWriter> trigrams_;
 };
 
 // Reads a dictionary in place. If the file is forged, lookups may be wrong, but never read out of bounds. Every method
@@ -86,6 +90,7 @@ class TermDictionary {
 
   uint32_t size() const noexcept { return meta_.count; }
   const PackedLongs& doc_freqs() const noexcept { return doc_freqs_; }
+  const TrigramIndex* trigrams() const noexcept { return trigrams_.get(); }  // may be null
   // Reading a term takes two steps. Locating several terms first lets their cache misses overlap.
   struct Place {
     const uint8_t* block;
@@ -132,6 +137,7 @@ class TermDictionary {
   Section terms_;
   PackedLongs blocks_, doc_freqs_;
   const SymbolTable* symbols_ = nullptr;
+  std::shared_ptr<const TrigramIndex> trigrams_;
   // The first eight bytes of the terms at the top of the binary search, as a heap from index 1; 0: not read yet. They
   // take at most 32 KiB, and spare a lookup up to twelve reads of a block.
   std::shared_ptr<std::atomic<uint64_t>[]> pivots_;
@@ -146,16 +152,28 @@ class TermIterator {
   bool next();
   // Moves to the first term >= `wanted`, forwards or backwards.
   bool seek_ceil(std::string_view wanted);
-  size_t shared() const noexcept { return shared_; }  // see TermCursor
-  const std::string& term() const noexcept { return term_; }
+  // Moves to a term of the dictionary, forwards or backwards.
+  void seek_ordinal(uint32_t wanted);
+  // Moves to the first term from the current one on that passes the filter, but not beyond the term `last`.
+  void scan_for(const SubstringFilter& filter, uint32_t last);
+  // After next() or a seek: the term begins with this many bytes of the term before the move.
+  size_t shared() const noexcept { return shared_; }
+  std::string_view term() const noexcept { return {term_.data(), size_}; }  // valid until the iterator moves
   uint32_t ordinal() const noexcept { return next_ - 1; }
 
  private:
+  // So many bytes after the term may be read and written.
+  static constexpr size_t kPadding = 16;
+
+  // Makes room for a term of this size.
+  char* reserve(size_t size);
+  void read_term();
+
   const TermDictionary* dictionary_;
   uint32_t next_ = 0;  // the term that next() moves to
   const uint8_t* at_ = nullptr;
   std::string term_, buffer_;
-  size_t shared_ = 0;
+  size_t size_ = 0, shared_ = 0;  // the term is the beginning of term_
 };
 
 // Iterates over the distinct terms of several dictionaries in ascending order. Starts before the first.

@@ -58,7 +58,6 @@ class Terms final : public TermCursor {
   explicit Terms(const InvertedReader& field) : field_(field), walk_(field.dictionary()) {}
   bool next() override { return walk_.next(); }
   bool seek_ceil(std::string_view term) override { return walk_.seek_ceil(term); }
-  size_t shared() const override { return walk_.shared(); }
   std::string_view term() const override { return walk_.term(); }
   TermPostings postings() const override { return field_.at(walk_.ordinal()); }
 
@@ -103,6 +102,17 @@ std::optional<TermPostings> InvertedReader::find(std::string_view term) const {
 }
 
 std::unique_ptr<TermCursor> InvertedReader::terms() const { return std::make_unique<Terms>(*this); }
+
+std::span<const uint32_t> InvertedReader::summary(
+    SummaryKind kind, const std::function<std::vector<uint32_t>(const TermDictionary&)>& compute) const {
+  auto create = [&] {
+    auto made = std::make_unique<Summary>();
+    made->numbers = compute(dictionary_);
+    made->held.set(made->numbers.size() * sizeof(uint32_t));
+    return made;
+  };
+  return summaries_[kind].get(create).numbers;
+}
 
 std::string_view InvertedReader::list_bytes(uint64_t offset, uint64_t most) const {
   return lists_.read(offset, std::min(most, lists_.size() - offset));

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -19,14 +20,25 @@ class InvertedReader final : public InvertedField {
   std::optional<TermPostings> find(std::string_view term) const override;
   std::unique_ptr<TermCursor> terms() const override;
   uint64_t count_terms() const override { return dictionary_.size(); }
+  const InvertedReader& stored() const override { return *this; }
+  TermPostings at(uint32_t ordinal) const override;
   PostingsList list(const TermPostings& term, Reads reads = Reads::kDocs) const override;
 
   const TermDictionary& dictionary() const noexcept { return dictionary_; }
-  TermPostings at(uint32_t ordinal) const;
+  // Numbers that a search derives from all terms. Returns those of a kind, and computes them if there are none. They
+  // are kept as long as the field. A kind always has the same `compute`.
+  enum SummaryKind { kSignatures, kBestCompletions, kSummaryKinds };
+  std::span<const uint32_t> summary(SummaryKind kind,
+                                    const std::function<std::vector<uint32_t>(const TermDictionary&)>& compute) const;
   // Checks all lists.
   void verify() const;
 
  private:
+  struct Summary {
+    std::vector<uint32_t> numbers;
+    TrackedMemory held{MemoryCategory::kOrdinals};
+  };
+
   // Returns the verified bytes of the section `lists` from an offset on, at most `most`.
   std::string_view list_bytes(uint64_t offset, uint64_t most) const;
   void read_long(PostingsList& list, const uint8_t* at, const uint8_t* end) const;
@@ -46,6 +58,7 @@ class InvertedReader final : public InvertedField {
   Lazy<std::vector<uint32_t>> full_headers_;  // of a list with every document
   // Two bits for each term: its documents are checked, and its positions are.
   Lazy<std::unique_ptr<std::atomic<uint8_t>[]>> checked_;
+  std::array<Lazy<Summary>, kSummaryKinds> summaries_;
 };
 
 }  // namespace diagon

@@ -16,7 +16,7 @@ InvertedWriter::InvertedWriter(SectionWriter& out, uint32_t max_doc, PostingsOpt
                                std::vector<uint8_t> norms)
     : out_(out),
       norms_(std::move(norms)),
-      terms_(out, options.terms),
+      terms_(out, options.terms, options.trigrams),
       list_starts_(out.spool()),
       lists_(out.spool()),
       headers_(out.spool()),

@@ -21,6 +21,7 @@ struct PostingsOptions {
   bool positions = false;
   bool features = false;  // the frequencies are values of features
   TermDictionaryWriter::Compression terms = TermDictionaryWriter::Compression::kNever;
+  bool trigrams = false;
 };
 
 // Writes the dictionary and the inverted index of one field. Terms are added in ascending order, and so are the

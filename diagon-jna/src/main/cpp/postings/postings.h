@@ -16,6 +16,8 @@
 
 namespace diagon {
 
+class InvertedReader;  // postings/inverted_reader.h
+
 inline constexpr uint32_t kNoMoreDocs = UINT32_MAX;
 
 // The statistics of a term, and the offset of its postings list. Cheap to copy.
@@ -135,9 +137,7 @@ class TermCursor {
   // Each returns whether there is a current term.
   virtual bool next() = 0;
   virtual bool seek_ceil(std::string_view term) = 0;  // moves to the first term >= term
-  // The current term begins with this many bytes of the term before the last move.
-  virtual size_t shared() const = 0;
-  virtual std::string_view term() const = 0;  // valid until the cursor moves
+  virtual std::string_view term() const = 0;          // valid until the cursor moves
   virtual TermPostings postings() const = 0;
 };
 
@@ -162,6 +162,10 @@ class InvertedField {
   virtual std::optional<TermPostings> find(std::string_view term) const = 0;
   virtual std::unique_ptr<TermCursor> terms() const = 0;
   virtual uint64_t count_terms() const = 0;
+  // The field as the segment has it, with the terms that a user may not see. Ordinals are those of its dictionary.
+  virtual const InvertedReader& stored() const = 0;
+  virtual bool is_visible(std::string_view /*term*/, uint32_t /*ordinal*/) const { return true; }
+  virtual TermPostings at(uint32_t ordinal) const = 0;
   // Positions are read and verified only for those who ask for them.
   enum class Reads { kDocs, kPositions };
   virtual PostingsList list(const TermPostings& term, Reads reads = Reads::kDocs) const = 0;

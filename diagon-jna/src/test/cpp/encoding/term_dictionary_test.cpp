@@ -44,8 +44,10 @@ TEST(TermDictionaryTest, CompressedTermsAreSmallerAndAreFoundLikeOthers) {
       const auto at = std::ranges::lower_bound(terms, wanted);
       ASSERT_EQ(dictionary.lower_bound(wanted), at - terms.begin());
       ASSERT_EQ(dictionary.find(wanted).has_value(), distinct.contains(wanted));
+      const std::string last(sought.term());
       ASSERT_EQ(sought.seek_ceil(wanted), at != terms.end());
       if (at != terms.end()) ASSERT_EQ(sought.term(), *at);
+      if (at != terms.end()) ASSERT_TRUE(at->starts_with(last.substr(0, sought.shared())));
     }
   }
   EXPECT_LT(sizes[1], sizes[0] * 2 / 3);

@@ -164,7 +164,6 @@ TEST_F(InvertedTest, TermsAreFoundByNameAndBySeeking) {
       std::string next = step % 4 == 3 ? last + random_term() : "";
       at = next.empty() ? std::next(at) : terms.lower_bound(next);
       ASSERT_EQ(next.empty() ? sought->next() : sought->seek_ceil(next), at != terms.end());
-      if (at != terms.end()) ASSERT_TRUE(at->first.starts_with(last.substr(0, sought->shared())));
     }
   }
 }

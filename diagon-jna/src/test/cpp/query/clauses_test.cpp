@@ -347,7 +347,7 @@ TEST(RegexpTest, FollowsLucenesSyntax) {
   EXPECT_TRUE(matches("foo<1-100>", "foo07"));
   EXPECT_FALSE(matches("foo<1-100>", "foo101"));
   EXPECT_TRUE(matches("\\.\"a*\"@", ".a*xyz"));
-  EXPECT_EQ(Regexp("abc[de]", {}).prefix(), "abc");
+  EXPECT_EQ(RegexpAutomaton("abc[de]", {}).prefix(), "abc");
   EXPECT_THROW(Regexp("a(b", {}), Error);
 }
 

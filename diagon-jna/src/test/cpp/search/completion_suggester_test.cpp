@@ -57,6 +57,35 @@ TEST_F(SuggesterTest, SuggestsEqualInputsOnceOnRequest) {
   EXPECT_EQ(suggest("fox", 5, true), (Texts{"fox:1:0", "foxes:1:other"}));
 }
 
+TEST_F(SuggesterTest, FindsTheBestOfManyInputs) {
+  std::mt19937 random(test_seed(4));
+  auto word = [&](size_t length) {
+    std::string letters(length, ' ');
+    for (char& letter : letters) letter = "abAB"[random() % 4];
+    return letters;
+  };
+  std::set<std::tuple<int, std::string, int>> inputs;  // the best first
+  for (int id = 0; id < 1500; ++id) {
+    const std::string input = word(7);
+    const int weight = 1 + static_cast<int>(random() % (std::tolower(input[0]) == 'a' ? 2 : 1000));
+    fixture.index(std::to_string(id),
+                  R"({"name":{"input":")" + input + R"(","weight":)" + std::to_string(weight) + "}}");
+    if (id % 3 != 0) inputs.emplace(-weight, input, id);
+    if (id % 750 == 749) fixture.shard().refresh();
+  }
+  for (int id = 0; id < 1500; id += 3) fixture.remove(std::to_string(id));
+  fixture.shard().refresh();
+  for (uint32_t size = 1; size < 40; ++size) {
+    const std::string prefix = word(1 + size % 3);
+    Texts expected;
+    for (const auto& [weight, input, id] : inputs) {
+      if (expected.size() < size && strncasecmp(input.c_str(), prefix.c_str(), prefix.size()) == 0)
+        expected.push_back(input + ":" + std::to_string(-weight) + ":" + std::to_string(id));
+    }
+    EXPECT_EQ(suggest(prefix, size), expected);
+  }
+}
+
 // Counts the edits between two words. A transposition is one edit.
 size_t distance(const std::string& a, const std::string& b) {
   std::vector<std::vector<size_t>> rows(a.size() + 1, std::vector<size_t>(b.size() + 1));

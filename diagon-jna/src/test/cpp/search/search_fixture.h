@@ -69,6 +69,7 @@ class SearchFixture {
     add("place", v1::GEO_POINT);
     add("span", v1::LONG_RANGE);
     add("name", v1::COMPLETION);
+    add("parcel", v1::WILDCARD);
     add("rank", v1::RANK_FEATURE);
     add("title", v1::TEXT);
     (*config.mutable_mapping()->mutable_properties()->rbegin()->mutable_other_parameters())["fielddata"] = "true";

@@ -1,112 +1,56 @@
 #include "query/automata/regexp.h"
 
-#include <array>
-#include <map>
-#include <unordered_map>
-#include <vector>
-
 #include "base/error.h"
-#include "base/utf8.h"
-#include "query/automata/regexp_nodes.h"
 
 namespace diagon {
 
-class RegexpAutomaton {
- public:
-  RegexpAutomaton(std::string_view pattern, const RegexpOptions& options)
-      : nodes_(options.memory), memory_(options.memory), limit_(options.max_states) {
-    nodes_.limit_work(kMaxParsingWork, limit_);
-    start_ = parse_regexp(pattern, options, nodes_);
-    nodes_.limit_work(kWorkPerState * limit_, limit_);
-  }
-
-  std::string prefix() {
-    std::string out;
-    RegexpNodes::Id at = start_, rest;
-    char32_t c;
-    while (out.size() < 256 && nodes_.leading_character(at, c, rest)) {
-      append_utf8(out, c);
-      at = rest;
-    }
-    return out;
-  }
-
-  bool matches_beginning(std::string_view text, size_t& read) {
-    RegexpNodes::Id at = start_;
-    for (read = 0; !nodes_.accepts_empty(at);) {
-      if (at == RegexpNodes::kMatchNothing) return false;
-      if (read == text.size()) {
-        ++read;
-        return false;
-      }
-      char32_t c;
-      read = decode_utf8(text, read, c);
-      at = step(at, c);
-    }
-    return true;
-  }
-
-  bool matches(std::string_view text) {
-    RegexpNodes::Id at = start_;
-    for (size_t i = 0; i < text.size();) {
-      char32_t c;
-      i = decode_utf8(text, i, c);
-      at = step(at, c);
-      if (at == RegexpNodes::kMatchNothing) return false;
-    }
-    return nodes_.accepts_empty(at);
-  }
-
- private:
-  static constexpr uint32_t kUnknown = UINT32_MAX;
+RegexpAutomaton::RegexpAutomaton(std::string_view pattern, const RegexpOptions& options)
+    : nodes_(options.memory), memory_(options.memory), limit_(options.max_states) {
   // Limits on the work. 10,000 states may take about 0.1 s, and parsing the longest expression about 0.5 s.
-  static constexpr uint64_t kWorkPerState = 200;
-  static constexpr uint64_t kMaxParsingWork = 10'000'000;
-
-  struct State {
-    State() { ascii.fill(kUnknown); }
-    std::array<uint32_t, 128> ascii;
-    std::map<char32_t, uint32_t> others;
-  };
-
-  RegexpNodes::Id step(RegexpNodes::Id at, char32_t c) {
-    State& state = state_of(at);
-    if (c < 128) {
-      if (state.ascii[c] == kUnknown) state.ascii[c] = nodes_.derive(at, c);
-      return state.ascii[c];
-    }
-    auto found = state.others.find(c);
-    if (found != state.others.end()) return found->second;
-    RegexpNodes::Id next = nodes_.derive(at, c);
-    // The memory budget does not count these transitions, so their number is limited. Others are derived each time.
-    if (state.others.size() < 4096) state.others.emplace(c, next);
-    return next;
-  }
-  State& state_of(RegexpNodes::Id at) {
-    auto [found, fresh] = states_.try_emplace(at);
-    if (!fresh) return found->second;
-    if (memory_ != nullptr) memory_->reserve(sizeof(State), "regular expression");
-    if (states_.size() > limit_) nodes_.give_up();
-    return found->second;
-  }
-
-  RegexpNodes nodes_;
-  MemoryBudget* memory_;
-  RegexpNodes::Id start_;
-  uint32_t limit_;
-  std::unordered_map<RegexpNodes::Id, State> states_;
-};
-
-Regexp::Regexp(std::string_view pattern, const RegexpOptions& options)
-    : automaton_(std::make_unique<RegexpAutomaton>(pattern, options)) {
-  prefix_ = automaton_->prefix();
+  constexpr uint64_t kWorkPerState = 200, kMaxParsingWork = 10'000'000;
+  nodes_.limit_work(kMaxParsingWork, limit_);
+  root_ = parse_regexp(pattern, options, nodes_);
+  state_of(RegexpNodes::kMatchNothing);
+  state_of(nodes_.star(nodes_.any()));
+  start_ = state_of(root_);
+  nodes_.limit_work(kWorkPerState * limit_, limit_);
 }
-Regexp::~Regexp() = default;
 
-bool Regexp::matches(std::string_view text) const { return automaton_->matches(text); }
+RegexpAutomaton::State RegexpAutomaton::state_of(RegexpNodes::Id node) {
+  if (auto known = by_node_.find(node); known != by_node_.end()) return known->second;
+  if (states_.size() > uint64_t{limit_} + kAnything + 1) nodes_.give_up();
+  if (memory_ != nullptr) memory_->reserve(sizeof(Details) + sizeof(ascii_[0]), "regular expression");
+  ascii_.emplace_back().fill(kUnknown);
+  states_.push_back({.node = node, .accepts = nodes_.accepts_empty(node)});
+  return by_node_[node] = static_cast<State>(states_.size() - 1);
+}
 
-bool Regexp::matches_beginning(std::string_view text, size_t& read) const {
-  return automaton_->matches_beginning(text, read);
+RegexpAutomaton::State RegexpAutomaton::find_transition(State from, char32_t c) {
+  if (auto known = states_[from].others.find(c); known != states_[from].others.end()) return known->second;
+  const State to = state_of(nodes_.derive(states_[from].node, c));
+  // The memory budget does not count other transitions, so their number is limited. More are derived each time.
+  if (c < kAscii)
+    ascii_[from][c] = to;
+  else if (states_[from].others.size() < 4096)
+    states_[from].others.emplace(c, to);
+  return to;
+}
+
+char32_t RegexpAutomaton::next_after(State state, char32_t c) {
+  std::optional<RegexpNodes::Ranges>& first = states_[state].first;
+  if (!first) {
+    first = nodes_.first_characters(states_[state].node);
+    if (memory_ != nullptr) memory_->reserve(first->size() * sizeof(first->front()), "regular expression");
+  }
+  const auto range = std::ranges::partition_point(*first, [c](const auto& each) { return each.second <= c; });
+  return range == first->end() ? kNoCodePoint : std::max<char32_t>(range->first, c + 1);
+}
+
+std::string RegexpAutomaton::prefix() const {
+  std::string out;
+  char32_t c;
+  for (RegexpNodes::Id at = root_; out.size() < 256 && nodes_.leading_character(at, c, at);) append_utf8(out, c);
+  return out;
 }
 
 }  // namespace diagon

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/error.h"
+#include "base/utf8.h"
 
 namespace diagon {
 
@@ -231,6 +232,59 @@ RegexpNodes::Id RegexpNodes::derive(Id start, char32_t c) {
     open.pop_back();
   }
   return derived_[start].id;
+}
+
+RegexpNodes::Ranges RegexpNodes::first_characters(Id start) {
+  ++round_;  // marks the visited nodes
+  derived_.resize(nodes_.size());
+  Ranges ranges;
+  for (std::vector<Id> open{start}, parts; !open.empty();) {
+    const Id id = open.back();
+    open.pop_back();
+    if (std::exchange(derived_[id].round, round_) == round_) continue;
+    if (nodes_[id].kind == Kind::kComplement) return {{0, kLast}};
+    ranges.insert(ranges.end(), nodes_[id].ranges.begin(), nodes_[id].ranges.end());
+    needed(id, parts);
+    open.insert(open.end(), parts.begin(), parts.end());
+  }
+  return normalize(std::move(ranges));
+}
+
+std::vector<RegexpNodes::Id> RegexpNodes::operands(Kind kind, Id id) const {
+  // Shared nodes can stand for very many operands. The last result then has all the others.
+  constexpr size_t kMaxOperands = 100;
+  std::vector<Id> out;
+  for (; nodes_[id].kind == kind && out.size() < kMaxOperands; id = nodes_[id].b) out.push_back(nodes_[id].a);
+  out.push_back(id);
+  return out;
+}
+
+std::vector<std::string> RegexpNodes::literal_runs(Id id) const {
+  std::vector<std::string> runs(1);
+  for (Id part : operands(Kind::kConcat, id)) {
+    const Ranges& set = nodes_[part].ranges;
+    const char32_t c = set.empty() ? 0 : set[0].first, lower = c >= 'A' && c <= 'Z' ? c | kCaseBit : c;
+    if (c != 0xFFFD && (set == Ranges{{c, c}} || set == Ranges{{c, c}, {lower, lower}}))
+      append_utf8(runs.back(), c);
+    else
+      runs.emplace_back();
+  }
+  return runs;
+}
+
+std::vector<Substrings> RegexpNodes::required_substrings(Id id) const {
+  std::vector<Substrings> required;
+  for (std::string& run : literal_runs(id)) required.push_back({std::move(run)});
+  std::vector<Id> parts = operands(Kind::kConcat, id);
+  std::ranges::sort(parts);
+  parts.erase(std::unique(parts.begin(), parts.end()), parts.end());
+  for (Id part : parts) {
+    if (nodes_[part].kind != Kind::kAlternation) continue;
+    Substrings& any = required.emplace_back();
+    for (Id choice : operands(Kind::kAlternation, part))
+      any.push_back(std::ranges::max(literal_runs(choice), {}, std::ranges::size));
+  }
+  return required;
 }
 
 bool RegexpNodes::leading_character(Id id, char32_t& c, Id& rest) const {

@@ -10,10 +10,19 @@
 #include <utility>
 #include <vector>
 
-#include "query/automata/regexp.h"
+#include "encoding/substrings.h"
 #include "query/context.h"
 
 namespace diagon {
+
+struct RegexpOptions {
+  // Optional operators, joined by "|": ALL (same as empty), NONE, COMPLEMENT, INTERVAL, INTERSECTION, ANYSTRING, EMPTY.
+  std::string flags;
+  bool case_insensitive = false;
+  uint32_t max_states = 10000;
+  // Where the memory of the automaton is counted; null: not counted.
+  MemoryBudget* memory = nullptr;
+};
 
 // The syntax tree of a regular expression, with its derivatives: the derivative by a character matches what may follow
 // that character (Brzozowski, "Derivatives of Regular Expressions", 1964). The derivatives are the states of the
@@ -59,6 +68,10 @@ class RegexpNodes {
   // If every match begins with one certain character, returns true and sets c to it and rest to the remaining
   // expression.
   bool leading_character(Id id, char32_t& c, Id& rest) const;
+  // The characters that a match may begin with. It visits no more nodes than `derive`.
+  Ranges first_characters(Id id);
+  // Each match contains one text of each result. Texts may be empty.
+  std::vector<Substrings> required_substrings(Id id) const;
 
   static Ranges normalize(Ranges ranges);
   static Ranges invert(const Ranges& ranges);
@@ -87,6 +100,11 @@ class RegexpNodes {
     Id id = 0;
   };
 
+  // The operands of a node of this kind, or else the node itself.
+  std::vector<Id> operands(Kind kind, Id id) const;
+  // The runs of single characters in a concatenation; at least one. The cases of an ASCII letter count as one
+  // character.
+  std::vector<std::string> literal_runs(Id id) const;
   Id add(Node node);
   Id make(Kind kind, Id a, Id b, bool accepts_empty);
   // Whether all of these nodes are derived; pushes those that are not on the stack.

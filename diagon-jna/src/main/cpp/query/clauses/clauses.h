@@ -12,6 +12,7 @@
 #include "analysis/token_graph.h"
 #include "diagon/v1/query.pb.h"
 #include "geo/shape.h"
+#include "query/automata/wildcard.h"
 #include "query/compiler.h"
 #include "query/scorers/term_union.h"
 #include "query/scorers/window_scorer.h"
@@ -144,12 +145,11 @@ WeightPtr prefix_weight(Compiler& compiler, const FieldDef& field, const std::st
                         const v1::Rewrite& rewrite);
 // Normalizes the literal parts of a wildcard pattern. Without a normalizer, it returns the pattern.
 std::string normalize_pattern(const Analyzer* normalizer, const std::string& pattern);
-// The first `limit` terms of the field in this shard that start with the prefix and are accepted, in ascending order.
-std::vector<std::string> expand_terms(const Compiler& compiler, const FieldDef& field, std::string_view prefix,
-                                      const std::function<bool(std::string_view)>& accept, size_t limit);
-// Documents with a term that starts with the prefix and is accepted. By default, every match scores the boost.
-WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, std::string prefix,
-                            std::function<bool(std::string_view)> accept, float boost,
+// The first `limit` terms of the field in this shard that match the pattern, in ascending order.
+std::vector<std::string> expand_terms(const Compiler& compiler, const FieldDef& field, TermPattern& pattern,
+                                      size_t limit);
+// Documents with a term that matches the pattern. By default, every match scores the boost.
+WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, PatternPtr pattern, float boost,
                             const v1::Rewrite& rewrite = v1::Rewrite::default_instance());
 // Selects and scores terms as the rewrite says. The terms are in ascending order, each with its similarity.
 WeightPtr rewritten_weight(Compiler& compiler, const FieldDef& field, std::vector<std::pair<std::string, float>> terms,
@@ -182,17 +182,13 @@ struct TermRange {
   std::optional<std::string> low, high;
   bool include_low = true;
   bool include_high = true;
+
+  PatternPtr pattern() const;
 };
-// Uses the column's ordinals, or the terms if the field has no column.
 WeightPtr term_range_weight(Compiler& compiler, const FieldDef& field, const TermRange& range, float boost);
 
-// Documents that contain one of the terms that `add` adds to the union of a segment. Every match scores the boost.
-using AddTerms = std::function<void(const InvertedField&, TermUnion&)>;
-WeightPtr term_union_weight(Compiler& compiler, const FieldDef& field, AddTerms add, float boost);
-// Reads the field's terms from `first` on while `more` returns true, and matches those that are accepted.
-WeightPtr term_scan_weight(Compiler& compiler, const FieldDef& field, std::string first,
-                           std::function<bool(std::string_view)> more, std::function<bool(std::string_view)> accept,
-                           float boost);
+// Like multi_term_weight with a constant score, for a pattern of whole terms. It does not tell the visitor.
+WeightPtr pattern_weight(Compiler& compiler, const FieldDef& field, PatternPtr pattern, float boost);
 
 // Reports an invalid argument of f as a failure to create the query. That includes regexp states: they are created
 // while terms are matched, but OpenSearch creates them with the query.
@@ -206,18 +202,9 @@ auto as_part_of_query(F&& f) {
   }
 }
 
-// Accepts the terms of a prefix or wildcard query. All of them start with `prefix`.
-struct TermMatcher {
-  std::string prefix;
-  std::function<bool(std::string_view)> accept;
-};
-
-// Lower case, one code point at a time.
-std::string fold_case(std::string_view text);
-
-TermMatcher prefix_matcher(std::string prefix, bool case_insensitive);
-// "*" matches any sequence, "?" any one character, "\" escapes.
-TermMatcher wildcard_matcher(std::string_view pattern, bool case_insensitive);
+struct RegexpOptions;  // query/automata/regexp_nodes.h
+// A Regexp that fails as_part_of_query.
+PatternPtr regexp_pattern(std::string_view pattern, const RegexpOptions& options);
 
 // ---- _id, _index and _seq_no, which have neither terms nor a column ----
 

@@ -61,32 +61,19 @@ WeightPtr boolean_weight(Compiler& compiler, const FieldDef& field, int64_t low,
   return term_weight(compiler, *field.terms, low == 1 ? "T" : "F", boost * field.boost);
 }
 
+PatternPtr TermRange::pattern() const {
+  // A zero byte gives the next string.
+  return std::make_shared<TermPattern>(low && !include_low ? *low + '\0' : low.value_or(""),
+                                       high && include_high ? *high + '\0' : high);
+}
+
 WeightPtr term_range_weight(Compiler& compiler, const FieldDef& field, const TermRange& range, float boost) {
-  auto below_high = [range](std::string_view term) {
-    return !range.high || term < *range.high || (range.include_high && term == *range.high);
-  };
-  auto in_range = [range, below_high](std::string_view term) {
-    return below_high(term) && (!range.low || term > *range.low || (range.include_low && term == *range.low));
-  };
+  const PatternPtr pattern = range.pattern();
+  auto in_range = [pattern](std::string_view term) { return pattern->matches(term); };
   if (compiler.visitor() != nullptr && field.type != v1::IP && !field.is_version && (range.low || range.high))
     compiler.visitor()->visit_range(field, in_range, range.low.value_or("") + " TO " + range.high.value_or(""));
-  if (!field.has_column()) {
-    if (!field.has_terms()) fail_not_indexed(field);
-    return term_scan_weight(compiler, field, range.low.value_or(""), below_high, in_range, boost);
-  }
-  auto scorer = [&snapshot = compiler.snapshot(), name = field.name, range](size_t segment) -> std::unique_ptr<Scorer> {
-    const Column* column = snapshot.segment(segment).column(name);
-    if (column == nullptr) return nullptr;
-    auto is_at = [column](int64_t ordinal, const std::string& term) {
-      return ordinal < column->terms.size() && column->term(ordinal) == term;
-    };
-    int64_t first = range.low ? column->terms.lower_bound(*range.low) : 0;
-    if (range.low && !range.include_low && is_at(first, *range.low)) ++first;
-    int64_t end = range.high ? column->terms.lower_bound(*range.high) : column->terms.size();
-    if (range.high && range.include_high && is_at(end, *range.high)) ++end;
-    return first >= end ? nullptr : range_scorer(*column, first, end - 1);
-  };
-  return constant_score_weight(filter_weight(scorer), boost);
+  if (!field.has_column() && !field.has_terms()) fail_not_indexed(field);
+  return pattern_weight(compiler, field, pattern, boost);
 }
 
 WeightPtr exact_value_weight(Compiler& compiler, const FieldDef& field, const v1::Value& value, float boost) {

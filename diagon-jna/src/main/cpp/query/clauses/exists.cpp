@@ -48,10 +48,8 @@ WeightPtr compile_exists(Compiler& compiler, const v1::ExistsQuery& query, float
   bool is_object = compiler.context().schema().object(query.field()) != nullptr;
   const FieldDef* single = is_pattern || is_object ? nullptr : compiler.context().field(query.field());
   bool is_metadata = single != nullptr && compiler.context().schema().find(single->name) == nullptr;
-  if (is_metadata || (single != nullptr && !single->path.empty())) {
-    auto all = [](std::string_view) { return true; };
-    return multi_term_weight(compiler, *single, "", all, boost);
-  }
+  if (is_metadata || (single != nullptr && !single->path.empty()))
+    return multi_term_weight(compiler, *single, prefix_pattern(""), boost);
   const bool reads_fielddata = query.reads_fielddata() && single != nullptr && single->fielddata;
   std::vector<const FieldDef*> fields;
   if (is_pattern) {

@@ -3,7 +3,7 @@
 
 #include "base/feature_level.h"
 #include "base/utf8.h"
-#include "query/automata/fuzzy_terms_enum.h"
+#include "query/automata/fuzzy_pattern.h"
 #include "query/clauses/clauses.h"
 #include "values/number.h"
 
@@ -19,37 +19,22 @@ uint32_t edits_of(const v1::Fuzziness& fuzziness, const std::string& term) {
 
 WeightPtr fuzzy_weight(Compiler& compiler, const FieldDef& field, const std::string& term, const FuzzyOptions& options,
                        float boost) {
-  if (!field.has_terms()) {
-    auto matches = [near = FuzzyTermsEnum(term, options.edits, options.transpositions)](
-                       std::string_view other) mutable { return near.matches(other); };
-    return multi_term_weight(compiler, field, std::string(first_code_points(term, options.prefix_length)), matches,
-                             boost);
-  }
+  const auto pattern =
+      std::make_shared<FuzzyPattern>(term, options.edits, options.transpositions, options.prefix_length);
+  if (!field.has_terms()) return multi_term_weight(compiler, field, pattern, boost);
   // Blended frequencies keep a rare misspelling from scoring more than the word itself.
   v1::Rewrite blended;
   blended.set_method(v1::Rewrite::TOP_TERMS_BLENDED_FREQS);
   blended.set_size(options.max_expansions == 0 ? 50 : options.max_expansions);
   const v1::Rewrite& rewrite = options.rewrite != nullptr ? *options.rewrite : blended;
   if (options.edits == 0) return rewritten_weight(compiler, field, {{term, 1.0f}}, rewrite, boost);
-  size_t length = 0, prefix_end = 0;
-  for (size_t at = 0; at < term.size(); ++length) {
-    char32_t c;
-    at = decode_utf8(term, at, c);
-    if (length < options.prefix_length) prefix_end = at;
-  }
-  std::string prefix = term.substr(0, prefix_end);
   // The matching terms of the shard with their similarity to the given one.
   std::map<std::string, float, std::less<>> found;
-  FuzzyTermsEnum fuzzy_terms(term, options.edits, options.transpositions);
   for (size_t i = 0; i < compiler.snapshot().segment_count(); ++i) {
     const InvertedField* inverted = compiler.snapshot().segment(i).inverted(field.name);
     if (inverted == nullptr) continue;
-    fuzzy_terms.for_each_match(
-        *inverted->terms(), prefix, [&](std::string_view candidate, size_t candidate_length, uint32_t edits) {
-          size_t shorter = std::max<size_t>(std::min(candidate_length, length), 1);
-          float similarity = edits == 0 ? 1.0f : 1.0f - static_cast<float>(edits) / static_cast<float>(shorter);
-          found.emplace(candidate, std::max(similarity, 0.0f));
-        });
+    for (MatchingTerms terms(*pattern, *inverted, *compiler.context().deadline); terms.next();)
+      found.emplace(terms.term(), std::max(pattern->similarity(), 0.0f));
   }
   return rewritten_weight(compiler, field, {found.begin(), found.end()}, rewrite, boost);
 }

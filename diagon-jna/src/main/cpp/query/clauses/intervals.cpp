@@ -2,7 +2,7 @@
 
 #include "base/depth_guard.h"
 #include "base/utf8.h"
-#include "query/automata/fuzzy_terms_enum.h"
+#include "query/automata/fuzzy_pattern.h"
 #include "query/automata/regexp.h"
 #include "query/clauses/text.h"
 #include "query/positions/interval_rules.h"
@@ -77,12 +77,12 @@ class RuleCompiler {
       case v1::IntervalsRule::kPrefix: {
         require_text(analyzed);
         std::string prefix = normalize(rule.prefix().prefix(), known_analyzer(rule.prefix().analyzer()), analyzed);
-        return expansion(rule, field, prefix_matcher(prefix, false), prefix + "*", 0);
+        return expansion(rule, field, prefix_pattern(prefix), prefix + "*", 0);
       }
       case v1::IntervalsRule::kWildcard: {
         require_intervals(analyzed);
         std::string pattern = normalize(rule.wildcard().pattern(), rule.wildcard().analyzer(), analyzed);
-        return expansion(rule, field, wildcard_matcher(pattern, false), pattern, rule.wildcard().max_expansions());
+        return expansion(rule, field, wildcard_pattern(pattern, false), pattern, rule.wildcard().max_expansions());
       }
       case v1::IntervalsRule::kRegexp: return regexp(rule, field, analyzed);
       case v1::IntervalsRule::kFuzzy: return fuzzy(rule, field, analyzed);
@@ -158,36 +158,24 @@ class RuleCompiler {
   }
 
   // The terms of a segment that match a pattern.
-  PositionClause expansion(const v1::IntervalsRule& rule, const FieldDef& field, TermMatcher matcher,
+  PositionClause expansion(const v1::IntervalsRule& rule, const FieldDef& field, PatternPtr matcher,
                            const std::string& pattern, uint32_t max_expansions) {
-    return expansion(rule, field, pattern, max_expansions,
-                     [matcher = std::move(matcher)](const InvertedField& inverted, const PositionTerms::Found& found) {
-                       auto terms = inverted.terms();
-                       for (bool at = terms->seek_ceil(matcher.prefix); at && terms->term().starts_with(matcher.prefix);
-                            at = terms->next()) {
-                         if (matcher.accept(terms->term())) found(terms->term(), terms->postings());
-                       }
-                     });
-  }
-
-  template <typename Expand>
-  PositionClause expansion(const v1::IntervalsRule& rule, const FieldDef& field, const std::string& pattern,
-                           uint32_t max_expansions, Expand expand) {
     if (max_expansions > compiler_.max_clauses()) {
       reject_query("maxExpansions [" + std::to_string(max_expansions) +
                    "] cannot be greater than BooleanQuery.getMaxClauseCount [" +
                    std::to_string(compiler_.max_clauses()) + "]");
     }
     uint32_t limit = max_expansions == 0 ? kDefaultExpansions : max_expansions;
-    auto limited = [limit, pattern, expand](const InvertedField& inverted, const PositionTerms::Found& found) {
+    auto limited = [limit, pattern, matcher, deadline = compiler_.context().deadline](
+                       const InvertedField& inverted, const PositionTerms::Found& found) {
       uint32_t count = 0;
-      expand(inverted, [&](std::string_view term, const TermPostings& postings) {
+      for (MatchingTerms terms(*matcher, inverted, *deadline); terms.next();) {
         if (++count > limit) {
           throw Error(ErrorCode::kTooManyClauses,
                       "Automaton [" + pattern + "] expanded to too many terms (limit " + std::to_string(limit) + ")");
         }
-        found(term, postings);
-      });
+        found(terms.term(), inverted.at(terms.ordinal()));
+      }
     };
     if (compiler_.visitor() != nullptr && excluded_ == 0) visit(field, limited);
     return query_.add(PositionOperator::kTerms, {rule.SerializeAsString(), field.name, {}, limited});
@@ -209,30 +197,16 @@ class RuleCompiler {
     options.flags = rule.regexp().flags();
     options.case_insensitive = rule.regexp().case_insensitive();
     options.memory = compiler_.context().memory;
-    auto expression = as_part_of_query([&] { return std::make_shared<Regexp>(rule.regexp().pattern(), options); });
-    auto accept = [expression](std::string_view term) {
-      return as_part_of_query([&] { return expression->matches(term); });
-    };
-    return expansion(rule, field, TermMatcher{expression->prefix(), accept}, rule.regexp().pattern(),
+    return expansion(rule, field, regexp_pattern(rule.regexp().pattern(), options), rule.regexp().pattern(),
                      rule.regexp().max_expansions());
   }
 
   PositionClause fuzzy(const v1::IntervalsRule& rule, const FieldDef& field, const FieldDef& analyzed) {
     require_intervals(analyzed);
     std::string word = normalize(rule.fuzzy().term(), rule.fuzzy().analyzer(), analyzed);
-    size_t prefix_end = 0;
-    for (uint32_t i = 0; i < rule.fuzzy().prefix_length() && prefix_end < word.size(); ++i) {
-      char32_t ignored;
-      prefix_end = decode_utf8(word, prefix_end, ignored);
-    }
-    auto terms = std::make_shared<FuzzyTermsEnum>(word, edits_of(rule.fuzzy().fuzziness(), rule.fuzzy().term()),
-                                                  rule.fuzzy().transpositions());
-    return expansion(
-        rule, field, word, 0,
-        [terms, prefix = word.substr(0, prefix_end)](const InvertedField& inverted, const PositionTerms::Found& found) {
-          terms->for_each_match(*inverted.terms(), prefix,
-                                [&](std::string_view term, size_t, uint32_t) { found(term, *inverted.find(term)); });
-        });
+    auto pattern = std::make_shared<FuzzyPattern>(word, edits_of(rule.fuzzy().fuzziness(), rule.fuzzy().term()),
+                                                  rule.fuzzy().transpositions(), rule.fuzzy().prefix_length());
+    return expansion(rule, field, std::move(pattern), word, 0);
   }
 
   Compiler& compiler_;

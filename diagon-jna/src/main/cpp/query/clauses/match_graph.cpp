@@ -55,7 +55,7 @@ class GraphSpans {
     std::vector<std::string> terms;
     if (is_prefix) {
       terms = expand_terms(
-          compiler_, field_, word, [](std::string_view) { return true; },
+          compiler_, field_, *prefix_pattern(word),
           query_.max_expansions() == 0 ? 50 : std::min<size_t>(query_.max_expansions(), compiler_.max_clauses()));
     }
     if (terms.empty()) terms.push_back(word);

@@ -14,8 +14,7 @@ WeightPtr plain_phrase_weight(Compiler& compiler, const FieldDef& field, Analyze
     std::set<std::string> expanded;
     for (const std::string& prefix : text.terms.back()) {
       // As in OpenSearch, a prefix that finds the limit reached still adds its first term.
-      for (std::string& term : expand_terms(
-               compiler, field, prefix, [](std::string_view) { return true; }, limit)) {
+      for (std::string& term : expand_terms(compiler, field, *prefix_pattern(prefix), limit)) {
         expanded.insert(std::move(term));
         if (expanded.size() >= limit) break;
       }

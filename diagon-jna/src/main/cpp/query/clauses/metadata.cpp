@@ -96,8 +96,8 @@ WeightPtr index_name_weight(Compiler& compiler, std::span<const std::string> pat
   for (const std::string& pattern : patterns) {
     if (pattern.starts_with('_') && pattern != "_all")
       throw Error(ErrorCode::kInvalidIndexName, "Invalid index name [" + pattern + "], must not start with '_'.");
-    const TermMatcher matcher = wildcard_matcher(pattern == "_all" ? "*" : pattern, case_insensitive);
-    auto matches = [&](std::string_view name) { return name.starts_with(matcher.prefix) && matcher.accept(name); };
+    const PatternPtr names = wildcard_pattern(pattern == "_all" ? "*" : pattern, case_insensitive);
+    auto matches = [&](std::string_view name) { return names->matches(name); };
     is_named |= matches(compiler.snapshot().name().index) ||
                 std::ranges::any_of(compiler.context().schema().settings().aliases(), matches);
   }

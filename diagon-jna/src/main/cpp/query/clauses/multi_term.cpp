@@ -1,5 +1,3 @@
-#include <unicode/uchar.h>
-
 #include <algorithm>
 #include <memory>
 #include <set>
@@ -8,152 +6,9 @@
 #include "base/utf8.h"
 #include "query/automata/regexp.h"
 #include "query/clauses/clauses.h"
-#include "query/scorers/column_scorer.h"
+#include "query/scorers/pattern_matches.h"
 
 namespace diagon {
-namespace {
-
-constexpr char32_t kAnySequence = 0x110000, kAnyOne = 0x110001;
-
-bool matches(std::u32string_view pattern, std::string_view text, bool fold) {
-  // On a mismatch only the last "*" takes one more character; earlier ones never need to.
-  size_t p = 0, t = 0, star = std::u32string_view::npos, retry = 0;
-  while (t < text.size()) {
-    char32_t c;
-    size_t next = decode_utf8(text, t, c);
-    if (fold) c = static_cast<char32_t>(u_tolower(static_cast<UChar32>(c)));
-    if (p < pattern.size() && (pattern[p] == kAnyOne || pattern[p] == c)) {
-      ++p;
-      t = next;
-    } else if (p < pattern.size() && pattern[p] == kAnySequence) {
-      star = p++;
-      retry = t;
-    } else if (star != std::u32string_view::npos) {
-      char32_t skipped;
-      t = retry = decode_utf8(text, retry, skipped);
-      p = star + 1;
-    } else {
-      return false;
-    }
-  }
-  while (p < pattern.size() && pattern[p] == kAnySequence) ++p;
-  return p == pattern.size();
-}
-
-// Rejects most terms without decoding them: a match contains the longest run of ASCII characters of the pattern.
-class LiteralFilter {
- public:
-  explicit LiteralFilter(std::u32string_view pattern) {
-    std::string run;
-    for (char32_t c : pattern) {
-      if (c >= 0x80 || c == 'i' || c == 'k')  // these two are also the lower case of characters beyond ASCII
-        run.clear();
-      else if (run += static_cast<char>(c | kCaseBit); run.size() > literal_.size() && run.size() <= kBlock)
-        literal_ = run;
-    }
-  }
-
-  // Compares the first, the middle and the last byte of the literal at kBlock places at once.
-  bool may_match(std::string_view term) const noexcept {
-    if (literal_.empty() || term.size() < kBlock + literal_.size()) return true;
-    using Bytes = char __attribute__((vector_size(kBlock)));
-    const size_t last = literal_.size() - 1, last_place = term.size() - last - kBlock;
-    auto differences = [&](size_t place, size_t i) {
-      Bytes bytes;
-      // The last block overlaps the one before it, so no load reads beyond the term.
-      std::memcpy(&bytes, term.data() + std::min(place, last_place) + i, kBlock);
-      return (bytes | kCaseBit) ^ literal_[i];
-    };
-    Bytes found{};
-    for (size_t place = 0; place < last_place + kBlock; place += kBlock)
-      found |= (differences(place, 0) | differences(place, last / 2) | differences(place, last)) == 0;
-    return std::bit_cast<__int128>(found) != 0;
-  }
-
- private:
-  static constexpr char kCaseBit = 0x20;
-  static constexpr size_t kBlock = 16;
-  std::string literal_;
-};
-
-}  // namespace
-
-std::string fold_case(std::string_view text) { return map_code_points(text, u_tolower); }
-
-TermMatcher prefix_matcher(std::string prefix, bool case_insensitive) {
-  if (case_insensitive) {
-    return {"", [wanted = fold_case(prefix)](std::string_view term) { return fold_case(term).starts_with(wanted); }};
-  }
-  return {std::move(prefix), [](std::string_view) { return true; }};
-}
-
-TermMatcher wildcard_matcher(std::string_view pattern, bool case_insensitive) {
-  std::u32string units;
-  std::string prefix;
-  bool literal = !case_insensitive;
-  for (size_t i = 0; i < pattern.size();) {
-    char32_t c;
-    i = decode_utf8(pattern, i, c);
-    if (c == '*' || c == '?') {
-      units.push_back(c == '*' ? kAnySequence : kAnyOne);
-      literal = false;
-      continue;
-    }
-    if (c == '\\' && i < pattern.size()) i = decode_utf8(pattern, i, c);
-    if (case_insensitive) c = static_cast<char32_t>(u_tolower(static_cast<UChar32>(c)));
-    units.push_back(c);
-    if (literal) append_utf8(prefix, c);
-  }
-  return {std::move(prefix), [filter = LiteralFilter(units), units, case_insensitive](std::string_view term) {
-            return filter.may_match(term) && matches(units, term, case_insensitive);
-          }};
-}
-
-namespace {
-
-class TermUnionWeight final : public Weight {
- public:
-  TermUnionWeight(const Snapshot& snapshot, std::string field, AddTerms add)
-      : snapshot_(snapshot), field_(std::move(field)), add_(std::move(add)), found_(snapshot.segment_count()) {}
-
-  std::unique_ptr<Scorer> scorer(size_t segment) const override {
-    const SegmentReader& reader = snapshot_.segment(segment);
-    const InvertedField* inverted = reader.inverted(field_);
-    if (inverted == nullptr) return nullptr;
-    auto& found = found_[segment];
-    if (!found) add_(*inverted, found.emplace(*inverted, reader.max_doc()));
-    return found->scorer();
-  }
-
- private:
-  const Snapshot& snapshot_;
-  std::string field_;
-  AddTerms add_;
-  mutable std::vector<std::optional<TermUnion>> found_;  // by segment; created on first use
-};
-
-}  // namespace
-
-WeightPtr term_union_weight(Compiler& compiler, const FieldDef& field, AddTerms add, float boost) {
-  for (size_t i = 0; i < compiler.snapshot().segment_count(); ++i)
-    compiler.context().memory->reserve(compiler.snapshot().segment(i).max_doc() / 8, "terms");
-  return constant_score_weight(std::make_unique<TermUnionWeight>(compiler.snapshot(), field.name, std::move(add)),
-                               boost);
-}
-
-WeightPtr term_scan_weight(Compiler& compiler, const FieldDef& field, std::string first,
-                           std::function<bool(std::string_view)> more, std::function<bool(std::string_view)> accept,
-                           float boost) {
-  auto add = [first = std::move(first), more = std::move(more), accept = std::move(accept)](
-                 const InvertedField& inverted, TermUnion& found) {
-    auto terms = inverted.terms();
-    for (bool at = terms->seek_ceil(first); at && more(terms->term()); at = terms->next()) {
-      if (accept(terms->term())) found.add(terms->postings());
-    }
-  };
-  return term_union_weight(compiler, field, std::move(add), boost);
-}
-
 namespace {
 
 void require_text(const FieldDef& field, const char* kind) {
@@ -192,20 +47,16 @@ std::string normalize_pattern(const Analyzer* normalizer, const std::string& pat
   return out;
 }
 
-std::vector<std::string> expand_terms(const Compiler& compiler, const FieldDef& field, std::string_view prefix,
-                                      const std::function<bool(std::string_view)>& accept, size_t limit) {
+std::vector<std::string> expand_terms(const Compiler& compiler, const FieldDef& field, TermPattern& pattern,
+                                      size_t limit) {
   std::set<std::string, std::less<>> found;
-  uint32_t tested = 0;
   for (size_t i = 0; i < compiler.snapshot().segment_count(); ++i) {
     const InvertedField* inverted = compiler.snapshot().segment(i).inverted(field.name);
     if (inverted == nullptr) continue;
-    auto terms = inverted->terms();
-    for (bool at = terms->seek_ceil(prefix); at && terms->term().starts_with(prefix); at = terms->next()) {
-      if (++tested % 1024 == 0) compiler.context().deadline->expired();  // fails if the request was cancelled
+    for (MatchingTerms terms(pattern, *inverted, *compiler.context().deadline); terms.next();) {
       // The smallest terms of the shard are kept, so the result does not depend on the order of the segments.
-      if (found.size() >= limit && terms->term() > *found.rbegin()) break;
-      if (!accept(terms->term())) continue;
-      found.emplace(terms->term());
+      if (found.size() >= limit && terms.term() >= *found.rbegin()) break;
+      found.emplace(terms.term());
       if (found.size() > limit) found.erase(std::prev(found.end()));
     }
   }
@@ -214,29 +65,40 @@ std::vector<std::string> expand_terms(const Compiler& compiler, const FieldDef& 
 
 namespace {
 
-// Finds the terms in the column of a field that is not indexed.
-WeightPtr column_terms_weight(Compiler& compiler, const FieldDef& field, const std::string& prefix,
-                              const std::function<bool(std::string_view)>& accept, float boost) {
-  auto scorer = [&snapshot = compiler.snapshot(), name = field.name, prefix,
-                 accept](size_t segment) -> std::unique_ptr<Scorer> {
-    const Column* column = snapshot.segment(segment).column(name);
-    if (column == nullptr) return nullptr;
-    auto ordinals = std::make_shared<BitSet>(column->terms.size());
-    bool any = false;
-    TermIterator terms(column->terms);
-    for (bool at = terms.seek_ceil(prefix); at && terms.term().starts_with(prefix); at = terms.next()) {
-      if (!accept(terms.term())) continue;
-      ordinals->set(terms.ordinal());
-      any = true;
+class PatternWeight final : public Weight {
+ public:
+  PatternWeight(const QueryContext& context, const FieldDef& field, PatternPtr pattern)
+      : context_(context), field_(field), pattern_(std::move(pattern)), matches_(context.snapshot.segment_count()) {}
+
+  std::unique_ptr<Scorer> scorer(size_t segment) const override {
+    auto& matches = matches_[segment];
+    if (matches == nullptr) {
+      const SegmentReader& reader = context_.snapshot.segment(segment);
+      const InvertedField* inverted = field_.has_terms() ? reader.inverted(field_.name) : nullptr;
+      const Column* column = field_.has_column() ? reader.column(field_.name) : nullptr;
+      if (column != nullptr && column->kind != Column::Kind::kOrdinal) column = nullptr;
+      if (field_.has_terms() ? inverted == nullptr : column == nullptr) return nullptr;
+      matches = std::make_unique<PatternMatches>(*pattern_, inverted, column, reader, context_);
     }
-    if (!any) return nullptr;
-    auto base = static_cast<uint64_t>(column->base);
-    return column_scorer(
-        *column, [ordinals, base](uint64_t code) { return ordinals->get(static_cast<uint32_t>(base + code)); },
-        column->docs_with_value);
-  };
-  return constant_score_weight(filter_weight(std::move(scorer)), boost);
-}
+    return matches->scorer();
+  }
+
+ private:
+  const QueryContext& context_;
+  const FieldDef& field_;
+  PatternPtr pattern_;
+  mutable std::vector<std::unique_ptr<PatternMatches>> matches_;  // by segment; created on first use
+};
+
+class QueryRegexp final : public Regexp {
+ public:
+  using Regexp::Regexp;
+
+ private:
+  Verdict test(std::string_view term, size_t shared, std::string* next) override {
+    return as_part_of_query([&] { return Regexp::test(term, shared, next); });
+  }
+};
 
 // A term of a match_only_text scores its boost. Only one that a pattern finds has the BM25 of a single occurrence, as
 // in OpenSearch.
@@ -281,29 +143,30 @@ WeightPtr rewritten_weight(Compiler& compiler, const FieldDef& field, std::vecto
   return disjunction_weight(compiler, std::move(clauses));
 }
 
-WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, std::string prefix,
-                            std::function<bool(std::string_view)> accept, float boost, const v1::Rewrite& rewrite) {
-  if (!field.path.empty()) {  // the pattern is for the values, and terms begin with the path
-    prefix = field.path + prefix;
-    accept = [skipped = field.path.size(), accept = std::move(accept)](std::string_view term) {
-      return accept(term.substr(skipped));
-    };
-  }
+PatternPtr regexp_pattern(std::string_view pattern, const RegexpOptions& options) {
+  return as_part_of_query([&] { return std::make_shared<QueryRegexp>(pattern, options); });
+}
+
+WeightPtr pattern_weight(Compiler& compiler, const FieldDef& field, PatternPtr pattern, float boost) {
+  return constant_score_weight(std::make_unique<PatternWeight>(compiler.context(), field, std::move(pattern)), boost);
+}
+
+WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, PatternPtr pattern, float boost,
+                            const v1::Rewrite& rewrite) {
+  pattern->prepend_path(field.path);
   if (field.has_terms() && rewrite.method() != v1::Rewrite::CONSTANT_SCORE) {
     std::vector<std::pair<std::string, float>> terms;
     // One term beyond the limit lets rewritten_weight detect that there are too many.
-    for (std::string& term : expand_terms(compiler, field, prefix, accept, compiler.max_clauses() + 1))
+    for (std::string& term : expand_terms(compiler, field, *pattern, compiler.max_clauses() + 1))
       terms.emplace_back(std::move(term), 1.0f);
     return rewritten_weight(compiler, field, std::move(terms), rewrite, boost);
   }
   if (QueryVisitor* visitor = compiler.visitor()) {
-    auto matches = [prefix, accept](std::string_view term) { return term.starts_with(prefix) && accept(term); };
+    auto matches = [pattern](std::string_view term) { return pattern->matches(term); };
     visitor->visit_pattern(field, matches,
-                           [&] { return expand_terms(compiler, field, prefix, accept, compiler.max_clauses() + 1); });
+                           [&] { return expand_terms(compiler, field, *pattern, compiler.max_clauses() + 1); });
   }
-  if (!field.has_terms()) return column_terms_weight(compiler, field, prefix, accept, boost);
-  auto more = [prefix](std::string_view term) { return term.starts_with(prefix); };
-  return term_scan_weight(compiler, field, std::move(prefix), more, std::move(accept), boost);
+  return pattern_weight(compiler, field, std::move(pattern), boost);
 }
 
 bool has_indexed_prefix(const FieldDef& field, std::string_view prefix) {
@@ -315,10 +178,7 @@ bool has_indexed_prefix(const FieldDef& field, std::string_view prefix) {
 
 WeightPtr prefix_weight(Compiler& compiler, const FieldDef& field, const std::string& prefix, float boost,
                         const v1::Rewrite& rewrite) {
-  auto scan = [&] {
-    return multi_term_weight(
-        compiler, field, prefix, [](std::string_view) { return true; }, boost, rewrite);
-  };
+  auto scan = [&] { return multi_term_weight(compiler, field, prefix_pattern(prefix), boost, rewrite); };
   if (!has_indexed_prefix(field, prefix)) return scan();
   if (compiler.visitor() != nullptr) scan();  // highlights are in the field itself
   WeightPtr term = term_weight(compiler, *field.prefixes, prefix, boost);
@@ -335,8 +195,8 @@ WeightPtr compile_prefix(Compiler& compiler, const v1::PrefixQuery& query, float
   require_text(*field, "prefix");
   if (!query.case_insensitive())
     return prefix_weight(compiler, *field, normalized(*field, query.value()), boost, query.rewrite());
-  TermMatcher matcher = prefix_matcher(normalized(*field, query.value()), true);
-  return multi_term_weight(compiler, *field, matcher.prefix, matcher.accept, boost, query.rewrite());
+  PatternPtr pattern = prefix_pattern(normalized(*field, query.value()), true);
+  return multi_term_weight(compiler, *field, std::move(pattern), boost, query.rewrite());
 }
 
 WeightPtr compile_wildcard(Compiler& compiler, const v1::WildcardQuery& query, float boost) {
@@ -346,8 +206,8 @@ WeightPtr compile_wildcard(Compiler& compiler, const v1::WildcardQuery& query, f
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) return match_none_weight();
   require_text(*field, "wildcard");
-  TermMatcher matcher = wildcard_matcher(normalize_pattern(field->normalizer, query.value()), query.case_insensitive());
-  return multi_term_weight(compiler, *field, matcher.prefix, matcher.accept, boost, query.rewrite());
+  PatternPtr pattern = wildcard_pattern(normalize_pattern(field->normalizer, query.value()), query.case_insensitive());
+  return multi_term_weight(compiler, *field, std::move(pattern), boost, query.rewrite());
 }
 
 WeightPtr compile_regexp(Compiler& compiler, const v1::RegexpQuery& query, float boost) {
@@ -360,10 +220,8 @@ WeightPtr compile_regexp(Compiler& compiler, const v1::RegexpQuery& query, float
   options.case_insensitive = query.case_insensitive();
   if (query.max_determinized_states() != 0) options.max_states = query.max_determinized_states();
   options.memory = compiler.context().memory;
-  const std::string pattern = normalized(*field, query.value());
-  auto regexp = as_part_of_query([&] { return std::make_shared<Regexp>(pattern, options); });
-  auto accept = [regexp](std::string_view term) { return as_part_of_query([&] { return regexp->matches(term); }); };
-  return multi_term_weight(compiler, *field, regexp->prefix(), accept, boost, query.rewrite());
+  PatternPtr pattern = regexp_pattern(normalized(*field, query.value()), options);
+  return multi_term_weight(compiler, *field, std::move(pattern), boost, query.rewrite());
 }
 
 }  // namespace diagon

@@ -212,13 +212,10 @@ class SpanCompiler {
       reject_query("unsupported inner query, should be a multi term query but was a range of [" + field.type_name() +
                    "]");
     if (!field.has_terms()) fail_not_indexed(field);
-    std::string low = query.has_from() ? term_of(field, query.from()) : "";
-    std::string high = query.has_to() ? term_of(field, query.to()) : "";
-    auto accept = [&](std::string_view term) {
-      return (!query.has_from() || term > low || (query.include_from() && term == low)) &&
-             (!query.has_to() || term < high || (query.include_to() && term == high));
-    };
-    return expand_terms(compiler_, field, "", accept, compiler_.max_clauses() + 1);
+    TermRange range{{}, {}, query.include_from(), query.include_to()};
+    if (query.has_from()) range.low = term_of(field, query.from());
+    if (query.has_to()) range.high = term_of(field, query.to());
+    return expand_terms(compiler_, field, *range.pattern(), compiler_.max_clauses() + 1);
   }
 
   Compiler& compiler_;

@@ -134,10 +134,8 @@ WeightPtr compile_term(Compiler& compiler, const v1::TermQuery& query, float boo
     throw Error(ErrorCode::kQueryShard, "[" + field->name + "] field which is of type [" + field->type_name() +
                                             "], does not support case insensitive term queries");
   }
-  std::string wanted = fold_case(term_of(*field, query.value()).substr(field->path.size()));
-  return multi_term_weight(
-      compiler, *field, "", [wanted](std::string_view term) { return fold_case(term) == wanted; },
-      boost * field->boost);
+  PatternPtr pattern = case_insensitive_pattern(term_of(*field, query.value()).substr(field->path.size()));
+  return multi_term_weight(compiler, *field, std::move(pattern), boost * field->boost);
 }
 
 namespace {

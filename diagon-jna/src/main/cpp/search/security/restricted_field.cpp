@@ -34,6 +34,9 @@ class RestrictedField final : public InvertedField {
     });
     return term_count_;
   }
+  const InvertedReader& stored() const override { return all_.stored(); }
+  bool is_visible(std::string_view term, uint32_t ordinal) const override { return is_visible(term, all_.at(ordinal)); }
+  TermPostings at(uint32_t ordinal) const override { return count_visible(all_.at(ordinal)); }
   PostingsList list(const TermPostings& term, Reads reads) const override {
     return all_.list(
         {term.doc_freq + term.hidden_docs, term.total_term_freq + term.hidden_freq, term.list, term.ordinal}, reads);
@@ -46,14 +49,12 @@ class RestrictedField final : public InvertedField {
 
     bool next() override { return all_->next() && skip_hidden(); }
     bool seek_ceil(std::string_view target) override { return all_->seek_ceil(target) && skip_hidden(); }
-    size_t shared() const override { return shared_; }
     std::string_view term() const override { return all_->term(); }
     TermPostings postings() const override { return field_.count_visible(all_->postings()); }
 
    private:
     bool skip_hidden() {
-      for (shared_ = all_->shared(); !field_.is_visible(all_->term(), all_->postings());
-           shared_ = std::min(shared_, all_->shared())) {
+      while (!field_.is_visible(all_->term(), all_->postings())) {
         if (!all_->next()) return false;
       }
       return true;
@@ -61,7 +62,6 @@ class RestrictedField final : public InvertedField {
 
     const RestrictedField& field_;
     std::unique_ptr<TermCursor> all_;
-    size_t shared_ = 0;
   };
 
   bool is_visible(std::string_view text, const TermPostings& term) const {

@@ -13,7 +13,7 @@ namespace diagon {
 struct KeyMatch {
   bool matches;
   uint32_t boost = 0;  // the number of characters that a fuzzy match shares with the text
-  std::string next{};  // the first key after this one that may match; empty: any
+  std::string next{};  // the keys from this one up to `next` have the same result; empty: unknown
 };
 // Tells whether the key of an input begins with what a suggester asks for.
 using CompletionMatcher = std::function<KeyMatch(std::string_view key)>;

@@ -9,7 +9,9 @@
 
 #include "base/error.h"
 #include "mapping/completion.h"
+#include "postings/inverted_reader.h"
 #include "search/fetcher.h"
+#include "search/suggest/best_completions.h"
 #include "search/suggest/completion_matcher.h"
 #include "search/suggest/context_filters.h"
 
@@ -20,6 +22,7 @@ struct Suggestion {
   float score;
   std::string input;
   uint32_t doc;  // in the shard
+  uint32_t weight;
 
   // Better suggestions come first: those with a higher score, then by input.
   bool operator<(const Suggestion& other) const {
@@ -32,8 +35,20 @@ class TopSuggestions {
  public:
   TopSuggestions(size_t size, bool skip_duplicates) : size_(size), skip_duplicates_(skip_duplicates) {}
 
-  // Whether an input with this score may still be among the best.
-  bool accepts(float score) const { return size_ > 0 && (best_.size() < size_ || score >= best_.rbegin()->score); }
+  bool is_full() const noexcept { return best_.size() == size_; }
+  // Whether such an input may still be among the best.
+  bool accepts(float score, std::string_view input, uint32_t doc) const {
+    if (!is_full() || size_ == 0) return size_ != 0;
+    const Suggestion& worst = *best_.rbegin();
+    return score != worst.score ? score > worst.score
+                                : std::tie(input, doc) < std::tuple<std::string_view, uint32_t>(worst.input, worst.doc);
+  }
+  // Whether the input is suggested already, and this document or a later one cannot replace it.
+  bool is_duplicate(float score, std::string_view input, uint32_t doc) const {
+    return skip_duplicates_ && std::ranges::any_of(best_, [&](const Suggestion& known) {
+             return known.score >= score && known.doc <= doc && known.input == input;
+           });
+  }
 
   void add(Suggestion suggestion) {
     auto replaces = [&](const Suggestion& known) {
@@ -62,66 +77,108 @@ float completion_score(uint32_t weight, uint32_t boost) {
                        : static_cast<float>(weight) * static_cast<float>(boost);
 }
 
-struct Match {
-  std::string_view context;  // empty if the field has no contexts
-  Completion completion;
-  float score;
-  const InvertedField& field;
-  TermPostings postings;
+// Visits the inputs that match. Those with the same context and the same matching beginning are one range of terms.
+class MatchingInputs : public BestCompletions::Collector {
+ public:
+  // Returns false after a timeout.
+  bool search(const QueryContext& context, const FieldDef& field, const ContextFilters& filters,
+              const CompletionMatcher& matcher) {
+    for (size_t i = 0; i < context.snapshot.segment_count(); ++i) {
+      reader_ = &context.snapshot.segment(i);
+      base_ = context.snapshot.base_of(i);
+      const InvertedField* inverted = reader_->inverted(field.name);
+      if (inverted == nullptr) continue;
+      stored_ = &inverted->stored();
+      BestCompletions best(*inverted, !field.contexts.empty());
+      TermIterator terms(stored_->dictionary());
+      size_t read = 0;
+      for (bool at = terms.seek_ceil(filters.first()); at;) {
+        if (++read % 256 == 0 && context.deadline->expired()) return false;
+        const std::string_view term = terms.term();
+        const uint32_t begin = terms.ordinal();
+        const ContextFilters::Match found = filters.match(term);
+        if (!found.matches) {
+          at = !found.next.empty() && terms.seek_ceil(found.next);
+          continue;
+        }
+        context_ = term.substr(0, found.length);
+        const std::string_view rest = term.substr(found.length);
+        const KeyMatch match =
+            inverted->is_visible(term, begin) ? matcher(rest.substr(0, rest.find('\0'))) : KeyMatch{.matches = false};
+        at = match.next <= rest ? terms.next() : terms.seek_ceil(context_ + match.next);
+        boost_ = found.boost + match.boost;
+        if (match.matches) best.search({begin, at ? terms.ordinal() : stored_->dictionary().size()}, *this);
+      }
+    }
+    return true;
+  }
+
+ protected:
+  // With deleted and hidden documents, which are not live.
+  PostingsCursor postings_of(uint32_t ordinal) const { return PostingsCursor(stored_->list(stored_->at(ordinal))); }
+
+  // Of the current range.
+  const SegmentReader* reader_ = nullptr;
+  uint32_t base_ = 0, boost_ = 0;
+  std::string context_;  // empty if the field has no contexts
+
+ private:
+  const InvertedReader* stored_ = nullptr;
 };
 
-// Calls f with each input in the segment that matches, in the order of contexts and keys. Returns false after a
-// timeout.
-template <typename F>
-bool each_match(const QueryContext& context, const SegmentReader& reader, const FieldDef& field,
-                const ContextFilters& filters, const CompletionMatcher& matcher, F&& f) {
-  const InvertedField* inverted = reader.inverted(field.name);
-  if (inverted == nullptr) return true;
-  auto terms = inverted->terms();
-  size_t read = 0;
-  for (bool at = terms->seek_ceil(filters.first()); at;) {
-    if (++read % 4096 == 0 && context.deadline->expired()) return false;
-    std::string_view term = terms->term();
-    ContextFilters::Match found = filters.match(term);
-    if (!found.matches) {
-      if (found.next.empty()) return true;
-      at = terms->seek_ceil(found.next);
-      continue;
+class SuggestionCollector final : public MatchingInputs {
+ public:
+  explicit SuggestionCollector(TopSuggestions& top) : top_(top) {}
+
+  bool wants(const Completion& completion) const override {
+    return top_.accepts(completion_score(completion.weight, boost_), completion.input, base_);
+  }
+  void collect(const Completion& completion, uint32_t ordinal) override {
+    if (!wants(completion)) return;
+    const auto [input, weight] = completion;
+    const float score = completion_score(weight, boost_);
+    PostingsCursor postings = postings_of(ordinal);
+    for (uint32_t doc = postings.next(); doc != kNoMoreDocs; doc = postings.next()) {
+      if (!top_.accepts(score, input, base_ + doc) || top_.is_duplicate(score, input, base_ + doc)) return;
+      if (reader_->is_live(doc)) top_.add({score, std::string(input), base_ + doc, weight});
     }
-    std::string_view rest = term.substr(found.length), key = rest.substr(0, rest.find('\0'));
-    KeyMatch match = matcher(key);
-    if (match.matches) {
-      Completion completion = Completion::parse(rest);
-      f(Match{term.substr(0, found.length), completion, completion_score(completion.weight, found.boost + match.boost),
-              *inverted, terms->postings()});
+  }
+
+ private:
+  TopSuggestions& top_;
+};
+
+// Finds the contexts of the matching inputs of the suggested documents. Like OpenSearch, it may leave out those of an
+// input that is worse than all suggestions.
+class ContextCollector final : public MatchingInputs {
+ public:
+  explicit ContextCollector(const TopSuggestions& top) {
+    for (const Suggestion& suggestion : top.best()) {
+      by_document[suggestion.doc];
+      const Completion completion{suggestion.input, suggestion.weight};
+      if (top.is_full() && (!worst_ || !wants(completion))) worst_ = completion;
     }
-    at = match.next.empty() ? terms->next() : terms->seek_ceil(std::string(term.substr(0, found.length)) + match.next);
   }
-  return true;
-}
 
-void collect(const SegmentReader& reader, uint32_t base, const Match& match, TopSuggestions& top) {
-  if (!top.accepts(match.score)) return;
-  auto postings = match.field.postings(match.postings);
-  for (uint32_t doc = postings->next(); doc != kNoMoreDocs; doc = postings->next()) {
-    if (!reader.is_live(doc)) continue;
-    top.add({match.score, std::string(match.completion.input), base + doc});
-    if (!top.accepts(match.score)) return;
+  bool wants(const Completion& completion) const override {
+    return !worst_ || !is_better_completion(*worst_, completion);
   }
-}
-
-// The contexts of the inputs that match, by document.
-using DocumentContexts = std::map<uint32_t, std::set<std::string>>;
-
-void collect_contexts(uint32_t base, const Match& match, DocumentContexts& documents) {
-  auto postings = match.field.postings(match.postings);
-  uint32_t at = postings->next();
-  for (auto document = documents.lower_bound(base); document != documents.end() && at != kNoMoreDocs; ++document) {
-    uint32_t doc = document->first - base;
-    if (at < doc) at = postings->advance(doc);
-    if (at == doc) document->second.insert(std::string(match.context));
+  void collect(const Completion&, uint32_t ordinal) override {
+    PostingsCursor postings = postings_of(ordinal);
+    uint32_t at = postings.next();
+    for (auto document = by_document.lower_bound(base_); document != by_document.end() && at != kNoMoreDocs;
+         ++document) {
+      uint32_t doc = document->first - base_;
+      if (at < doc) at = postings.advance(doc);
+      if (at == doc) document->second.insert(context_);
+    }
   }
-}
+
+  std::map<uint32_t, std::set<std::string>> by_document;
+
+ private:
+  std::optional<Completion> worst_;
+};
 
 }  // namespace
 
@@ -133,20 +190,10 @@ bool suggest(const QueryContext& context, const v1::CompletionSuggester& suggest
     throw Error(ErrorCode::kIllegalArgument, "Field [" + field->name + "] is not a completion suggest field");
   const ContextFilters filters(*field, suggester);
   const CompletionMatcher matcher = completion_matcher(context, *field, suggester);
-  const Snapshot& snapshot = context.snapshot;
   TopSuggestions top(suggester.size(), suggester.skip_duplicates());
-  bool in_time = true;
-  for (size_t i = 0; i < snapshot.segment_count(); ++i) {
-    const SegmentReader& reader = snapshot.segment(i);
-    in_time &= each_match(context, reader, *field, filters, matcher,
-                          [&](const Match& match) { collect(reader, snapshot.base_of(i), match, top); });
-  }
-  DocumentContexts contexts;
-  for (const Suggestion& suggestion : top.best()) contexts[suggestion.doc];
-  for (size_t i = 0; !field->contexts.empty() && !contexts.empty() && i < snapshot.segment_count(); ++i) {
-    in_time &= each_match(context, snapshot.segment(i), *field, filters, matcher,
-                          [&](const Match& match) { collect_contexts(snapshot.base_of(i), match, contexts); });
-  }
+  bool in_time = SuggestionCollector(top).search(context, *field, filters, matcher);
+  ContextCollector contexts(top);
+  if (!field->contexts.empty() && !top.best().empty()) in_time &= contexts.search(context, *field, filters, matcher);
   v1::FetchSpec spec;
   spec.set_source(suggester.source());
   spec.set_version(true);
@@ -158,7 +205,7 @@ bool suggest(const QueryContext& context, const v1::CompletionSuggester& suggest
     option.set_text(suggestion.input);
     option.set_score(suggestion.score);
     *option.mutable_document() = std::move(*fetched.mutable_documents(0));
-    filters.write(contexts[suggestion.doc], option);
+    filters.write(contexts.by_document[suggestion.doc], option);
   }
   return in_time;
 }

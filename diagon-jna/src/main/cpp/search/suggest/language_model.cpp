@@ -35,7 +35,11 @@ LanguageModel::LanguageModel(const Snapshot& snapshot, const FieldDef& field, co
 }
 
 uint64_t LanguageModel::total_term_freq(std::string_view term) const {
-  return term_statistics(snapshot_, field_.name, term).total_term_freq;
+  constexpr size_t kMaxKnownGrams = 1024, kMaxKnownBytes = 128;
+  if (auto known = frequencies_.find(term); known != frequencies_.end()) return known->second;
+  const uint64_t count = term_statistics(snapshot_, field_.name, term).total_term_freq;
+  if (frequencies_.size() < kMaxKnownGrams && term.size() <= kMaxKnownBytes) frequencies_.emplace(term, count);
+  return count;
 }
 
 double LanguageModel::frequency(std::initializer_list<std::string_view> terms) const {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -39,7 +40,8 @@ class LanguageModel {
   const v1::PhraseSuggester& options_;
   uint32_t gram_size_;
   double tokens_ = 0, terms_ = 0;
-  std::vector<double> parameters_;  // of the smoothing
+  std::vector<double> parameters_;                                    // of the smoothing
+  mutable std::map<std::string, uint64_t, std::less<>> frequencies_;  // many phrases have the same n-grams
 };
 
 }  // namespace diagon

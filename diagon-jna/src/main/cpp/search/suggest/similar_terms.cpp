@@ -9,7 +9,7 @@
 #include "base/error.h"
 #include "base/utf8.h"
 #include "mapping/schema.h"
-#include "query/automata/fuzzy_terms_enum.h"
+#include "query/automata/fuzzy_pattern.h"
 #include "search/suggest/string_distance.h"
 
 namespace diagon {
@@ -25,7 +25,7 @@ class BestTerms {
         snapshot_(context.snapshot),
         field_(field),
         term_(term),
-        length_(count_code_points(term)),
+        deadline_(*context.deadline),
         options_(options),
         min_doc_freq_(min_doc_freq),
         limit_(limit) {}
@@ -36,22 +36,23 @@ class BestTerms {
   // Returns the best terms within `edits` edits.
   std::vector<SimilarTerm> find(uint32_t edits) {
     // As in DirectSpellChecker, a search with two edits keeps the first character, even if prefix_length is 0.
-    std::string prefix(first_code_points(term_, std::max(options_.prefix_length(), edits - 1)));
-    FuzzyTermsEnum fuzzy_terms(term_, edits, true);
+    FuzzyPattern pattern(term_, edits, true, std::max(options_.prefix_length(), edits - 1));
     for (size_t i = 0; i < snapshot_.segment_count(); ++i) {
       const InvertedField* inverted = snapshot_.segment(i).inverted(field_.name);
       if (inverted == nullptr) continue;
-      auto terms = inverted->terms();
-      fuzzy_terms.for_each_match(*terms, prefix, [&](std::string_view text, size_t length, uint32_t distance) {
-        if (text == term_) return;
+      for (MatchingTerms terms(pattern, *inverted, deadline_); terms.next();) {
+        const std::string_view text = terms.term();
+        if (text == term_) continue;
         float similarity = options_.distance() == v1::TermSuggester::INTERNAL
-                               ? 1 - static_cast<float>(distance) / static_cast<float>(std::min(length, length_))
+                               ? pattern.similarity()
                                : diagon::similarity(options_.distance(), term_, text);
-        if (similarity < options_.accuracy() || !is_competitive(similarity, text)) return;
-        uint64_t frequency = snapshot_.segment_count() == 1 ? terms->postings().doc_freq
-                                                            : term_statistics(snapshot_, field_.name, text).doc_freq;
-        if (frequency > min_doc_freq_) add({std::string(text), similarity, frequency});
-      });
+        if (similarity < options_.accuracy() || !is_competitive(similarity, text)) continue;
+        SimilarTerm similar{std::string(text), similarity, 0};
+        if (terms_.contains(similar)) continue;  // an earlier segment has it too
+        similar.doc_freq = snapshot_.segment_count() == 1 ? inverted->at(terms.ordinal()).doc_freq
+                                                          : term_statistics(snapshot_, field_.name, text).doc_freq;
+        if (similar.doc_freq > min_doc_freq_) add(std::move(similar));
+      }
     }
     std::vector<SimilarTerm> best(terms_.begin(), terms_.end());
     terms_.clear();
@@ -68,7 +69,7 @@ class BestTerms {
 
   void add(SimilarTerm term) {
     const uint64_t bytes = kTermBytes + term.text.size();
-    if (!terms_.insert(std::move(term)).second) return;  // another segment has it too
+    terms_.insert(std::move(term));
     if (terms_.size() > limit_) {
       terms_.erase(std::prev(terms_.end()));
       return;
@@ -87,7 +88,7 @@ class BestTerms {
   const Snapshot& snapshot_;
   const FieldDef& field_;
   const std::string& term_;
-  size_t length_;
+  const Deadline& deadline_;
   const v1::TermSuggester& options_;
   uint64_t min_doc_freq_;
   size_t limit_;

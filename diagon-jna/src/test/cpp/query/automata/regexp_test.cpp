@@ -107,9 +107,9 @@ TEST(RegexpTest, ChargesItsMemoryToTheRequest) {
 }
 
 TEST(RegexpTest, ReturnsTheLiteralPrefix) {
-  EXPECT_EQ(Regexp("abc.*", {}).prefix(), "abc");
-  EXPECT_EQ(Regexp("ab|cd", {}).prefix(), "");
-  EXPECT_EQ(Regexp("a(b|c)d", {}).prefix(), "a");
+  EXPECT_EQ(RegexpAutomaton("abc.*", {}).prefix(), "abc");
+  EXPECT_EQ(RegexpAutomaton("ab|cd", {}).prefix(), "");
+  EXPECT_EQ(RegexpAutomaton("a(b|c)d", {}).prefix(), "a");
 }
 
 // No nested repetitions: std::regex would backtrack for ever.

@@ -28,16 +28,16 @@ public final class Patterns {
 
     private Patterns() {}
 
-    /** Letters match in both cases, as in the {@code wildcard} query that OpenSearch makes of it. */
+    /** ASCII letters match in both cases, as in the {@code wildcard} query that OpenSearch makes of it. */
     public static boolean like(String text, String pattern) {
         return likeWithCase(lowerCase(text), lowerCase(pattern));
     }
 
-    /** Maps each character alone, as the engine does. */
     private static String lowerCase(String text) {
         StringBuilder lower = new StringBuilder(text.length());
-        for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {
-            lower.appendCodePoint(Character.toLowerCase(text.codePointAt(at)));
+        for (int at = 0; at < text.length(); at++) {
+            char c = text.charAt(at);
+            lower.append(c < 0x80 ? Character.toLowerCase(c) : c);
         }
         return lower.toString();
     }
