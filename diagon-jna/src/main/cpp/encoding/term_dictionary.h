@@ -90,6 +90,7 @@ class TermDictionary {
 
   uint32_t size() const noexcept { return meta_.count; }
   const PackedLongs& doc_freqs() const noexcept { return doc_freqs_; }
+  uint64_t term_bytes() const noexcept { return terms_.size(); }             // as they are stored
   const TrigramIndex* trigrams() const noexcept { return trigrams_.get(); }  // may be null
   // Reading a term takes two steps. Locating several terms first lets their cache misses overlap.
   struct Place {

@@ -114,6 +114,36 @@ std::span<const uint32_t> InvertedReader::summary(
   return summaries_[kind].get(create).numbers;
 }
 
+InvertedReader::TrigramsInMemory::TrigramsInMemory(const TermDictionary& dictionary) {
+  SectionWriter out;
+  TrigramIndexWriter writer(out);
+  for (TermIterator each(dictionary); each.next();) {
+    writer.add(each.ordinal() / kTermsPerBlock, each.term(), each.ordinal() % kTermsPerBlock == 0 ? 0 : each.shared());
+  }
+  writer.finish("");
+  file = SectionFile::of_written(out);
+  if (TrigramIndex::exists(*file, "")) index.emplace(*file, "", (dictionary.size() - 1) / kTermsPerBlock + 1);
+  held.set(file->bytes().size());
+}
+
+const TrigramIndex* InvertedReader::trigrams() const {
+  const TrigramsInMemory* built = trigrams_.find();
+  return built != nullptr && built->index ? &*built->index : dictionary_.trigrams();
+}
+
+void InvertedReader::count_scanned(uint32_t terms) const {
+  // The index takes one to two times the bytes of the terms. Searches work without it, so it yields to other memory.
+  constexpr uint64_t kScans = 4, kMinTerms = 8192, kMaxBytes = 32 << 20, kMemoryShare = 8;
+  if (dictionary_.size() < kMinTerms || dictionary_.term_bytes() > kMaxBytes) return;
+  // Only the thread that completes a period builds it.
+  const uint64_t period = kScans * dictionary_.size(), limit = native_memory::limit();
+  if (scanned_terms_.fetch_add(terms, std::memory_order_relaxed) % period + terms < period) return;
+  if (limit != 0 &&
+      native_memory::bytes(MemoryCategory::kOrdinals) + 2 * dictionary_.term_bytes() > limit / kMemoryShare)
+    return;
+  trigrams_.get([this] { return std::make_unique<TrigramsInMemory>(dictionary_); });
+}
+
 std::string_view InvertedReader::list_bytes(uint64_t offset, uint64_t most) const {
   return lists_.read(offset, std::min(most, lists_.size() - offset));
 }

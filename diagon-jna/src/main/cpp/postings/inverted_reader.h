@@ -30,10 +30,22 @@ class InvertedReader final : public InvertedField {
   enum SummaryKind { kSignatures, kBestCompletions, kSummaryKinds };
   std::span<const uint32_t> summary(SummaryKind kind,
                                     const std::function<std::vector<uint32_t>(const TermDictionary&)>& compute) const;
+  // The trigram index of the dictionary, or that of count_scanned; null if there is neither.
+  const TrigramIndex* trigrams() const;
+  // Counts terms that a search has scanned for substrings. Once the scans have taken as long as indexing the trigrams
+  // would, it does that in memory. The index is kept as long as the field.
+  void count_scanned(uint32_t terms) const;
   // Checks all lists.
   void verify() const;
 
  private:
+  struct TrigramsInMemory {
+    explicit TrigramsInMemory(const TermDictionary& dictionary);
+
+    std::shared_ptr<const SectionFile> file;
+    std::optional<TrigramIndex> index;
+    TrackedMemory held{MemoryCategory::kOrdinals};
+  };
   struct Summary {
     std::vector<uint32_t> numbers;
     TrackedMemory held{MemoryCategory::kOrdinals};
@@ -59,6 +71,8 @@ class InvertedReader final : public InvertedField {
   // Two bits for each term: its documents are checked, and its positions are.
   Lazy<std::unique_ptr<std::atomic<uint8_t>[]>> checked_;
   std::array<Lazy<Summary>, kSummaryKinds> summaries_;
+  Lazy<TrigramsInMemory> trigrams_;
+  mutable std::atomic<uint64_t> scanned_terms_{0};
 };
 
 }  // namespace diagon

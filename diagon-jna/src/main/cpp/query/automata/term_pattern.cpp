@@ -49,7 +49,7 @@ void TermPattern::require(std::vector<Substrings> required) {
 
 MatchingTerms::MatchingTerms(TermPattern& pattern, const TermDictionary& dictionary, const Deadline& deadline)
     : pattern_(pattern),
-      dictionary_(dictionary),
+      trigrams_(dictionary.trigrams()),
       deadline_(deadline),
       terms_(dictionary),
       left_(pattern.range_in(dictionary)),
@@ -57,7 +57,9 @@ MatchingTerms::MatchingTerms(TermPattern& pattern, const TermDictionary& diction
 
 MatchingTerms::MatchingTerms(TermPattern& pattern, const InvertedField& field, const Deadline& deadline)
     : MatchingTerms(pattern, field.stored().dictionary(), deadline) {
-  if (&field.stored() != &field) restricted_ = &field;
+  stored_ = &field.stored();
+  trigrams_ = stored_->trigrams();
+  if (stored_ != &field) restricted_ = &field;
   candidates_ = pattern.find_candidates(field, left_);
   if (candidates_) std::ranges::reverse(*candidates_);
 }
@@ -111,7 +113,7 @@ bool MatchingTerms::skip_by_substrings() {
   // The pattern may be able to seek again. So the scan is at most as long as the run without a long seek.
   uint32_t scan = std::min(from - run_begin_, kMaxScan);
   if (has_index()) {
-    if (blocks_.size() == 0) blocks_ = dictionary_.trigrams()->find_blocks(pattern_.required_);
+    if (blocks_.size() == 0) blocks_ = trigrams_->find_blocks(pattern_.required_);
     const uint64_t first = uint64_t{blocks_.next_set(from / kTermsPerBlock)} * kTermsPerBlock;
     if (first >= left_.end) return false;
     if (first > from) terms_.seek_ordinal(static_cast<uint32_t>(first));
@@ -119,6 +121,7 @@ bool MatchingTerms::skip_by_substrings() {
   }
   const uint32_t begin = ordinal();
   terms_.scan_for(pattern_.filter_, begin + std::min(scan, left_.end - 1 - begin));
+  if (stored_ != nullptr && !has_index() && ordinal() > begin) stored_->count_scanned(ordinal() - begin);
   steps_ += (ordinal() - begin) / kTermsPerBlock;
   is_adjacent_ &= ordinal() == from;
   return true;

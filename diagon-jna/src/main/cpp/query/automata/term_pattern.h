@@ -85,7 +85,7 @@ class MatchingTerms {
   // The terms of the range that the iteration has not passed yet.
   OrdinalRange left() const noexcept { return left_; }
   // Whether a trigram index lets it skip most of them.
-  bool has_index() const noexcept { return dictionary_.trigrams() != nullptr && !pattern_.required_.empty(); }
+  bool has_index() const noexcept { return trigrams_ != nullptr && !pattern_.required_.empty(); }
 
  private:
   // These move to the next term that the pattern has to test. They return false at the end.
@@ -93,8 +93,9 @@ class MatchingTerms {
   bool skip_by_substrings();
 
   TermPattern& pattern_;
-  const TermDictionary& dictionary_;
+  const TrigramIndex* trigrams_;
   const Deadline& deadline_;
+  const InvertedReader* stored_ = nullptr;
   const InvertedField* restricted_ = nullptr;
   TermIterator terms_;
   OrdinalRange left_;

@@ -148,6 +148,10 @@ TEST_F(TermPatternTest, SelectivePatternsTakeFewSteps) {
        std::vector<PatternPtr>{wildcard_pattern("*wer*", true), wildcard_pattern("*tz", false),
                                std::make_shared<Regexp>(".*(rtz|xyz)", RegexpOptions())})
     EXPECT_EQ(rest_of({*pattern, *indexed_, never_}, 200), Terms{"qWertz"});
+  // Repeated scans index any field.
+  const PatternPtr infix = wildcard_pattern("*abc*", false);
+  for (int scan = 0; scan < 5; ++scan) rest_of({*infix, *plain_, never_});
+  EXPECT_EQ(rest_of({*infix, *plain_, never_}, 200), rest_of({*infix, plain_->dictionary(), never_}));
 }
 
 TEST_F(TermPatternTest, PatternsNeverSeeHiddenTerms) {
