@@ -3,7 +3,12 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "store/section_file.h"
+
 namespace diagon {
+
+// Tests write the newest format, as a new cluster does.
+inline const bool kWritesNewestFiles = (set_written_file_version(kNewestFileVersion), true);
 
 // The seed of a random test. It is `fixed`, unless the environment has the number DIAGON_SEED. Tests of
 // statistical bounds, such as recall, do not use it, because some seeds exceed any tight bound.

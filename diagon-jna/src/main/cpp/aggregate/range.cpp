@@ -7,9 +7,9 @@
 #include "base/error.h"
 #include "columns/code_kernels.h"
 #include "columns/sorted_values.h"
+#include "geo/origin.h"
 #include "postings/kernels.h"
 #include "values/date.h"
-#include "values/geo_point.h"
 
 namespace diagon {
 namespace {
@@ -34,7 +34,7 @@ class RangeAggregator final : public Aggregator {
     if (spec.has_distance()) {
       if (spec.distance().origins_size() != 1)
         throw Error(ErrorCode::kParsing, std::string("a geo_distance aggregation has one origin"));
-      origin_ = {spec.distance().origins(0).latitude(), spec.distance().origins(0).longitude()};
+      origin_.emplace(GeoPoint{spec.distance().origins(0).latitude(), spec.distance().origins(0).longitude()});
       unit_ = spec.distance().unit_meters();
       if (spec.distance().plane()) meters_ = plane_distance_meters;
     }
@@ -57,6 +57,10 @@ class RangeAggregator final : public Aggregator {
     std::ranges::sort(sorted, {}, &Bounds::from);
     are_disjoint_ = std::ranges::adjacent_find(
                         sorted, [](const Bounds& a, const Bounds& b) { return !(a.to <= b.from); }) == sorted.end();
+    if (origin_ && are_disjoint_ && !spec.distance().plane() && unit_ > 0) {
+      auto limit = [this](double distance) { return distance <= 0 ? -1 : meters_to_haversine(distance * unit_); };
+      for (const Bounds& bounds : bounds_) rings_.push_back({limit(bounds.from), limit(bounds.to)});
+    }
     buckets_.set_width(static_cast<uint32_t>(bounds_.size()));
   }
 
@@ -84,12 +88,14 @@ class RangeAggregator final : public Aggregator {
   }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
+    if (!rings_.empty() && column_ != nullptr && !column_->multi_valued() && !source_.missing())
+      return collect_rings({docs, owners});
     if (!code_ranges_.empty() && column_->is_narrow() && collect_codes({docs, owners}, narrow_)) return;
     if (!code_ranges_.empty() && !column_->is_narrow() && collect_codes({docs, owners}, wide_)) return;
     auto ranges = static_cast<uint32_t>(bounds_.size());
     last_doc_.assign(ranges, SIZE_MAX);
     auto add = [&](size_t i, int64_t encoded) {
-      double value = origin_ ? meters_(*origin_, decode_point(encoded)) / unit_ : source_.to_double(encoded);
+      double value = origin_ ? distance_to(decode_point(encoded)) : source_.to_double(encoded);
       for (uint32_t r = 0; r < ranges; ++r) {
         if (!(value >= bounds_[r].from && value < bounds_[r].to) || last_doc_[r] == i) continue;
         last_doc_[r] = i;  // a document counts once per range
@@ -210,6 +216,33 @@ class RangeAggregator final : public Aggregator {
     return true;
   }
 
+  double distance_to(GeoPoint point) const { return meters_(origin_->point(), point) / unit_; }
+
+  // Only the points at the border of a ring need their exact distances.
+  void collect_rings(OwnedDocs all) {
+    const OwnedDocs with = wide_.read(*column_, all);
+    const std::span<const uint64_t> codes = wide_.codes;
+    const auto width = static_cast<uint32_t>(rings_.size());
+    std::vector<GeoPoint> points(codes.size());
+    std::vector<GeoOrigin::Haversines> haversines(codes.size());
+    for (size_t i = 0; i < codes.size(); ++i) points[i] = decode_point(column_->value_of(codes[i]));
+    origin_->to_points(points, haversines.data());
+    slots_.resize(codes.size());
+    for (size_t i = 0; i < codes.size(); ++i) {
+      const auto [least, greatest] = haversines[i];
+      slots_[i] = width;
+      for (uint32_t r = 0; r < width; ++r) {
+        if (least > rings_[r].to || greatest < rings_[r].from) continue;
+        if (!(least > rings_[r].from && greatest < rings_[r].to)) {
+          const double distance = distance_to(points[i]);
+          if (!(distance >= bounds_[r].from && distance < bounds_[r].to)) continue;
+        }
+        slots_[i] = r;
+      }
+    }
+    buckets_.add_all(with.docs, with.owners, slots_.data());
+  }
+
   uint64_t values_below(double bound) const {
     const PackedLongs& codes = column_->sorted->codes;
     return codes.partition_point(0, codes.size(),
@@ -218,11 +251,12 @@ class RangeAggregator final : public Aggregator {
 
   const AggregationContext& context_;
   ValuesSource source_;
-  std::optional<GeoPoint> origin_;  // set if the ranges are those of distances
-  double unit_ = 1;                 // meters
+  std::optional<GeoOrigin> origin_;  // set if the ranges are those of distances
+  double unit_ = 1;                  // meters
   decltype(&distance_meters) meters_ = distance_meters;
   FixedBuckets buckets_;
   std::vector<Bounds> bounds_;
+  std::vector<Bounds> rings_;  // as haversines; only for disjoint ranges of distances
   const Column* column_ = nullptr;
   uint32_t max_doc_ = 0;
   std::vector<CodeRange> code_ranges_;  // only if documents have single values, and none is missing

@@ -38,6 +38,15 @@ Column::Column(const SectionFile& file, std::string_view field, uint32_t documen
       (meta.multi_valued == 0 && value_count != docs_with_value))
     fail_corrupt("column is inconsistent [" + prefix + "]");
   codes = PackedLongs(file.section(prefix + "codes"), meta.multi_valued != 0 ? value_count : max_doc, max_code, lowest);
+  auto sorted_codes = [&] { return PackedLongs(file.section(prefix + "sorted"), value_count, max_code, lowest); };
+  if (kind != Kind::kOrdinal && file.has(prefix + "docs")) {
+    const PackedLongs docs(file.section(prefix + "docs"), value_count, max_doc - 1);
+    if (file.has(prefix + "points"))
+      point_index.emplace(ValueIndex::Order::kPoints, PackedLongs(file.section(prefix + "points"), value_count), docs,
+                          0);
+    else
+      number_index.emplace(ValueIndex::Order::kNumbers, sorted_codes(), docs, base);
+  }
   if (meta.multi_valued != 0) {
     offsets_ = PackedLongs(file.section(prefix + "offsets"), max_doc + uint64_t{1}, value_count);
     return;
@@ -48,7 +57,7 @@ Column::Column(const SectionFile& file, std::string_view field, uint32_t documen
   if (meta.ascends != 0 && is_dense_)
     sorted.emplace(codes);
   else if (file.has(prefix + "sorted"))
-    sorted.emplace(PackedLongs(file.section(prefix + "sorted"), value_count, max_code, lowest));
+    sorted.emplace(sorted_codes());
 }
 
 int64_t to_sortable(double value) noexcept {

@@ -11,6 +11,7 @@
 
 #include "base/lazy.h"
 #include "columns/sorted_values.h"
+#include "columns/value_index.h"
 #include "columns/zone_map.h"
 #include "encoding/packed_longs.h"
 #include "encoding/term_dictionary.h"
@@ -20,7 +21,7 @@ namespace diagon {
 // An index of the values of a column, which a query builds on first use.
 class ColumnIndex {
  public:
-  enum Kind { kShapes, kTermHashes, kTermLengths, kKinds };
+  enum Kind { kShapes, kRanges, kTermHashes, kTermLengths, kKinds };
 
   virtual ~ColumnIndex() = default;
 };
@@ -62,6 +63,8 @@ class Column {
   // Only if the column is not multi-valued. Only numbers are sorted.
   std::optional<SortedValues> sorted;
   std::optional<ZoneMap> zones;
+  // At most one of them, see ColumnWriter.
+  std::optional<ValueIndex> number_index, point_index;
 
   bool multi_valued() const noexcept { return offsets_.size() != 0; }
   // Whether every document has exactly one value, and the column is not multi-valued.

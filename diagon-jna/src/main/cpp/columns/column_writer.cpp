@@ -8,8 +8,14 @@
 namespace diagon {
 
 ColumnWriter::ColumnWriter(Column::Kind kind, bool multi_valued, SectionWriter& out, Sorts sorts)
-    : kind_(kind), multi_valued_(multi_valued), out_(out), codes_(out.spool()), offsets_(out.spool()) {
-  if (sorts == Sorts::kYes && kind != Column::Kind::kOrdinal && !multi_valued) sorted_.emplace();
+    : kind_(kind),
+      sorts_(sorts == Sorts::kNo || out.version() >= kIndexesFileVersion ? sorts : Sorts::kYes),
+      multi_valued_(multi_valued),
+      out_(out),
+      codes_(out.spool()),
+      offsets_(out.spool()) {
+  if (kind != Column::Kind::kOrdinal && sorts_ != Sorts::kNo && !(multi_valued && sorts_ == Sorts::kYes))
+    sorted_.emplace(out);
 }
 
 // The documents before `doc` that have no value yet get none.
@@ -42,6 +48,7 @@ void ColumnWriter::add(uint32_t doc, int64_t value) {
     real_sum_.add(from_sortable(value));
   else
     whole_sum_ += kind_ == Column::Kind::kUnsigned ? static_cast<__int128>(stored) : value;
+  if (sorted_) sorted_->add(sorts_ == Sorts::kIndexedPoints ? to_z_order(value) : stored, doc);
   if (multi_valued_) return;
   if (doc / 64 > present_.size()) {
     present_.add(std::exchange(present_word_, 0));
@@ -49,7 +56,6 @@ void ColumnWriter::add(uint32_t doc, int64_t value) {
   }
   present_word_ |= uint64_t{1} << (doc % 64);
   zones_.add(doc, stored);
-  if (sorted_) sorted_->add(stored);
 }
 
 void ColumnWriter::add_run(uint32_t doc, std::span<const int64_t> values) {
@@ -87,6 +93,23 @@ void ColumnWriter::add_zone_of_ordinals(const int64_t* ordinals) {
   next_doc_ += ZoneMap::kDocs;
 }
 
+// The index takes about 2.5 bytes for each value. Flags and small enums would grow by a multiple, and scan fast.
+bool ColumnWriter::needs_index() const {
+  constexpr uint64_t kMinValues = 1024, kMinSpread = 16;
+  if (sorts_ == Sorts::kYes || values_ < kMinValues) return false;
+  return sorts_ == Sorts::kIndexedPoints || multi_valued_ ||
+         (!ascends_ && greatest_ - least_ >= kMinSpread && !zones_.skips_well());
+}
+
+void ColumnWriter::write_sorted(const std::string& prefix) {
+  const bool has_points = sorts_ == Sorts::kIndexedPoints, has_index = needs_index();
+  if (!has_index && (has_points || multi_valued_ || ascends_)) return;
+  PackedLongsWriter values(out_.spool()), docs(out_.spool());
+  sorted_->finish(values, has_index ? &docs : nullptr);
+  values.finish(prefix + (has_points ? "points" : "sorted"), out_);
+  docs.finish(prefix + "docs", out_);
+}
+
 void ColumnWriter::finish(std::string_view field, uint32_t max_doc) {
   if (values_ == 0) return;
   format_limits::column_values.check(values_);
@@ -96,6 +119,7 @@ void ColumnWriter::finish(std::string_view field, uint32_t max_doc) {
     return static_cast<int64_t>(in_unsigned_order(kind_, static_cast<int64_t>(stored)));
   };
   codes_.finish(prefix + "codes", out_);
+  if (sorted_) write_sorted(prefix);
   if (multi_valued_) {
     offsets_.add(values_);
     offsets_.finish(prefix + "offsets", out_);
@@ -105,7 +129,6 @@ void ColumnWriter::finish(std::string_view field, uint32_t max_doc) {
     if (docs_ != max_doc) present_.finish(prefix + "present", out_);
     const uint64_t base = kind_ == Column::Kind::kOrdinal ? in_unsigned_order(kind_, 0) : least_;
     zones_.finish(prefix + "zones", max_doc, base, greatest_ - base, out_);
-    if (sorted_ && !ascends_) sorted_->finish(prefix + "sorted", out_);
   }
   const double sum = kind_ == Column::Kind::kDouble    ? real_sum_.value
                      : kind_ == Column::Kind::kOrdinal ? 0

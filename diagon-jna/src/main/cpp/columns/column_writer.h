@@ -21,7 +21,9 @@ namespace diagon {
 //   present  words of 64 bits: whether each document has a value. Missing if all have one, and if `multi_valued`
 //   offsets  only if `multi_valued`: where the values of each document begin, and the end of the last one
 //   zones    not if `multi_valued`, see columns/zone_map.h
-//   sorted   the values in ascending order. Only numbers, and not if `multi_valued` or `ascends`
+//   sorted   the values in ascending order. Only numbers, not if `ascends`, and if `multi_valued` only with `docs`
+//   points   instead of `sorted`, for points with `docs`: their places on the Z-order curve, ascending
+//   docs     the document of each sorted value or point, see ValueIndex. Missing if a scan is about as fast
 //   meta     ColumnMeta
 //
 // The terms of ordinals are in the dictionary of the field, see encoding/term_dictionary.h.
@@ -37,11 +39,12 @@ struct ColumnMeta {
   uint8_t unused;
 };
 
-// Writes a column as its values arrive. It needs memory for a bit of each document, and for the sorted values.
+// Writes a column as its values arrive. It needs memory for a bit of each document, and for a run of sorted values.
 class ColumnWriter {
  public:
   // Sorting takes longer than the rest of the writer. A column that one request reads once is not worth it.
-  enum class Sorts { kYes, kNo };
+  // kIndexedNumbers and kIndexedPoints also write a ValueIndex, where it pays and the file version allows it.
+  enum class Sorts { kYes, kNo, kIndexedNumbers, kIndexedPoints };
 
   ColumnWriter(Column::Kind kind, bool multi_valued, SectionWriter& out, Sorts sorts = Sorts::kYes);
 
@@ -53,10 +56,13 @@ class ColumnWriter {
   void finish(std::string_view field, uint32_t max_doc);
 
  private:
+  bool needs_index() const;
+  void write_sorted(const std::string& prefix);
   void skip_to(uint32_t doc, uint64_t filler);
   void add_zone_of_ordinals(const int64_t* ordinals);
 
   const Column::Kind kind_;
+  const Sorts sorts_;
   const bool multi_valued_;
   SectionWriter& out_;
   PackedLongsWriter codes_, present_, offsets_;

@@ -2,16 +2,15 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <memory>
-#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "encoding/packed_longs.h"
 
 namespace diagon {
 
-// The codes of a single-valued numeric column in ascending order, which is also the order of the values. The number of
-// documents in a range or bucket is the difference of two places, without looking at any document.
+// The codes of a numeric column in ascending order, which is also the order of the values. The number of
+// values in a range or bucket is the difference of two places, without looking at any document.
 class SortedValues {
  public:
   explicit SortedValues(const PackedLongs& sorted) : codes(sorted) {}
@@ -22,10 +21,8 @@ class SortedValues {
   uint64_t skip_while(uint64_t from, uint64_t step, Holds&& holds) const {
     return codes.partition_point_near(from, codes.size(), from + step, holds);
   }
-  // Returns the number of codes that are at most `code`.
-  uint64_t count_up_to(uint64_t code) const {
-    return codes.partition_point(0, codes.size(), [code](uint64_t each) { return each <= code; });
-  }
+  // Returns the places [first, second) of the codes in [least, greatest].
+  std::pair<uint64_t, uint64_t> places_of(uint64_t least, uint64_t greatest) const;
 
   const PackedLongs codes;
 };
@@ -33,25 +30,33 @@ class SortedValues {
 // Sorts in linear time.
 void sort_codes(std::vector<uint64_t>& codes);
 
-// Sorts values in runs, keeps these packed in memory, and merges them at the end.
+// Sorts values with their documents in runs, keeps these in a spool, and merges them at the end.
 class SortedValuesWriter {
  public:
-  // A run needs 16 bytes for each of its values while it is sorted.
-  explicit SortedValuesWriter(size_t run_size = 2 << 20) : run_size_(run_size) {}
+  // A run needs 36 bytes of memory for each of its values while it is written, and 12 KiB while it is merged.
+  explicit SortedValuesWriter(SectionWriter& out, size_t run_size = 1 << 20)
+      : out_(out), run_size_(run_size), runs_(out.spool()) {}
 
-  void add(uint64_t value) {
-    pending_.push_back(value);
+  void add(uint64_t value, uint32_t doc) {
     if (pending_.size() == run_size_) end_run();
+    pending_.push_back({value, doc});
   }
-  void finish(std::string_view name, SectionWriter& out);
+  // Equal values keep their order. `docs` may be null.
+  void finish(PackedLongsWriter& values, PackedLongsWriter* docs);
 
  private:
+  struct [[gnu::packed]] Entry {
+    uint64_t value;
+    uint32_t doc;
+  };
+
+  void sort_pending();
   void end_run();
 
+  const SectionWriter& out_;
   const size_t run_size_;
-  std::vector<uint64_t> pending_;
-  std::vector<std::shared_ptr<const SectionFile>> files_;
-  std::vector<PackedLongs> runs_;
+  std::vector<Entry> pending_;
+  Spool runs_;
 };
 
 }  // namespace diagon

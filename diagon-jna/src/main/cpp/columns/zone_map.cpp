@@ -38,6 +38,17 @@ CodeBounds ZoneMap::of_docs(uint32_t first, uint32_t last) const {
   return all;
 }
 
+// Counts the zones that overlap a sample of them. Zones that only touch do not count: sorted values may repeat.
+bool ZoneWriter::skips_well() const {
+  constexpr size_t kSamples = 32, kFewZones = 16, kSmallShare = 32;
+  size_t overlaps = 0;
+  for (size_t i = 0; i < kSamples; ++i) {
+    const CodeBounds sample = zones_[i * zones_.size() / kSamples];
+    for (const CodeBounds& zone : zones_) overlaps += zone.least < sample.greatest && sample.least < zone.greatest;
+  }
+  return overlaps / kSamples <= std::max(kFewZones, zones_.size() / kSmallShare);
+}
+
 void ZoneWriter::finish(std::string_view name, uint32_t max_doc, uint64_t base, uint64_t max_code, SectionWriter& out) {
   const uint32_t zones = zones_of(max_doc);
   if (zones == 1 || max_code == 0) return;

@@ -76,6 +76,8 @@ class ZoneWriter {
     if (doc / ZoneMap::kDocs >= zones_.size()) zones_.resize(doc / ZoneMap::kDocs + 1);
     zones_.back().add({value, value});
   }
+  // Whether a search for a value would skip most zones.
+  bool skips_well() const;
   // A code is a value less `base`.
   void finish(std::string_view name, uint32_t max_doc, uint64_t base, uint64_t max_code, SectionWriter& out);
 

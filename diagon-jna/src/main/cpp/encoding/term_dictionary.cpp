@@ -81,8 +81,7 @@ TermDictionaryWriter::TermDictionaryWriter(SectionWriter& out, Compression compr
       blocks_(out.spool()),
       doc_freqs_(out.spool()),
       is_sampling_(compression == Compression::kIfLarge) {
-  if (with_trigrams && written_file_version() >= kNewestFileVersion)
-    trigrams_ = std::make_unique<TrigramIndexWriter>(out);
+  if (with_trigrams && out.version() >= kIndexesFileVersion) trigrams_ = std::make_unique<TrigramIndexWriter>(out);
 }
 
 void TermDictionaryWriter::add(std::string_view term, uint32_t doc_freq) {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <numbers>
 
 namespace diagon {
 namespace {
@@ -62,8 +61,7 @@ Region::Region(const ShapePart& part) : kind_(part.kind), vertex_(part.lines[0][
       break;
     }
     case Kind::kCircle: {
-      double angle = std::min(part.radius_meters / kEarthRadiusMeters, std::numbers::pi);
-      half_chord_ = std::sin(angle / 2) * std::sin(angle / 2);
+      half_chord_ = meters_to_haversine(part.radius_meters);
       extent_ = extent_of_circle(vertex_, part.radius_meters);
       // A circle across the date line gets all longitudes. The extent is only a first filter, so it may be too wide.
       if (extent_.east < extent_.west) extent_.west = -180, extent_.east = 180;
@@ -95,17 +93,18 @@ size_t Region::size() const noexcept {
   return size;
 }
 
-bool Region::contains(const Extent& box) const {
-  if (!extent_.contains(box)) return false;
-  if (kind_ != Kind::kPolygon) return kind_ == Kind::kBox;
-  const auto& [west, south, east, north] = box;
-  Vertex corners[] = {{west, south}, {east, south}, {east, north}, {west, north}, {west, south}};
-  for (size_t i = 1; i < std::size(corners); ++i) {
-    if (!contains(Edge{corners[i - 1], corners[i]})) return false;
-  }
-  // The sides of the box are inside, but the box may still surround a hole or a vertex of the outer ring.
-  return !edges_.any(south, north, [&box](const Edge& edge) { return box.contains(edge.a); }) &&
-         std::none_of(holes_.begin(), holes_.end(), [&box](const Region& hole) { return box.contains(hole.vertex_); });
+bool Region::has_border_in(const Extent& box) const {
+  constexpr double kMargin = 1e-9;  // covers rounding errors
+  const Extent wide{box.west - kMargin, box.south - kMargin, box.east + kMargin, box.north + kMargin};
+  auto enters = [&wide](const Edge& edge) {
+    if (!wide.overlaps(edge.extent())) return false;
+    int sides = 0;
+    for (double x : {wide.west, wide.east})
+      sides += turn(edge.a, edge.b, {x, wide.south}) + turn(edge.a, edge.b, {x, wide.north});
+    return std::abs(sides) != 4;
+  };
+  return edges_.any(wide.south, wide.north, enters) ||
+         std::ranges::any_of(holes_, [&box](const Region& hole) { return hole.has_border_in(box); });
 }
 
 bool Region::contains(const Edge& edge) const {

@@ -24,8 +24,8 @@ class Region {
 
   // Whether the region has the vertex, inside or on its border.
   bool contains(Vertex v) const;
-  // Whether the whole box is in the region. False for circles.
-  bool contains(const Extent& box) const;
+  // Whether an edge of a polygon or a box may have a point in the given box.
+  bool has_border_in(const Extent& box) const;
   // Whether the whole edge is in the region. Lines and points contain no edge.
   bool contains(const Edge& edge) const;
   bool intersects(const Edge& edge) const;

@@ -1,6 +1,7 @@
 #include "query/roaring_bitmap.h"
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 
 namespace diagon {
@@ -68,6 +69,25 @@ bool RoaringBitmap::parse_32(std::string_view& bytes, uint64_t high) {
     containers_.push_back(container);
   }
   return true;
+}
+
+std::optional<std::vector<int64_t>> RoaringBitmap::values(size_t limit) const {
+  std::vector<int64_t> all;
+  for (const Container& container : containers_) {
+    const uint16_t* words = words_.data() + container.begin;
+    auto add = [&](uint32_t low) { all.push_back(static_cast<int64_t>(container.key << 16 | low)); };
+    for (uint32_t i = 0; i < container.size; ++i) {
+      if (container.kind == Kind::kArray) {
+        add(words[i]);
+      } else if (container.kind == Kind::kBits) {
+        for (uint32_t bits = words[i]; bits != 0; bits &= bits - 1) add(16 * i + std::countr_zero(bits));
+      } else if (i % 2 == 0) {
+        for (int low = words[i]; low <= std::min(words[i] + words[i + 1], UINT16_MAX); ++low) add(low);
+      }
+      if (all.size() > limit) return std::nullopt;
+    }
+  }
+  return all;
 }
 
 bool RoaringBitmap::contains(uint64_t value) const noexcept {

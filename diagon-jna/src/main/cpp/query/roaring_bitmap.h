@@ -15,6 +15,8 @@ class RoaringBitmap {
   static std::optional<RoaringBitmap> parse(std::string_view bytes, int bits);
 
   bool contains(uint64_t value) const noexcept;
+  // Returns nothing if there are more than `limit`.
+  std::optional<std::vector<int64_t>> values(size_t limit) const;
 
  private:
   enum class Kind : uint8_t { kArray, kRuns, kBits };

@@ -3,7 +3,7 @@
 #include <limits>
 #include <vector>
 
-#include "geo/shape.h"
+#include "geo/origin.h"
 #include "search/field_comparator.h"
 #include "search/sort_values.h"
 #include "values/geo_point.h"
@@ -24,7 +24,8 @@ class DistanceComparator final : public FieldComparator {
         unit_(sort.distance().unit_meters()),
         is_plane_(sort.distance().plane()) {
     if (field != nullptr) values_.emplace(context, sort, *field);
-    for (const auto& origin : sort.distance().origins()) origins_.push_back({origin.latitude(), origin.longitude()});
+    for (const auto& origin : sort.distance().origins())
+      origins_.emplace_back(GeoPoint{origin.latitude(), origin.longitude()});
   }
 
   std::unique_ptr<SegmentSortKeys> segment(size_t index) const override {
@@ -33,6 +34,11 @@ class DistanceComparator final : public FieldComparator {
   }
   int compare(const v1::SortValue& a, const v1::SortValue& b) const override {
     return compare_values(a.double_value(), b.double_value(), descending_);
+  }
+  bool has_bounds() const override {
+    return values_ && !values_->is_nested() && !is_plane_ && unit_ > 0 &&
+           (mode_ == v1::SortField::MIN || mode_ == v1::SortField::MAX) && !origins_.empty() &&
+           std::ranges::all_of(origins_, &GeoOrigin::is_valid);
   }
   v1::ValueFormat format() const override { return format_of(v1::ValueFormat::DOUBLE); }
 
@@ -49,8 +55,8 @@ class DistanceComparator final : public FieldComparator {
       const auto meters = order_.is_plane_ ? plane_distance_meters : distance_meters;
       auto add = [&](int64_t point) {
         if (near_ && !near_->contains(point)) return;
-        for (const GeoPoint& origin : order_.origins_)
-          distances.push_back(meters(origin, decode_point(point)) / order_.unit_);
+        for (const GeoOrigin& origin : order_.origins_)
+          distances.push_back(meters(origin.point(), decode_point(point)) / order_.unit_);
       };
       std::optional<ColumnCursor> values;
       if (column_ != nullptr) values.emplace(*column_);
@@ -62,7 +68,7 @@ class DistanceComparator final : public FieldComparator {
         } else if (values) {
           values->each_value(docs[i], add);
         }
-        out[i] = key(order_.pick(distances));
+        out[i] = order_.key(order_.pick(distances));
       }
     }
     // The distances of points outside of the box around the origin need not be computed if the nearest point counts.
@@ -71,30 +77,54 @@ class DistanceComparator final : public FieldComparator {
           key >= max_key_)
         return;
       max_key_ = key;
-      GeoPoint origin = order_.origins_[0];
-      Extent box = extent_of_circle({origin.longitude, origin.latitude}, from_sortable(key) * order_.unit_);
-      near_.emplace(box.south, box.west, box.north, box.east);
+      near_ = order_.origins_[0].box_around(from_sortable(key) * order_.unit_);
+    }
+    std::optional<IndexedKeys> indexed() const override {
+      if (column_ == nullptr || !column_->point_index || !order_.has_bounds()) return std::nullopt;
+      return IndexedKeys{
+          *column_->point_index, std::bind_front(&DistanceComparator::keys_between, &order_),
+          column_->docs_with_value < column_->max_doc ? std::optional(order_.key(kNoDistance)) : std::nullopt, false};
     }
     void value(int64_t key, v1::SortValue& out) const override {
       out.set_double_value(from_sortable(order_.descending_ ? ~key : key));
     }
     int64_t key_of(const v1::SortValue& value) const override {
       switch (value.kind_case()) {
-        case v1::SortValue::kDoubleValue: return key(value.double_value());
-        case v1::SortValue::kLongValue: return key(static_cast<double>(value.long_value()));
-        default: return key(kNoDistance);
+        case v1::SortValue::kDoubleValue: return order_.key(value.double_value());
+        case v1::SortValue::kLongValue: return order_.key(static_cast<double>(value.long_value()));
+        default: return order_.key(kNoDistance);
       }
     }
 
    private:
-    int64_t key(double distance) const { return order_.descending_ ? ~to_sortable(distance) : to_sortable(distance); }
-
     const DistanceComparator& order_;
     const Column* column_;
     std::unique_ptr<const NestedValues> nested_;
     int64_t max_key_ = to_sortable(kNoDistance);
     std::optional<GeoBox> near_;
   };
+
+  int64_t key(double distance) const { return descending_ ? ~to_sortable(distance) : to_sortable(distance); }
+
+  KeyBounds keys_between(int64_t low, int64_t high) const {
+    const bool takes_min = mode_ == v1::SortField::MIN;
+    double nearest = takes_min ? kNoDistance : 0, farthest = nearest;
+    auto add = [&](double& picked, double value) {
+      const double distance = haversine_to_meters(std::max(value, 0.0)) / unit_;
+      picked = takes_min ? std::min(picked, distance) : std::max(picked, distance);
+    };
+    for (const GeoOrigin& origin : origins_) {
+      if (low == high) {
+        add(nearest, haversine(origin.point(), decode_point(low)));
+        farthest = nearest;
+      } else {
+        const auto [least, greatest] = origin.to_box(decode_point(low), decode_point(high));
+        add(nearest, least);
+        add(farthest, greatest);
+      }
+    }
+    return {key(descending_ ? farthest : nearest), key(descending_ ? nearest : farthest)};
+  }
 
   double pick(std::vector<double>& distances) const {
     if (distances.empty()) return kNoDistance;
@@ -118,7 +148,7 @@ class DistanceComparator final : public FieldComparator {
   v1::SortField::Mode mode_;
   double unit_;  // meters
   bool is_plane_;
-  std::vector<GeoPoint> origins_;
+  std::vector<GeoOrigin> origins_;
 };
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <charconv>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -39,6 +40,15 @@ inline v1::ValueFormat format_of(v1::ValueFormat::Kind kind) {
 
 struct KeyBounds {
   int64_t least = INT64_MIN, greatest = INT64_MAX;
+};
+
+// The sort keys of the values in an index. Each document with a value has the key of one of them.
+struct IndexedKeys {
+  const ValueIndex& index;
+  // Bounds for the keys of a ValueIndex::Cell. They are exact if low == high. Valid as long as the FieldComparator.
+  std::function<KeyBounds(int64_t low, int64_t high)> between;
+  std::optional<int64_t> missing;  // the key of the documents without a value, if there are any
+  bool has_zones;                  // whether SegmentSortKeys::bounds skips
 };
 
 // SegmentSortKeys::bounds for a column, which may be null.
@@ -81,6 +91,8 @@ class SegmentSortKeys {
   virtual int64_t key_of(const v1::SortValue& value) const = 0;
   // Bounds for the keys of the documents from `first` to `last`. They may be wider than necessary.
   virtual KeyBounds bounds(uint32_t /*first*/, uint32_t /*last*/) const { return {}; }
+  // Empty if no index leads to the lowest keys.
+  virtual std::optional<IndexedKeys> indexed() const { return std::nullopt; }
 };
 
 // Orders documents by one field of a sort.
@@ -92,7 +104,7 @@ class FieldComparator {
   // Orders two values: the result is < 0, 0 or > 0.
   virtual int compare(const v1::SortValue& a, const v1::SortValue& b) const = 0;
   virtual bool needs_scores() const { return false; }
-  // Whether the keys of segments may have bounds. Then segment() is cheap.
+  // Whether the keys of segments may have bounds or an index. Then segment() is cheap.
   virtual bool has_bounds() const { return false; }
   virtual v1::ValueFormat format() const { return {}; }
 };

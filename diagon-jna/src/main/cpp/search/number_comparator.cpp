@@ -158,6 +158,19 @@ class NumberKeys final : public SegmentSortKeys {
                       [this](uint64_t code) { return order_.key(column_->value_of(code)); });
   }
 
+  std::optional<IndexedKeys> indexed() const override {
+    if (nested_ != nullptr || conversion_ != nullptr || column_ == nullptr || !column_->number_index ||
+        (column_->multi_valued() && order_.mode != v1::SortField::MIN && order_.mode != v1::SortField::MAX))
+      return std::nullopt;
+    auto between = [order = order_](int64_t low, int64_t high) {
+      return KeyBounds{order.key(order.descending ? high : low), order.key(order.descending ? low : high)};
+    };
+    return IndexedKeys{
+        *column_->number_index, between,
+        column_->docs_with_value < column_->max_doc ? std::optional(order_.key(order_.missing)) : std::nullopt,
+        column_->zones.has_value()};
+  }
+
   void value(int64_t key, v1::SortValue& out) const override {
     set_number(order_.kind, order_.value(key), out);
     if (has_floats()) out.set_double_value(shortest_float(out.double_value()));

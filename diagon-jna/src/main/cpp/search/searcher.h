@@ -64,6 +64,9 @@ class ShardSearcher {
   // These collect the matches of a segment, and return false after a timeout.
   bool collect_forwards(size_t segment, Scorer& scorer, bool skips);
   bool collect_backwards(size_t segment, std::unique_ptr<Scorer> scorer);
+  // Applies the query to the documents with the best sort values, which the index of the first sort field has. Returns
+  // false if these do not have the top hits of the segment. Then it has collected none, and `scorer` is an unused one.
+  bool try_collect_by_index(size_t segment, std::unique_ptr<Scorer>& scorer);
   // Whether the count needs no more matches, so that documents may be skipped.
   bool has_counted_enough() const noexcept { return total_is_known_ || total_ > request_.track_total_hits_up_to(); }
   // Whether counting in a pass of its own is cheaper than while hits are collected.

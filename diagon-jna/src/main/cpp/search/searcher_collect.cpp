@@ -233,9 +233,12 @@ void ShardSearcher::collect_skipping() {
     } else if (auto scorer = weight_->max_count(s) == 0 ? nullptr : weight_->scorer(s)) {
       // A sparse query collects all its matches, because reading the zone map would cost more.
       const bool is_dense = scorer->cost() >= max_doc / (2 * ZoneMap::kDocs) || request_.sort().empty();
-      in_time = may_skip && is_dense && !scores_needed_ && top_fields_->prefers_later_docs(max_doc)
-                    ? collect_backwards(s, std::move(scorer))
-                    : collect_forwards(s, *scorer, is_dense);
+      if (may_skip && try_collect_by_index(s, scorer))
+        total_is_lower_bound_ |= !total_is_known_;
+      else if (may_skip && is_dense && !scores_needed_ && top_fields_->prefers_later_docs(max_doc))
+        in_time = collect_backwards(s, std::move(scorer));
+      else
+        in_time = collect_forwards(s, *scorer, is_dense);
     }
     top_fields_->end_segment();
     if (!in_time) return;

@@ -99,6 +99,21 @@ uint32_t TopFieldCollector::next_competitive(uint32_t from, uint32_t limit, uint
   return end = limit;
 }
 
+KeyBounds TopFieldCollector::competitive_keys() const {
+  KeyBounds keys{.greatest = owners_[0].max_first_key};
+  if (const int64_t* worst = last_keys()) keys.greatest = std::min(keys.greatest, worst[0]);
+  if (!after_keys_.empty())
+    keys.least = after_keys_[0] + (after_keys_.size() == 1 && after_keys_[0] < INT64_MAX ? 1 : 0);
+  return keys;
+}
+
+void TopFieldCollector::restart_segment(size_t segment) {
+  hit_count_ -= owners_[0].heap.size();
+  owners_[0].heap.clear();
+  end_segment();
+  begin_segment(segment, base_);
+}
+
 // Random keys pass this test rarely, and a few late documents do not fail it.
 bool TopFieldCollector::prefers_later_docs(uint32_t max_doc) const {
   constexpr uint32_t kSamples = 5;
@@ -141,10 +156,7 @@ void TopFieldCollector::read_batch(std::span<const uint32_t> docs, const double*
 void TopFieldCollector::collect(std::span<const uint32_t> docs, const double* scores, const uint32_t* owners) {
   constexpr size_t kStep = 256;  // small, so that keys that are slow to compute soon have a bound
   for (size_t begin = 0; begin < docs.size(); begin += kStep) {
-    if (owners == nullptr) {
-      const int64_t *last = last_keys(), max_key = owners_[0].max_first_key;
-      segment_keys_[0]->set_max_key(last == nullptr ? max_key : std::min(max_key, last[0]));
-    }
+    if (owners == nullptr) segment_keys_[0]->set_max_key(competitive_keys().greatest);
     collect_step(docs.subspan(begin, std::min(kStep, docs.size() - begin)),
                  scores == nullptr ? nullptr : scores + begin, owners == nullptr ? nullptr : owners + begin);
   }

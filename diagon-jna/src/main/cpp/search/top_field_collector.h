@@ -38,6 +38,12 @@ class TopFieldCollector {
   // Returns the first document >= from that may compete, or limit if there is none. Sets `end` to the end of a range of
   // such documents.
   uint32_t next_competitive(uint32_t from, uint32_t limit, uint32_t& end) const;
+  // See SegmentSortKeys::indexed, for the first field.
+  std::optional<IndexedKeys> indexed_keys() const { return segment_keys_[0]->indexed(); }
+  // The keys of the first field that may still enter the top hits.
+  KeyBounds competitive_keys() const;
+  // Forgets the hits of the current segment.
+  void restart_segment(size_t segment);
   // Whether later documents of the segment sort before earlier ones, as the newest logs do. Then collect() takes
   // batches in any order.
   virtual bool prefers_later_docs(uint32_t max_doc) const;

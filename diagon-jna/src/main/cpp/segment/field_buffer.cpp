@@ -32,6 +32,7 @@ FieldBuffer::FieldBuffer(const FieldDef& field)
       has_norms_(field.norms),
       ignores_repeats_(field.ignores_repeats && FeatureLevelScope::allows_version_1_1()),
       kind_(field.column_kind()),
+      sorts_(sorts_of(&field)),
       vector_type_(field.vector) {}
 
 void FieldBuffer::add(uint32_t doc, const ParsedDocuments::Value& value, const ParsedDocuments& documents) {
@@ -120,7 +121,7 @@ void FieldBuffer::write(std::string_view name, uint32_t max_doc, const std::vect
   else if (!order.empty())
     write_terms(name, max_doc, order, values, out);
   if (has_column_) {
-    ColumnWriter column(kind_, multi_valued, out);
+    ColumnWriter column(kind_, multi_valued, out, sorts_);
     if (!multi_valued && values.size() == max_doc) {
       std::vector<int64_t> run(max_doc);
       std::ranges::transform(values, run.begin(), &DocValue::value);

@@ -18,6 +18,13 @@
 
 namespace diagon {
 
+// How the column of a field is written. Null: the field is unknown.
+inline ColumnWriter::Sorts sorts_of(const FieldDef* field) noexcept {
+  using enum ColumnWriter::Sorts;
+  if (field == nullptr || !field->indexed || field->is_hidden() || field->is_hash) return kYes;
+  return field->type == v1::GEO_POINT ? kIndexedPoints : kIndexedNumbers;
+}
+
 // The postings, doc values or vectors of one field for the buffered documents.
 class FieldBuffer {
  public:
@@ -54,6 +61,7 @@ class FieldBuffer {
   const PostingsOptions options_;
   const bool has_terms_, has_column_, has_norms_, ignores_repeats_;
   const Column::Kind kind_;
+  const ColumnWriter::Sorts sorts_;
   TermTable terms_;
   // The postings of texts, features, and terms with frequencies. Those of other terms come from `values_`.
   OccurrenceLog log_;

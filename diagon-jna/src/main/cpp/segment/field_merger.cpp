@@ -5,6 +5,7 @@
 
 #include "columns/column_writer.h"
 #include "postings/inverted_writer.h"
+#include "segment/field_buffer.h"
 
 namespace diagon {
 namespace {
@@ -52,7 +53,8 @@ class FieldMerger {
     }
   }
 
-  void run() {
+  // The field is null if it is unknown.
+  void run(const FieldDef* field) {
     for (size_t i = 0; i < columns_.size(); ++i)
       ordinals_[i].resize(columns_[i] == nullptr ? 0 : columns_[i]->terms.size());
     // The terms come first, because merging them computes the new ordinals for the column.
@@ -60,7 +62,7 @@ class FieldMerger {
       merge_postings();
     else if (kind_ == Column::Kind::kOrdinal)
       merge_dictionary();
-    if (kind_) merge_column();
+    if (kind_) merge_column(sorts_of(field));
   }
 
  private:
@@ -160,12 +162,12 @@ class FieldMerger {
     });
   }
 
-  void merge_column() {
+  void merge_column(ColumnWriter::Sorts sorts) {
     const bool has_terms = kind_ == Column::Kind::kOrdinal;
     ColumnWriter writer(
         *kind_,
-        std::ranges::any_of(columns_, [](const Column* each) { return each != nullptr && each->multi_valued(); }),
-        out_);
+        std::ranges::any_of(columns_, [](const Column* each) { return each != nullptr && each->multi_valued(); }), out_,
+        sorts);
     bool copies_runs = doc_map_.is_ascending();
     for (size_t i = 0; i < columns_.size(); ++i)
       copies_runs &= columns_[i] == nullptr || (columns_[i]->is_dense() && doc_map_.keeps_all(i));
@@ -238,7 +240,7 @@ void merge_vectors(std::string_view field, const FieldInputs& inputs, const DocM
 
 }  // namespace
 
-void merge_fields(const FieldInputs& inputs, const DocMap& doc_map, SectionWriter& out) {
+void merge_fields(const FieldInputs& inputs, const DocMap& doc_map, const Schema* schema, SectionWriter& out) {
   std::set<std::string_view> names, vectors;
   for (const SegmentFields* input : inputs) {
     names.insert(input->inverted_names().begin(), input->inverted_names().end());
@@ -247,7 +249,7 @@ void merge_fields(const FieldInputs& inputs, const DocMap& doc_map, SectionWrite
   }
   for (std::string_view name : names) {
     out.check_stopped();
-    FieldMerger(name, inputs, doc_map, out).run();
+    FieldMerger(name, inputs, doc_map, out).run(schema == nullptr ? nullptr : schema->find(name));
   }
   for (std::string_view name : vectors) merge_vectors(name, inputs, doc_map, out);
 }

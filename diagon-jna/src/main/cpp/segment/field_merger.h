@@ -4,7 +4,7 @@
 
 namespace diagon {
 
-// Writes the dictionaries, postings, columns and vectors of all fields of the inputs.
-void merge_fields(const FieldInputs& inputs, const DocMap& doc_map, SectionWriter& out);
+// Writes the dictionaries, postings, columns and vectors of all fields of the inputs. The schema may be null.
+void merge_fields(const FieldInputs& inputs, const DocMap& doc_map, const Schema* schema, SectionWriter& out);
 
 }  // namespace diagon

@@ -14,6 +14,8 @@ struct MergeOptions {
   IndexSort sort;
   // Place documents with similar terms next to each other. Ignored if there is a sort.
   bool reorder = false;
+  // Tells which columns get an index. Null: none.
+  std::shared_ptr<const Schema> schema = nullptr;
 };
 
 // Merges the live documents of the inputs into one segment, and returns their new numbers. It streams one field after

@@ -104,7 +104,7 @@ void Shard::run_merge(RunningMerge& running, const std::vector<Segment>& inputs,
   FileWriter file(path, &running.rate);
   SectionWriter sections(file);
   const DocMap doc_map =
-      merge_segments(with_local_files(inputs), {record_options(all), merge_options_.sort, reorder}, sections);
+      merge_segments(with_local_files(inputs), {record_options(all), merge_options_.sort, reorder, schema()}, sections);
   sections.finish();
   file.close();
   std::shared_ptr<const ShardSnapshot> replaced;

@@ -35,7 +35,9 @@ struct BlobRange;
 //
 // Everything from the small sections on is the head. Readers of fields open with the head alone, which a single request
 // fetches from a bucket.
-inline constexpr uint32_t kOldestFileVersion = 9, kNewestFileVersion = 9;
+inline constexpr uint32_t kOldestFileVersion = 9, kNewestFileVersion = 10;
+// From this version on, columns may have a ValueIndex, and dictionaries an index of trigrams.
+inline constexpr uint32_t kIndexesFileVersion = 10;
 inline constexpr uint32_t kSectionFileMagic = 0x4E474944;  // "DIGN"
 inline constexpr size_t kFooterBytes = 32;
 
@@ -51,6 +53,7 @@ class SectionWriter {
   // The file is open. The caller closes it after finish().
   explicit SectionWriter(FileWriter& file) : file_(&file) {}
 
+  uint32_t version() const noexcept { return version_; }
   // The names of all following sections start with the prefix.
   void set_prefix(std::string prefix) { prefix_ = std::move(prefix); }
   // Appends a section. Names are unique.

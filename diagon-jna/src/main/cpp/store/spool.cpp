@@ -38,16 +38,16 @@ void Spool::flush() {
   memory_.clear();
 }
 
-std::string Spool::read_part(uint64_t at) const {
-  std::string part(std::min<uint64_t>(kMemory, in_file_ - at), '\0');
-  for (size_t done = 0; done < part.size();) {
-    ssize_t count = ::pread(descriptor_, part.data() + done, part.size() - done, static_cast<off_t>(at + done));
+void Spool::copy(uint64_t at, size_t size, char* out) const {
+  const size_t from_file = std::min(at + size, in_file_) - std::min(at, in_file_);
+  for (size_t done = 0; done < from_file;) {
+    ssize_t count = ::pread(descriptor_, out + done, from_file - done, static_cast<off_t>(at + done));
     if (count < 0 && errno == EINTR) continue;
     if (count <= 0)
       throw Error(ErrorCode::kIo, "cannot read temporary file of [" + beside_ + "]: " + std::strerror(errno));
     done += static_cast<size_t>(count);
   }
-  return part;
+  if (from_file < size) memory_.copy(out + from_file, size - from_file, at + from_file - in_file_);
 }
 
 }  // namespace diagon

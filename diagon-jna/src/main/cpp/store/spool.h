@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -8,7 +9,7 @@
 
 namespace diagon {
 
-// A buffer that is appended to, and then read once in order. Beyond 8 MiB it spills to an unlinked temporary file.
+// A buffer that is appended to, and then read. Beyond 8 MiB it spills to an unlinked temporary file.
 class Spool {
  public:
   // Never spills to a file.
@@ -33,16 +34,20 @@ class Spool {
   // Calls `take` with all appended bytes, in order and in parts.
   template <typename F>
   void read(F&& take) {
-    std::string part;
-    for (uint64_t at = 0; at < in_file_; at += part.size()) take(std::string_view(part = read_part(at)));
+    for (uint64_t at = 0; at < in_file_; at += kMemory) {
+      std::string part(std::min<uint64_t>(kMemory, in_file_ - at), '\0');
+      copy(at, part.size(), part.data());
+      take(std::string_view(part));
+    }
     take(std::string_view(memory_));
   }
+  // Copies some of the appended bytes.
+  void copy(uint64_t at, size_t size, char* out) const;
 
  private:
   static constexpr size_t kMemory = 8 * 1024 * 1024;
 
   void flush();
-  std::string read_part(uint64_t at) const;
 
   std::string beside_;
   std::string memory_;

@@ -4,6 +4,7 @@
 #include <bit>
 #include <charconv>
 #include <cmath>
+#include <numbers>
 #include <string>
 
 #include "base/error.h"
@@ -166,6 +167,19 @@ GeoBox::GeoBox(double south, double west, double north, double east) noexcept {
   width_ = static_cast<uint32_t>(last) - west_;
 }
 
+bool GeoBox::contains(int64_t low, int64_t high) const noexcept {
+  // With both corners inside, the other box may still span the longitudes that this one leaves out.
+  return contains(low) && contains(high) && (static_cast<uint32_t>(low) - west_ <= static_cast<uint32_t>(high) - west_);
+}
+
+bool GeoBox::overlaps(int64_t low, int64_t high) const noexcept {
+  auto meets = [](uint32_t start, uint32_t length, int64_t from, int64_t to) {
+    const auto first = static_cast<uint32_t>(from), last = static_cast<uint32_t>(to);
+    return first - start <= length || start - first <= last - first;
+  };
+  return meets(south_, height_, low >> 32, high >> 32) && meets(west_, width_, low, high);
+}
+
 double haversine(GeoPoint a, GeoPoint b) noexcept {
   double vertical = std::sin(to_radians(a.latitude - b.latitude) / 2);
   double horizontal = std::sin(to_radians(a.longitude - b.longitude) / 2);
@@ -175,9 +189,16 @@ double haversine(GeoPoint a, GeoPoint b) noexcept {
   return std::bit_cast<double>(std::bit_cast<uint64_t>(square) & ~uint64_t{7});
 }
 
-double distance_meters(GeoPoint a, GeoPoint b) noexcept {
-  return 2 * kEarthRadiusMeters * std::asin(std::min(1.0, std::sqrt(haversine(a, b))));
+double meters_to_haversine(double meters) noexcept {
+  const double half_chord = std::sin(std::min(meters / kEarthRadiusMeters, std::numbers::pi) / 2);
+  return half_chord * half_chord;
 }
+
+double haversine_to_meters(double value) noexcept {
+  return 2 * kEarthRadiusMeters * std::asin(std::min(1.0, std::sqrt(value)));
+}
+
+double distance_meters(GeoPoint a, GeoPoint b) noexcept { return haversine_to_meters(haversine(a, b)); }
 
 double plane_distance_meters(GeoPoint a, GeoPoint b) noexcept {
   double x = to_radians(b.longitude - a.longitude) * std::cos(to_radians((a.latitude + b.latitude) / 2));

@@ -41,6 +41,9 @@ class GeoBox {
     auto latitude = static_cast<uint32_t>(static_cast<uint64_t>(point) >> 32), longitude = static_cast<uint32_t>(point);
     return latitude - south_ <= height_ && longitude - west_ <= width_;
   }
+  // These take the south-west and the north-east corner of another box.
+  bool contains(int64_t low, int64_t high) const noexcept;
+  bool overlaps(int64_t low, int64_t high) const noexcept;
   // The lowest and the highest value of points at these latitudes.
   int64_t lowest() const noexcept { return static_cast<int64_t>(uint64_t{south_} << 32); }
   int64_t highest() const noexcept { return static_cast<int64_t>(uint64_t{south_ + height_} << 32 | UINT32_MAX); }
@@ -56,6 +59,8 @@ constexpr double to_radians(double degrees) noexcept { return degrees * (3.14159
 // The square of half the chord between two points on a sphere of radius 1, which grows with their distance (haversine
 // formula).
 double haversine(GeoPoint a, GeoPoint b) noexcept;
+double meters_to_haversine(double meters) noexcept;
+double haversine_to_meters(double value) noexcept;
 double distance_meters(GeoPoint a, GeoPoint b) noexcept;
 // The equirectangular approximation. As in OpenSearch, it does not take the shorter way across the date line.
 double plane_distance_meters(GeoPoint a, GeoPoint b) noexcept;

@@ -4,6 +4,7 @@
 
 #include <random>
 
+#include "store/temporary_directory.h"
 #include "suite.h"
 
 namespace diagon {
@@ -11,10 +12,27 @@ namespace {
 
 std::shared_ptr<const SectionFile> stored(std::vector<uint64_t> codes) {
   SectionWriter out;
-  SortedValuesWriter writer(700);
-  for (uint64_t code : codes) writer.add(code);
-  writer.finish("sorted", out);
+  SortedValuesWriter writer(out, 700);
+  for (uint64_t code : codes) writer.add(code, 0);
+  PackedLongsWriter sorted;
+  writer.finish(sorted, nullptr);
+  sorted.finish("sorted", out);
   return SectionFile::of_bytes(out.finish(), "test");
+}
+
+TEST(SortedValuesTest, RunsInAFileKeepTheDocumentsOfEqualValuesInOrder) {
+  constexpr uint32_t kValues = 1000, kEach = 1000;
+  const TemporaryDirectory directory;
+  FileWriter file(directory.path() + "/file");
+  SectionWriter spilling(file), out;
+  SortedValuesWriter writer(spilling, 90'001);
+  for (uint32_t doc = 0; doc < kValues * kEach; ++doc) writer.add(doc % kValues, doc);
+  PackedLongsWriter values, docs;
+  writer.finish(values, &docs);
+  docs.finish("docs", out);
+  const auto written = SectionFile::of_written(out);
+  const PackedLongs found(written->section("docs"), kValues * kEach);
+  for (uint32_t i = 0; i < found.size(); i += 13) ASSERT_EQ(found[i], i % kEach * kValues + i / kEach);
 }
 
 TEST(SortedValuesTest, PlacesMatchASortedList) {
@@ -31,7 +49,7 @@ TEST(SortedValuesTest, PlacesMatchASortedList) {
       for (int round = 0; round < 200; ++round) {
         uint64_t wanted = round % 2 == 0 ? codes[random() % size] : random() >> random() % 64;
         auto below = std::upper_bound(codes.begin(), codes.end(), wanted) - codes.begin();
-        ASSERT_EQ(sorted.count_up_to(wanted), static_cast<uint64_t>(below)) << wanted;
+        ASSERT_EQ(sorted.places_of(0, wanted).second, static_cast<uint64_t>(below)) << wanted;
         uint64_t from = random() % (size + 1);
         uint64_t until = std::max<uint64_t>(
             from, static_cast<uint64_t>(std::upper_bound(codes.begin(), codes.end(), wanted) - codes.begin()));

@@ -67,6 +67,7 @@ class SearchFixture {
     add("when", v1::DATE);
     add("address", v1::IP);
     add("place", v1::GEO_POINT);
+    add("area", v1::GEO_SHAPE);
     add("span", v1::LONG_RANGE);
     add("name", v1::COMPLETION);
     add("parcel", v1::WILDCARD);

@@ -135,6 +135,11 @@ WeightPtr points_in_shape_weight(Compiler& compiler, const FieldDef& field, cons
 // Documents with this value, for fields of any type but text. For numbers, dates and ip addresses every match scores
 // the boost.
 WeightPtr exact_value_weight(Compiler& compiler, const FieldDef& field, const v1::Value& value, float boost);
+// A filter on the column of a field. `make` returns null if nothing matches. A search reads the index of a segment
+// once.
+class ColumnScorer;
+WeightPtr column_filter_weight(Compiler& compiler, const FieldDef& field,
+                               std::function<std::unique_ptr<ColumnScorer>(const Column&)> make);
 // Documents with a column value in [low, high].
 WeightPtr column_range_weight(Compiler& compiler, const FieldDef& field, int64_t low, int64_t high, float boost);
 // The same for booleans, which are 0 and 1. A single value is scored like a term.

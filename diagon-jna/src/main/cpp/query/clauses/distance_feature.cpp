@@ -1,12 +1,12 @@
 #include <algorithm>
 #include <cmath>
-#include <limits>
 
-#include "columns/zone_map.h"
+#include "geo/origin.h"
 #include "mapping/value_range.h"
 #include "query/clauses/clauses.h"
 #include "query/explain.h"
-#include "query/scorers/column_scorer.h"
+#include "query/scorers/batch.h"
+#include "query/scorers/point_scorer.h"
 #include "values/geo_point.h"
 #include "values/number.h"
 
@@ -16,11 +16,11 @@ namespace {
 // The distance of column values from an origin, and the score that it gives.
 struct Proximity {
   double boost, pivot;
-  std::optional<GeoPoint> point;
+  std::optional<GeoOrigin> point;
   int64_t time = 0;  // if there is no point
 
   double distance(int64_t value) const noexcept {
-    if (point) return distance_meters(*point, decode_point(value));
+    if (point) return distance_meters(point->point(), decode_point(value));
     uint64_t a = static_cast<uint64_t>(value), b = static_cast<uint64_t>(time);
     // As in Lucene, the distance is at most the largest signed number.
     return static_cast<double>(std::min<uint64_t>(value > time ? a - b : b - a, INT64_MAX));
@@ -28,65 +28,69 @@ struct Proximity {
   float score(double from_origin) const noexcept { return static_cast<float>(boost * (pivot / (pivot + from_origin))); }
 };
 
+// As the top hits improve, a filter of ever closer values lists the candidates.
 class ProximityScorer final : public Scorer {
  public:
   ProximityScorer(const Column& column, const Proximity& proximity) : column_(column), proximity_(proximity) {}
 
-  uint32_t advance(uint32_t target) override {
-    DIAGON_ASSERT(before(target));
-    while (target < column_.max_doc && !column_.has_value(target)) ++target;
-    return doc_ = target < column_.max_doc ? target : kNoMoreDocs;
-  }
+  uint32_t advance(uint32_t target) override { return doc_ = all_->seek(target); }
   float score() override { return score_of(doc_); }
   uint64_t cost() const override { return column_.docs_with_value; }
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
-    if (scores == nullptr) return Scorer::next_batch(from, limit, docs, scores);
-    uint32_t count = 0, to = std::min(limit, column_.max_doc);
-    while (from < to && count < kBatch) {
-      if (from % ZoneMap::kDocs == 0 && !is_competitive(from / ZoneMap::kDocs)) {
-        from += ZoneMap::kDocs;
-        continue;
-      }
-      if (values_.has_value(from)) {
-        docs[count] = from;
-        scores[count] = static_cast<double>(score_of(from));
-        count += scores[count] > static_cast<double>(min_score_) ? 1 : 0;
-      }
-      ++from;
+    if (scores == nullptr) return all_->next_batch(from, limit, docs, nullptr);
+    // A new filter costs a lookup, so it must be much closer than the last one.
+    if (max_distance_ < near_distance_ / 2) near_ = scorer_within(near_distance_ = max_distance_);
+    Scorer* candidates = max_distance_ > near_distance_ ? all_.get() : near_.get();
+    if (candidates == nullptr) {
+      from = limit;
+      return 0;
     }
-    if (from >= to) from = limit;
+    const uint32_t count = candidates->next_batch(from, limit, docs, nullptr);
+    from = std::min(from, limit);  // the filter does not know the matches of a lower minimum score
+    for (uint32_t i = 0; i < count; ++i) scores[i] = score_of(docs[i]);
+    return drop_non_competitive(min_score_, docs, scores, count);
+  }
+  uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
+    count = all_->apply(occur, docs, scores, count);
+    if (scores == nullptr || occur == Occur::kMustNot) return count;
+    for (uint32_t i = 0; i < count; ++i) scores[i] += score_of(docs[i]);
     return count;
   }
+  void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override { all_->into_bit_set(from, to, words); }
   void set_min_competitive_score(float score) override {
     min_score_ = score;
     // The longest distance with a higher score, and a little more because of rounding.
-    max_distance_ = score <= 0
-                        ? std::numeric_limits<double>::infinity()
-                        : (proximity_.boost / static_cast<double>(score) - 1) * proximity_.pivot * (1 + 1e-5) + 1;
+    max_distance_ =
+        score <= 0
+            ? HUGE_VAL
+            : std::max(proximity_.boost / static_cast<double>(score) - 1, 0.0) * proximity_.pivot * (1 + 1e-5) + 1;
   }
   float max_score(uint32_t) override { return static_cast<float>(proximity_.boost); }
 
  private:
-  // Whether a time in the zone can be close enough.
-  bool is_competitive(uint32_t zone) const {
-    if (!column_.zones || proximity_.point || std::isinf(max_distance_)) return true;
-    const auto [least, greatest] = column_.zones->zone(zone);
-    if (least > greatest) return false;
-    const int64_t nearest = std::clamp(proximity_.time, column_.value_of(least), column_.value_of(greatest));
-    return proximity_.distance(nearest) <= max_distance_;
+  // Matches at least the documents within the distance; null if there is none.
+  std::unique_ptr<Scorer> scorer_within(double distance) const {
+    if (proximity_.point && proximity_.point->is_valid())
+      return point_scorer(column_, {proximity_.point->box_around(distance)});
+    if (proximity_.point || distance >= 0x1p62) return exists_scorer(column_);
+    const auto span = static_cast<int64_t>(distance);
+    return range_scorer(column_, std::max(proximity_.time, INT64_MIN + span) - span,
+                        std::min(proximity_.time, INT64_MAX - span) + span);
   }
-  // Documents with several values have the score of the closest one.
+  // Documents with several values have the score of the closest one, and those without a value have 0.
   float score_of(uint32_t doc) {
-    double nearest = std::numeric_limits<double>::infinity();
-    values_.each_value(doc, [&](int64_t value) { nearest = std::min(nearest, proximity_.distance(value)); });
-    return proximity_.score(nearest);
+    double nearest = HUGE_VAL;
+    return values_.each_value(doc, [&](int64_t value) { nearest = std::min(nearest, proximity_.distance(value)); })
+               ? proximity_.score(nearest)
+               : 0;
   }
 
   const Column& column_;
   ColumnCursor values_{column_};
   const Proximity& proximity_;
+  std::unique_ptr<Scorer> all_ = exists_scorer(column_), near_ = exists_scorer(column_);
   float min_score_ = -1;
-  double max_distance_ = std::numeric_limits<double>::infinity();
+  double max_distance_ = HUGE_VAL, near_distance_ = HUGE_VAL;
 };
 
 class DistanceFeatureWeight final : public Weight {
@@ -137,7 +141,7 @@ WeightPtr compile_distance_feature(Compiler& compiler, const v1::DistanceFeature
     int64_t unit = field->type == v1::DATE ? 1'000'000 : 1;
     proximity.pivot = static_cast<double>(query.pivot_nanos() / unit);
   } else {
-    proximity.point = GeoPoint{query.point().latitude(), query.point().longitude()};
+    proximity.point.emplace(GeoPoint{query.point().latitude(), query.point().longitude()});
   }
   if (!(proximity.pivot > 0)) {
     reject_query("pivotDistance must be > 0, got " +

@@ -1,13 +1,13 @@
 #include <algorithm>
 #include <cmath>
 #include <memory>
-#include <numbers>
 #include <vector>
 
+#include "geo/origin.h"
 #include "geo/shape.h"
 #include "query/clauses/clauses.h"
 #include "query/geo_relation.h"
-#include "query/scorers/column_scorer.h"
+#include "query/scorers/point_scorer.h"
 #include "values/geo_point.h"
 
 namespace diagon {
@@ -15,35 +15,25 @@ namespace {
 
 GeoPoint geo_point_of(const v1::GeoPoint& point) { return {point.latitude(), point.longitude()}; }
 
-// Documents with a point in the box that is accepted: bool accept(GeoPoint).
-template <typename Accept>
-WeightPtr region_weight(Compiler& compiler, const FieldDef& field, const GeoBox& box, Accept accept) {
-  if (box.empty()) return match_none_weight();
-  return filter_weight([&snapshot = compiler.snapshot(), name = field.name, box,
-                        accept = std::move(accept)](size_t segment) -> std::unique_ptr<Scorer> {
-    const Column* column = snapshot.segment(segment).column(name);
-    if (column == nullptr) return nullptr;
-    uint64_t cost = count_in_range(*column, box.lowest(), box.highest()).value_or(column->docs_with_value);
-    if (cost == 0) return nullptr;
-    return column_scorer(
-        *column,
-        [base = static_cast<uint64_t>(column->base), box, accept](uint64_t code) {
-          auto point = static_cast<int64_t>(base + code);
-          return box.contains(point) && accept(decode_point(point));
-        },
-        cost);
+WeightPtr region_weight(Compiler& compiler, const FieldDef& field, const PointRegion& region) {
+  if (region.box.empty()) return match_none_weight();
+  return column_filter_weight(compiler, field, [region, deadline = compiler.context().deadline](const Column& column) {
+    return point_scorer(column, region, deadline);
   });
 }
 
-WeightPtr circle_weight(Compiler& compiler, const FieldDef& field, const v1::GeoQuery::Circle& circle) {
-  GeoPoint center = geo_point_of(circle.center());
-  Extent extent = extent_of_circle({center.longitude, center.latitude}, circle.radius_meters());
-  GeoBox box(extent.south, extent.west, extent.north, extent.east);
-  // The haversine grows with the distance, so converting the radius once saves an arcsine for each point.
-  double half_chord = std::sin(std::min(circle.radius_meters() / kEarthRadiusMeters, std::numbers::pi) / 2);
-  return region_weight(compiler, field, box, [center, limit = half_chord * half_chord](GeoPoint point) {
-    return haversine(center, point) <= limit;
-  });
+WeightPtr circle_weight(Compiler& compiler, const FieldDef& field, GeoPoint center, double radius_meters) {
+  const GeoOrigin origin(center);
+  const double limit = meters_to_haversine(radius_meters);
+  auto contains = [origin, limit](GeoPoint point) {
+    const auto [least, greatest] = origin.to_point(point);
+    return greatest <= limit || (least <= limit && haversine(origin.point(), point) <= limit);
+  };
+  auto is_uniform = [origin, limit](GeoPoint low, GeoPoint high) {
+    const auto [least, greatest] = origin.to_box(low, high);
+    return greatest <= limit || least > limit;
+  };
+  return region_weight(compiler, field, {origin.box_around(radius_meters), contains, is_uniform});
 }
 
 // A closed line of points. If it crosses the date line, the longitudes behind it continue beyond 180 degrees.
@@ -95,7 +85,7 @@ class Ring {
 WeightPtr polygon_weight(Compiler& compiler, const FieldDef& field, const v1::GeoQuery::Polygon& polygon) {
   if (polygon.outer().points_size() < 3) throw Error(ErrorCode::kParsing, "a polygon has at least three points");
   auto ring = std::make_shared<const Ring>(polygon.outer());
-  return region_weight(compiler, field, ring->bounds(), [ring](GeoPoint point) { return ring->contains(point); });
+  return region_weight(compiler, field, {ring->bounds(), [ring](GeoPoint point) { return ring->contains(point); }});
 }
 
 // The box or the circle.
@@ -118,19 +108,15 @@ std::vector<ShapePart> parts_of(const v1::GeoQuery& query) {
 }
 
 WeightPtr part_weight(Compiler& compiler, const FieldDef& field, const ShapePart& part) {
-  if (part.kind == ShapePart::Kind::kCircle) {
-    v1::GeoQuery::Circle circle;
-    circle.mutable_center()->set_longitude(part.lines[0][0].x);
-    circle.mutable_center()->set_latitude(part.lines[0][0].y);
-    circle.set_radius_meters(part.radius_meters);
-    return circle_weight(compiler, field, circle);
-  }
+  if (part.kind == ShapePart::Kind::kCircle)
+    return circle_weight(compiler, field, {part.lines[0][0].y, part.lines[0][0].x}, part.radius_meters);
   auto region = std::make_shared<const Region>(part);
   const Extent& extent = region->extent();
-  return region_weight(compiler, field, {extent.south, extent.west, extent.north, extent.east},
-                       [region](GeoPoint point) {
-                         return region->contains(Vertex{point.longitude, point.latitude});
-                       });
+  auto contains = [region](GeoPoint point) { return region->contains(Vertex{point.longitude, point.latitude}); };
+  auto is_uniform = [region](GeoPoint low, GeoPoint high) {
+    return !region->has_border_in({low.longitude, low.latitude, high.longitude, high.latitude});
+  };
+  return region_weight(compiler, field, {{extent.south, extent.west, extent.north, extent.east}, contains, is_uniform});
 }
 
 }  // namespace
@@ -173,11 +159,13 @@ WeightPtr compile_geo(Compiler& compiler, const v1::GeoQuery& query, float boost
   switch (query.region_case()) {
     case v1::GeoQuery::kBox: {
       const auto& box = query.box();
-      return constant_score_weight(region_weight(compiler, *field, {box.bottom(), box.left(), box.top(), box.right()},
-                                                 [](GeoPoint) { return true; }),
-                                   boost);
+      return constant_score_weight(
+          region_weight(compiler, *field, {{box.bottom(), box.left(), box.top(), box.right()}}), boost);
     }
-    case v1::GeoQuery::kCircle: return constant_score_weight(circle_weight(compiler, *field, query.circle()), boost);
+    case v1::GeoQuery::kCircle:
+      return constant_score_weight(
+          circle_weight(compiler, *field, geo_point_of(query.circle().center()), query.circle().radius_meters()),
+          boost);
     case v1::GeoQuery::kPolygon: return constant_score_weight(polygon_weight(compiler, *field, query.polygon()), boost);
     case v1::GeoQuery::REGION_NOT_SET: break;
   }

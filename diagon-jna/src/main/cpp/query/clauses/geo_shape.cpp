@@ -3,44 +3,32 @@
 #include <vector>
 
 #include "geo/shape.h"
-#include "geo/shape_index.h"
 #include "query/clauses/clauses.h"
 #include "query/geo_relation.h"
-#include "query/scorers/column_scorer.h"
+#include "query/scorers/term_tree_scorer.h"
 
 namespace diagon {
 namespace {
 
 using ShapeQuery = v1::GeoShapeQuery;
 
-// The documents of one segment whose shape has a relation to the regions. A disjoint shape is one that does not
-// intersect them.
+// Tells whether shapes have a relation to the regions. For DISJOINT it tells whether they intersect.
 class ShapeMatcher {
  public:
-  ShapeMatcher(const Column& column, const std::vector<Region>& regions, ShapeQuery::Relation relation,
-               const Deadline* deadline)
-      : column_(column), index_(ShapeIndex::of(column)), regions_(regions), relation_(relation), deadline_(deadline) {
+  ShapeMatcher(const std::vector<Region>& regions, ShapeQuery::Relation relation, const Deadline* deadline)
+      : regions_(regions), relation_(relation), deadline_(deadline) {
     for (const Region& region : regions) {
       extents_.push_back(StoredExtent::around(region.extent()));
       edges_ += region.size() + 1;
-      has_boxes_ |= region.kind() == Region::Kind::kBox;
     }
   }
 
-  BitSet match() {
-    BitSet docs(column_.max_doc, false);
-    uint32_t count = column_.terms.size();
-    for (uint32_t block = 0; block < index_.blocks().size(); ++block) {
-      if (!may_match(index_.blocks()[block], true)) continue;
-      uint32_t end = std::min((block + 1) * ShapeIndex::kBlock, count);
-      bool all = is_covered(index_.blocks()[block]);
-      for (uint32_t ordinal = block * ShapeIndex::kBlock; ordinal < end; ++ordinal) {
-        if (is_expired()) return docs;
-        if (!all && !matches(column_.term(ordinal))) continue;
-        for (uint32_t doc : index_.docs(ordinal)) docs.set(doc);
-      }
-    }
-    return docs;
+  Overlap overlap(const StoredExtent& extent) const { return may_match(extent, true) ? cover(extent) : Overlap::kNone; }
+
+  bool matches(std::string_view value) {
+    const StoredExtent extent = StoredExtent::of(value);
+    const Overlap part = may_match(extent, false) ? cover(extent) : Overlap::kNone;
+    return part == Overlap::kAll || (part == Overlap::kPartly && !is_expired() && relates(value));
   }
 
  private:
@@ -60,20 +48,24 @@ class ShapeMatcher {
            extent.north >= int64_t{region.north} - 2;
   }
 
-  // Whether a region contains the box, so that all shapes in it match.
-  bool is_covered(const StoredExtent& extent) const {
-    if (relation_ == ShapeQuery::CONTAINS) return false;
+  // A box without a part of a region's border is all inside or all outside of it, and so are its shapes.
+  Overlap cover(const StoredExtent& extent) const {
+    if (relation_ == ShapeQuery::CONTAINS) return Overlap::kPartly;
+    const Extent box = extent.decoded();
+    Overlap result = Overlap::kNone;
     for (size_t i = 0; i < regions_.size(); ++i) {
-      if (extents_[i].contains(extent) && regions_[i].contains(extent.decoded())) return true;
+      if (!extents_[i].overlaps(extent)) continue;
+      const Region& region = regions_[i];
+      if (region.kind() == Region::Kind::kBox && region.extent().contains(box)) return Overlap::kAll;
+      if (region.kind() != Region::Kind::kPolygon || region.has_border_in(box))
+        result = Overlap::kPartly;
+      else if (region.contains(Vertex{box.west, box.south}))
+        return Overlap::kAll;
     }
-    return false;
+    return result;
   }
 
-  bool matches(std::string_view value) {
-    StoredExtent extent = StoredExtent::of(value);
-    if (!may_match(extent, false)) return false;
-    // Testing an extent against a box is cheap. A polygon needs edge tests, as the exact check below does.
-    if (has_boxes_ && is_covered(extent)) return true;
+  bool relates(std::string_view value) {
     shape_.decode(value);
     // Shapes differ widely in size, so the deadline is checked by estimated work and not by the number of shapes.
     work_ += shape_.vertices().size() * edges_ / 16 + 1;
@@ -91,18 +83,16 @@ class ShapeMatcher {
   bool is_expired() {
     constexpr uint64_t kStep = 1 << 16;
     if (work_ < kStep || deadline_ == nullptr) return false;
+    if (deadline_->expired()) return true;
     work_ = 0;
-    return deadline_->expired();
+    return false;
   }
 
-  const Column& column_;
-  const ShapeIndex& index_;
   const std::vector<Region>& regions_;
   ShapeQuery::Relation relation_;
   const Deadline* deadline_;
   std::vector<StoredExtent> extents_;  // of the regions
   uint64_t edges_ = 0;                 // of the regions
-  bool has_boxes_ = false;             // among the regions
   uint64_t work_ = 0;                  // since the deadline was checked
   StoredShape shape_;
 };
@@ -124,22 +114,19 @@ WeightPtr shape_weight(Compiler& compiler, const FieldDef& field, const std::vec
                        ShapeQuery::Relation relation) {
   if (parts.empty()) return match_none_weight();
   auto regions = std::make_shared<const std::vector<Region>>(regions_of(parts, relation));
-  return filter_weight(
-      [&context = compiler.context(), name = field.name, regions, relation](size_t segment) -> std::unique_ptr<Scorer> {
-        const Column* column = context.snapshot.segment(segment).column(name);
-        if (column == nullptr || column->kind != Column::Kind::kOrdinal) return nullptr;
-        BitSet docs = ShapeMatcher(*column, *regions, relation, context.deadline).match();
-        if (relation == ShapeQuery::DISJOINT) {
-          for (uint32_t doc = 0; doc < column->max_doc; doc += 64) {
-            uint64_t present = 0;
-            for (uint32_t i = 0; i < 64 && doc + i < column->max_doc; ++i)
-              present |= uint64_t{column->has_value(doc + i)} << i;
-            docs.words()[doc / 64] = present & ~docs.words()[doc / 64];
-          }
-        }
-        uint32_t count = docs.count();
-        return count == 0 ? nullptr : std::make_unique<BitSetScorer>(std::move(docs), count);
+  auto related = column_filter_weight(
+      compiler, field, [regions, relation, deadline = compiler.context().deadline](const Column& column) {
+        return TermTreeScorer<StoredExtent, ShapeMatcher>::of(column, ColumnIndex::kShapes,
+                                                              {*regions, relation, deadline});
       });
+  if (relation != ShapeQuery::DISJOINT) return related;
+  BoolClauses others;
+  others.filter.push_back(filter_weight([&snapshot = compiler.snapshot(), name = field.name](size_t segment) {
+    const Column* column = snapshot.segment(segment).column(name);
+    return column == nullptr ? nullptr : exists_scorer(*column);
+  }));
+  others.must_not.push_back(std::move(related));
+  return bool_weight(compiler, std::move(others));
 }
 
 WeightPtr compile_geo_shape(Compiler& compiler, const ShapeQuery& query, float boost) {

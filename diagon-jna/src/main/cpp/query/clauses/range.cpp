@@ -1,6 +1,6 @@
 #include "mapping/value_range.h"
 #include "query/clauses/clauses.h"
-#include "query/scorers/column_scorer.h"
+#include "query/scorers/term_tree_scorer.h"
 #include "values/number.h"
 #include "values/version.h"
 
@@ -14,16 +14,49 @@ ValueRange boolean_range(const v1::RangeQuery& query) {
   return bounds;
 }
 
-bool relates(v1::RangeQuery::Relation relation, const TermRange& wanted, std::string_view low, std::string_view high) {
-  switch (relation) {
-    case v1::RangeQuery::CONTAINS: return low <= *wanted.low && high >= *wanted.high;
-    case v1::RangeQuery::WITHIN: return low >= *wanted.low && high <= *wanted.high;
-    default: return low <= *wanted.high && high >= *wanted.low;
-  }
+// A bound of a range is a term of up to 16 bytes. This number has the same order.
+using RangeEnd = unsigned __int128;
+
+RangeEnd range_end(std::string_view term) noexcept {
+  RangeEnd number = 0;
+  for (char byte : term) number = number << 8 | static_cast<uint8_t>(byte);
+  return number;
 }
 
-// Documents of a range field with a value that relates to the range of the query. Compares each distinct value of a
-// segment once. Values ascend by their lower bounds, so those beyond the range are not read.
+// The extremes of the lower and the upper bounds of some ranges.
+struct RangeExtremes {
+  RangeEnd min_low = ~RangeEnd{0}, max_low = 0, min_high = ~RangeEnd{0}, max_high = 0;
+
+  static RangeExtremes of(std::string_view term) noexcept {
+    const RangeEnd low = range_end(term.substr(0, term.size() / 2)), high = range_end(term.substr(term.size() / 2));
+    return {low, low, high, high};
+  }
+  void add(const RangeExtremes& other) noexcept {
+    *this = {std::min(min_low, other.min_low), std::max(max_low, other.max_low), std::min(min_high, other.min_high),
+             std::max(max_high, other.max_high)};
+  }
+};
+
+struct RangeMatcher {
+  v1::RangeQuery::Relation relation;
+  RangeEnd from, to;
+
+  bool relates(RangeEnd low, RangeEnd high) const noexcept {
+    switch (relation) {
+      case v1::RangeQuery::CONTAINS: return low <= from && high >= to;
+      case v1::RangeQuery::WITHIN: return low >= from && high <= to;
+      default: return low <= to && high >= from;
+    }
+  }
+  // If the widest and the narrowest possible range agree, so do all between them.
+  Overlap overlap(const RangeExtremes& ranges) const noexcept {
+    const bool widest = relates(ranges.min_low, ranges.max_high), narrowest = relates(ranges.max_low, ranges.min_high);
+    return widest != narrowest ? Overlap::kPartly : widest ? Overlap::kAll : Overlap::kNone;
+  }
+  bool matches(std::string_view term) const noexcept { return overlap(RangeExtremes::of(term)) == Overlap::kAll; }
+};
+
+// Documents of a range field with a value that relates to the range of the query.
 WeightPtr range_relation_weight(Compiler& compiler, const FieldDef& field, const v1::RangeQuery& query, float boost) {
   if (!field.indexed) fail_not_indexed(field);
   auto bounds = range_terms(field, query, compiler.context().now_millis);
@@ -32,29 +65,11 @@ WeightPtr range_relation_weight(Compiler& compiler, const FieldDef& field, const
                  text_of(query.to()) + ")");
   }
   if (!bounds) return match_none_weight();
-  TermRange wanted{bounds->low, bounds->high, true, true};
-  auto scorer = [&snapshot = compiler.snapshot(), name = field.name, relation = query.relation(),
-                 wanted](size_t segment) -> std::unique_ptr<Scorer> {
-    const Column* column = snapshot.segment(segment).column(name);
-    if (column == nullptr) return nullptr;
-    std::vector<bool> accepted(column->terms.size());
-    uint64_t count = 0;
-    size_t length = wanted.low->size();
-    TermIterator terms(column->terms);
-    for (bool at = terms.seek_ceil(relation == v1::RangeQuery::WITHIN ? *wanted.low : ""); at; at = terms.next()) {
-      const uint32_t i = terms.ordinal();
-      const std::string_view value = terms.term(), low = value.substr(0, length);
-      if (low > *wanted.high) break;
-      accepted[i] = relates(relation, wanted, low, value.substr(length));
-      count += accepted[i] ? 1 : 0;
-    }
-    if (count == 0) return nullptr;
-    // The estimate assumes that all values are equally frequent.
-    uint64_t cost = column->docs_with_value * count / accepted.size() + 1;
-    return column_scorer(
-        *column, [accepted = std::move(accepted)](uint64_t code) { return bool{accepted[code]}; }, cost);
+  auto scorer = [matcher = RangeMatcher{query.relation(), range_end(bounds->low), range_end(bounds->high)}](
+                    const Column& column) {
+    return TermTreeScorer<RangeExtremes, RangeMatcher>::of(column, ColumnIndex::kRanges, matcher);
   };
-  return constant_score_weight(filter_weight(scorer), boost);
+  return constant_score_weight(column_filter_weight(compiler, field, scorer), boost);
 }
 
 }  // namespace

@@ -140,6 +140,12 @@ WeightPtr compile_term(Compiler& compiler, const v1::TermQuery& query, float boo
 
 namespace {
 
+WeightPtr number_set_weight(Compiler& compiler, const FieldDef& field, std::vector<int64_t> values, float boost) {
+  std::ranges::sort(values);  // once, and not for each segment
+  auto scorer = [values = std::move(values)](const Column& column) { return in_set_scorer(column, values); };
+  return constant_score_weight(column_filter_weight(compiler, field, std::move(scorer)), boost);
+}
+
 // Documents with an integer of the bitmap.
 WeightPtr bitmap_weight(Compiler& compiler, const FieldDef& field, const std::string& bytes, float boost) {
   if (!field.is_numeric() || field.is_hash) return match_none_weight();
@@ -152,6 +158,11 @@ WeightPtr bitmap_weight(Compiler& compiler, const FieldDef& field, const std::st
     throw Error(ErrorCode::kIllegalState,
                 std::string("Failed to deserialize the ") + (bits == 64 ? "64-bit " : "") + "bitmap.");
   if (!field.has_column()) fail_not_indexed(field);
+  constexpr size_t kMaxListed = 1 << 14;
+  if (auto values = bitmap->values(kMaxListed)) {
+    for (int64_t& value : *values) value = bits == 32 ? static_cast<int32_t>(value) : value;
+    return number_set_weight(compiler, field, std::move(*values), boost);
+  }
   auto scorer =
       [&snapshot = compiler.snapshot(), name = field.name, bits,
        values = std::make_shared<const RoaringBitmap>(std::move(*bitmap))](size_t segment) -> std::unique_ptr<Scorer> {
@@ -196,12 +207,7 @@ WeightPtr compile_terms(Compiler& compiler, const v1::TermsQuery& query, float b
   if (field->type == v1::BOOLEAN)
     return boolean_weight(compiler, *field, std::ranges::min(points), std::ranges::max(points), boost);
   if (!field->has_column()) fail_not_indexed(*field);
-  auto scorer = [&snapshot = compiler.snapshot(), name = field->name,
-                 points = std::move(points)](size_t segment) -> std::unique_ptr<Scorer> {
-    const Column* column = snapshot.segment(segment).column(name);
-    return column == nullptr ? nullptr : in_set_scorer(*column, points);
-  };
-  return constant_score_weight(filter_weight(std::move(scorer)), boost * field->boost);
+  return number_set_weight(compiler, *field, std::move(points), boost * field->boost);
 }
 
 }  // namespace diagon

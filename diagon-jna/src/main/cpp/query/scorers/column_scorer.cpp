@@ -1,197 +1,196 @@
 #include "query/scorers/column_scorer.h"
 
-#include <optional>
-#include <vector>
-
-#include "columns/sorted_values.h"
-#include "columns/zone_map.h"
-#include "postings/kernels.h"
+#include "query/scorers/batch.h"
 
 namespace diagon {
 namespace {
 
-bool less(Column::Kind kind, int64_t a, int64_t b) {
-  return kind == Column::Kind::kUnsigned ? static_cast<uint64_t>(a) < static_cast<uint64_t>(b) : a < b;
-}
+// To find the values of a document in a scan of a multi-valued column.
+constexpr double kOffsetsWork = 10;
 
-void mark_present(const Column& column, uint32_t from, uint32_t to, uint64_t* words) {
-  if (column.is_dense()) return set_first_bits(words, to - from);
-  std::array<uint64_t, kBatch / 64> bits{};
-  set_first_bits(bits.data(), to - from);
-  add_present(column, from, to - from, bits.data(), words);
+// Whether neighbours seem to have similar values, as the times of logs do.
+bool has_narrow_zones(const Column& column) {
+  if (!column.zones || column.number_index || column.point_index) return false;
+  const auto [least, greatest] = column.zones->zone(column.max_doc / 2 / ZoneMap::kDocs);
+  return greatest - least < column.max_code / 16;
 }
 
 class ExistsScorer final : public WindowScorer {
  public:
   explicit ExistsScorer(const Column& column) : WindowScorer(column.max_doc, column.docs_with_value), column_(column) {}
-
- protected:
-  void evaluate(uint32_t from, uint32_t to, uint64_t* words) override {
-    if (column_.multi_valued()) {
-      ColumnCursor cursor(column_);
-      for (uint32_t doc = from; doc < to; ++doc)
-        words[(doc - from) >> 6] |= uint64_t{cursor.has_value(doc)} << ((doc - from) & 63);
-      return;
-    }
-    mark_present(column_, from, to, words);
+  Work work() const override {
+    return {.list = max_doc() * (column_.multi_valued() ? kOffsetsWork : kScanWork / 4),
+            .test = column_.is_dense() ? 1 : kLookupWork};
   }
 
  private:
-  const Column& column_;
-};
-
-// Batches with few documents, or with documents far apart, are compared one by one instead of as a window.
-constexpr uint32_t kFew = 64;
-constexpr uint64_t kFarApart = 32;
-
-// A range of column codes, for columns with at most one value per document.
-class RangeScorer final : public WindowScorer {
- public:
-  RangeScorer(const Column& column, CodeBounds range, uint64_t cost)
-      : WindowScorer(column.max_doc, cost), column_(column), range_(range), zones_(*column.zones) {}
-
-  const Column& column() const noexcept { return column_; }
-  CodeBounds range() const noexcept { return range_; }
-
-  uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
-    constexpr uint32_t kGroup = ZoneMap::kGroupDocs;
-    while (from < std::min(limit, max_doc()) && !range_.overlaps(column_.zones->group(from / kGroup)))
-      from = std::min((from / kGroup + 1) * kGroup, limit);
-    return from >= limit ? 0 : WindowScorer::next_batch(from, limit, docs, scores);
-  }
-
-  uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
-    DIAGON_ASSERT(is_batch(docs, count));
-    if (occur == Occur::kShould || count == 0) return count;
-    if (count > kFew && docs[count - 1] - docs[0] < uint64_t{count} * kFarApart)
-      return WindowScorer::apply(occur, docs, scores, count);
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < count; ++i) {
-      const uint32_t doc = docs[i];
-      // A code below the range wraps around, so one comparison tests both ends. A document without a value repeats the
-      // code of a neighbour, so the code alone does not decide.
-      const bool in = column_.codes[doc] - range_.least <= range_.greatest - range_.least && column_.has_value(doc);
-      docs[kept] = doc;
-      if (scores != nullptr) scores[kept] = scores[i];
-      kept += in != (occur == Occur::kMustNot) ? 1 : 0;
-    }
-    return kept;
-  }
-
- protected:
-  // The zone map tells which documents match completely or not at all. Only the other zones are compared, neighbours
-  // together.
-  void evaluate(uint32_t from, uint32_t to, uint64_t* words) override {
-    if (to - from > kBatch / 4) {
-      const CodeBounds whole = column_.zones->of_docs(from, to - 1);
-      if (!range_.overlaps(whole)) return;
-      if (range_.contains(whole)) return mark_present(column_, from, to, words);
-    }
-    uint32_t begin = from;
-    for (uint32_t at = from, next; at < to; at = next) {
-      next = std::min((at / ZoneMap::kDocs + 1) * ZoneMap::kDocs, to);
-      const CodeBounds zone = zones_.zone(at / ZoneMap::kDocs);
-      if (range_.overlaps(zone) && !range_.contains(zone)) continue;
-      compare(begin, at, words + (begin - from) / 64);
-      begin = next;
-      if (range_.overlaps(zone)) mark_present(column_, at, next, words + (at - from) / 64);
-    }
-    compare(begin, to, words + (begin - from) / 64);
-  }
-
- private:
-  void compare(uint32_t from, uint32_t to, uint64_t* words) const {
-    if (from >= to) return;
-    if (column_.is_dense()) return mark_in_range(from, to - from, words);
-    std::array<uint64_t, kBatch / 64> bits{};
-    mark_in_range(from, to - from, bits.data());
-    add_present(column_, from, to - from, bits.data(), words);
-  }
-  void mark_in_range(uint32_t from, uint32_t count, uint64_t* words) const {
-    const uint64_t span = range_.greatest - range_.least;
-    if (column_.is_narrow()) {
-      alignas(64) std::array<uint32_t, kBatch> codes;
-      column_.codes.read(from, count, codes.data());
-      kernels().in_range_32(codes.data(), static_cast<uint32_t>(range_.least), static_cast<uint32_t>(span), count,
-                            words);
-    } else {
-      alignas(64) std::array<uint64_t, kBatch> codes;
-      column_.codes.read(from, count, codes.data());
-      kernels().in_range_64(codes.data(), range_.least, span, count, words);
-    }
+  void evaluate(uint32_t from, uint32_t to, uint64_t* words) override { mark_present(column_, from, to, words); }
+  uint32_t keep_matches(uint32_t* docs, uint32_t count) override {
+    return keep_if(docs, nullptr, count, [&](uint32_t i) { return column_.has_value(docs[i]); });
   }
 
   const Column& column_;
-  const CodeBounds range_;
-  ZoneMap::Cursor zones_;
 };
-
-// Narrows the range to the values of the column. Returns false if no value is left.
-bool clamp_range(const Column& column, int64_t& low, int64_t& high) {
-  if (column.value_count == 0 || less(column.kind, high, low)) return false;
-  if (less(column.kind, high, column.min) || less(column.kind, column.max, low)) return false;
-  if (less(column.kind, low, column.min)) low = column.min;
-  if (less(column.kind, column.max, high)) high = column.max;
-  return true;
-}
 
 }  // namespace
+
+void mark_present(const Column& column, uint32_t from, uint32_t to, uint64_t* words) {
+  if (column.docs_with_value == column.max_doc) return set_first_bits(words, to - from);
+  if (column.multi_valued()) {
+    ColumnCursor cursor(column);
+    for (uint32_t doc = from; doc < to; ++doc)
+      words[(doc - from) / 64] |= uint64_t{cursor.has_value(doc)} << (doc % 64);
+    return;
+  }
+  std::array<uint64_t, kBatch / 64> bits{};
+  set_first_bits(bits.data(), to - from);
+  add_present(column, from, to - from, bits.data(), words);
+}
 
 std::unique_ptr<Scorer> exists_scorer(const Column& column) {
   if (column.docs_with_value == 0) return nullptr;
   return std::make_unique<ExistsScorer>(column);
 }
 
-std::optional<uint64_t> count_in_range(const Column& column, int64_t low, int64_t high) {
-  if (!clamp_range(column, low, high)) return 0;
-  if (low == column.min && high == column.max) return column.docs_with_value;
-  if (!column.sorted) return std::nullopt;
-  uint64_t first = static_cast<uint64_t>(low) - static_cast<uint64_t>(column.base);
-  uint64_t last = static_cast<uint64_t>(high) - static_cast<uint64_t>(column.base);
-  const uint64_t below = first == 0 ? 0 : column.sorted->count_up_to(first - 1);
-  return std::max(column.sorted->count_up_to(last), below) - below;
+ColumnScorer::ColumnScorer(const Column& column, const Estimate& estimate)
+    : WindowScorer(column.max_doc, std::min<uint64_t>(estimate.matches, column.docs_with_value)), column_(column) {
+  const double values = static_cast<double>(column.value_count) / column.max_doc;
+  scan_work_ = values * estimate.accept + (column.multi_valued() ? kOffsetsWork
+                                           : column.is_dense()   ? 0
+                                                                 : kScanWork / 4);
+  work_ = {.list = column.max_doc * scan_work_,
+           .test = scan_work_ + kLookupWork * (column.multi_valued() ? 2 + values : 1)};
+  if (estimate.uses_zones && column.zones) zones_.emplace(*column.zones);
+  if (zones_ && has_narrow_zones(column))
+    work_.list = std::min(work_.list, static_cast<double>(cost() + kBatch) * scan_work_);
+  const Way way = forced_way();
+  if (way == Way::kTest || estimate.look_up >= (way == Way::kList ? HUGE_VAL : work_.list / 2)) return;
+  work_.setup = estimate.look_up;
+  work_.list = std::min(static_cast<double>(cost()) * kLookupWork, column.max_doc / 64.0);
+  // A search with many matches often stops early. So it scans first, for half of the time that the lookup takes.
+  scan_budget_ = way == Way::kCheapest && cost() > kBatch ? estimate.look_up / 2 : 0;
 }
 
-std::unique_ptr<Scorer> range_scorer(const Column& column, int64_t low, int64_t high) {
-  if (!clamp_range(column, low, high)) return nullptr;
-  if (low == column.min && high == column.max) return exists_scorer(column);
-  uint64_t first = static_cast<uint64_t>(low) - static_cast<uint64_t>(column.base);
-  uint64_t span = static_cast<uint64_t>(high) - static_cast<uint64_t>(low);
-  uint64_t cost;
-  if (auto known = count_in_range(column, low, high)) {
-    if (*known == 0) return nullptr;
-    cost = *known;
-  } else {
-    // Estimated as if the values were evenly distributed.
-    double extent = static_cast<double>(static_cast<uint64_t>(column.max) - static_cast<uint64_t>(column.min)) + 1;
-    cost = static_cast<uint64_t>((static_cast<double>(span) + 1) / extent * column.docs_with_value) + 1;
+const DocSet* ColumnScorer::look_up_if_due() {
+  if (scan_budget_ <= 0) {
+    scan_budget_ = HUGE_VAL;
+    auto docs = std::make_shared<DocSet>(max_doc());
+    if (!look_up(*docs)) return nullptr;
+    docs->finish();
+    work_ = docs->work();
+    found_ = std::move(docs);
+    listed_ = doc_set_scorer(found_);
+    if (shared_ != nullptr) *shared_ = found_;
   }
-  if (!column.multi_valued()) return std::make_unique<RangeScorer>(column, CodeBounds{first, first + span}, cost);
-  return column_scorer(
-      column, [first, span](uint64_t code) { return code - first <= span; }, cost);
+  return found_.get();
 }
 
-std::optional<std::unique_ptr<Scorer>> intersect_ranges(const Scorer& one, const Scorer& other) {
-  const auto *a = dynamic_cast<const RangeScorer*>(&one), *b = dynamic_cast<const RangeScorer*>(&other);
-  if (a == nullptr || b == nullptr || &a->column() != &b->column()) return std::nullopt;
-  const Column& column = a->column();
-  return range_scorer(column, column.value_of(std::max(a->range().least, b->range().least)),
-                      column.value_of(std::min(a->range().greatest, b->range().greatest)));
+void ColumnScorer::add_docs(const ValueIndex& index, uint64_t begin, uint64_t end, DocSet& docs) {
+  std::array<uint32_t, kPackedBlock> block;
+  if (begin < end) docs.grow(end - begin);
+  for (size_t count; begin < end; begin += count) {
+    count = std::min(kPackedBlock - begin % kPackedBlock, end - begin);
+    index.docs.read(begin, count, block.data());
+    docs.add({block.data(), count});
+  }
 }
 
-std::unique_ptr<Scorer> in_set_scorer(const Column& column, std::vector<int64_t> values) {
-  if (column.value_count == 0) return nullptr;
-  std::erase_if(values, [&](int64_t value) {
-    return less(column.kind, value, column.min) || less(column.kind, column.max, value);
-  });
-  if (values.empty()) return nullptr;
-  std::vector<uint64_t> codes;
-  for (int64_t value : values) codes.push_back(static_cast<uint64_t>(value) - static_cast<uint64_t>(column.base));
-  std::sort(codes.begin(), codes.end());
-  uint64_t cost = std::max<uint64_t>(column.docs_with_value / 4, 1);
-  return column_scorer(
-      column,
-      [codes = std::move(codes)](uint64_t code) { return std::binary_search(codes.begin(), codes.end(), code); }, cost);
+uint32_t ColumnScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) {
+  return listed_ != nullptr ? listed_->next_batch(from, limit, docs, scores)
+                            : WindowScorer::next_batch(from, limit, docs, scores);
+}
+
+uint32_t ColumnScorer::next_candidate(uint32_t from) {
+  if (from >= skipped_.first && from <= skipped_.second) return skipped_.second;
+  if (const DocSet* found = look_up_if_due()) return (skipped_ = {from, found->next(from)}).second;
+  if (!zones_) return from;
+  constexpr uint32_t kGroup = ZoneMap::kGroupDocs, kSpan = ZoneMap::kSpanDocs;
+  const ZoneMap& zones = *column_.zones;
+  uint32_t doc = from;
+  while (doc < max_doc() && overlap(zones.group(doc / kGroup)) == Overlap::kNone) {
+    const bool skips_span =
+        doc % kSpan == 0 && overlap(zones.of_docs(doc, std::min(doc + kSpan, max_doc()) - 1)) == Overlap::kNone;
+    doc = skips_span ? doc + kSpan : (doc / kGroup + 1) * kGroup;
+  }
+  skipped_ = {from, doc};
+  return doc;
+}
+
+// The zone map tells which documents match completely or not at all. Only the other zones are scanned, neighbours
+// together.
+void ColumnScorer::evaluate(uint32_t from, uint32_t to, uint64_t* words) {
+  scan_budget_ -= (to - from) * scan_work_;
+  if (const DocSet* found = look_up_if_due()) return found->into_bit_set(from, to, words);
+  if (!zones_) return scan(from, to, words);
+  const Overlap whole = to - from > kBatch / 4 ? overlap(column_.zones->of_docs(from, to - 1)) : Overlap::kPartly;
+  if (whole == Overlap::kAll) mark_present(column_, from, to, words);
+  if (whole != Overlap::kPartly) return;
+  uint32_t begin = from;
+  for (uint32_t at = from, next; at < to; at = next) {
+    next = std::min((at / ZoneMap::kDocs + 1) * ZoneMap::kDocs, to);
+    const Overlap zone = overlap(zones_->zone(at / ZoneMap::kDocs));
+    if (zone == Overlap::kPartly) continue;
+    if (begin < at) scan(begin, at, words + (begin - from) / 64);
+    begin = next;
+    if (zone == Overlap::kAll) mark_present(column_, at, next, words + (at - from) / 64);
+  }
+  if (begin < to) scan(begin, to, words + (begin - from) / 64);
+}
+
+void ColumnScorer::scan(uint32_t from, uint32_t to, uint64_t* words) {
+  if (column_.is_dense()) {
+    std::array<uint64_t, kBatch> codes;
+    std::array<uint8_t, kBatch> flags{};
+    column_.codes.read(from, to - from, codes.data());
+    accept({codes.data(), to - from}, flags.data());
+    return pack_flags(flags.data(), to - from, words);
+  }
+  std::array<uint64_t, kBatch / 64> present{};
+  std::array<uint32_t, kBatch> docs;
+  mark_present(column_, from, to, present.data());
+  const uint32_t count =
+      keep_accepted(docs.data(), list_bits(present.data(), (to - from + 63) / 64, from, docs.data()));
+  for (uint32_t i = 0; i < count; ++i) words[(docs[i] - from) / 64] |= uint64_t{1} << (docs[i] % 64);
+}
+
+uint32_t ColumnScorer::keep_matches(uint32_t* docs, uint32_t count) {
+  if (found_ != nullptr) return found_->keep_matches(docs, count);
+  if (!column_.is_dense() && !column_.multi_valued())
+    count = keep_if(docs, nullptr, count, [&](uint32_t i) { return column_.has_value(docs[i]); });
+  return keep_accepted(docs, count);
+}
+
+uint32_t ColumnScorer::keep_accepted(uint32_t* docs, uint32_t count) {
+  constexpr uint32_t kStep = 512;
+  std::array<uint64_t, kStep> codes;
+  std::array<uint8_t, kBatch> flags;
+  if (!column_.multi_valued()) {
+    for (uint32_t from = 0; from < count; from += kStep) {
+      const uint32_t size = std::min(kStep, count - from);
+      column_.codes.gather({docs + from, size}, codes.data());
+      accept({codes.data(), size}, &flags[from]);
+    }
+  } else {
+    std::array<uint32_t, kStep> owners;
+    std::array<uint8_t, kStep> accepted;
+    uint32_t size = 0;
+    auto flush = [&] {
+      accept({codes.data(), size}, accepted.data());
+      for (uint32_t v = 0; v < size; ++v) flags[owners[v]] |= accepted[v];
+      size = 0;
+    };
+    ColumnCursor cursor(column_);
+    for (uint32_t i = 0; i < count; ++i) {
+      flags[i] = 0;
+      for (auto [at, end] = cursor.indexes_of(docs[i]); at < end; ++at) {
+        codes[size] = cursor.code_at(at);
+        owners[size] = i;
+        if (++size == kStep) flush();
+      }
+    }
+    flush();
+  }
+  return keep_if(docs, nullptr, count, [&](uint32_t i) { return flags[i] != 0; });
 }
 
 }  // namespace diagon

@@ -11,7 +11,7 @@ import io.diagon.error.SearchException;
 @SuppressWarnings("ImmutableEnumChecker") // the array never changes
 public enum FileFormat {
     /** Segments, their deletions and commits. The engine checks their versions itself. */
-    SEGMENT(9, 9),
+    SEGMENT(9, 10),
     /** The generations of a translog. Its checkpoint is the same in all versions. */
     TRANSLOG(2, 2),
     /** Manifests, snapshots and their metadata. */

@@ -68,13 +68,13 @@ class RollingUpgradeTest {
             assertThat(rest.send("PUT", "/_cluster/settings", RENAME).text()).contains("finish the upgrade first");
             roll(Repository.ROOT);
             roll(next);
-            assertThat(segmentFormats()).containsOnly(9);
+            assertThat(segmentFormats()).containsOnly(10);
             underLoad(load -> {
                 rest.put(LEVEL, "{\"level\": 3}");
                 load.awaitMore(200);
                 rest.put("/_cluster/settings", RENAME);
             });
-            assertThat(segmentFormats()).containsOnly(9, 10);
+            assertThat(segmentFormats()).containsOnly(10, 11);
             underLoad(_ -> List.of("data-node-0", "master-0").forEach(node -> assertOldVersionIsRefused(node, next)));
             assertThat(rest.get("/").path("cluster_name").asString()).isEqualTo("renamed");
 
