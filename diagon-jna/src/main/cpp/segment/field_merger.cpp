@@ -59,7 +59,7 @@ class FieldMerger {
       ordinals_[i].resize(columns_[i] == nullptr ? 0 : columns_[i]->terms.size());
     // The terms come first, because merging them computes the new ordinals for the column.
     if (has_postings_)
-      merge_postings();
+      merge_postings(field != nullptr && field->type == v1::WILDCARD);
     else if (kind_ == Column::Kind::kOrdinal)
       merge_dictionary();
     if (kind_) merge_column(sorts_of(field));
@@ -79,8 +79,8 @@ class FieldMerger {
     }
   }
 
-  void merge_postings() {
-    PostingsOptions options;
+  void merge_postings(bool with_trigrams) {
+    PostingsOptions options{.trigrams = with_trigrams};
     std::vector<uint8_t> norms;
     std::vector<const uint8_t*> input_norms;
     for (const InvertedReader* input : inverted_) {

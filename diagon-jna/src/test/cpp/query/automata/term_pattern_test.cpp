@@ -186,7 +186,7 @@ TEST_F(TermPatternTest, QueriesAndAggregationsAgreeWithAModelInEachWay) {
   }
   for (int round = 0; round < 24; ++round) {
     if (round == 12) fixture.shard().force_merge(1, false);
-    if (round < 12) EXPECT_NE(fixture.shard().snapshot()->segment(0).column("parcel")->terms.trigrams(), nullptr);
+    EXPECT_NE(fixture.shard().snapshot()->segment(0).column("parcel")->terms.trigrams(), nullptr);
     const std::string glob = word(3, {"*", "?"}) + "*";
     const bool has_lead = round % 3 != 0, negates = round % 3 == 2;
     v1::ShardSearchRequest request;
