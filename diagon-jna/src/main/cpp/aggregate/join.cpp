@@ -1,21 +1,13 @@
 #include <algorithm>
 #include <numeric>
-#include <optional>
 #include <vector>
 
 #include "aggregate/aggregator.h"
 #include "aggregate/fixed_buckets.h"
-#include "query/clauses/clauses.h"
-#include "query/parent_ids.h"
+#include "query/join_side.h"
 
 namespace diagon {
 namespace {
-
-// The documents of some kinds, such as answers.
-WeightPtr documents_of(const AggregationContext& context, std::vector<std::string> kinds) {
-  Compiler compiler(context, false);
-  return term_in_set_weight(compiler, *context.schema().join()->field, std::move(kinds), 0);
-}
 
 // Collects the parent ids of the documents of each owner. When the first result is asked for, it passes the documents
 // of the other side with these ids to the sub-aggregations: they may be in any segment.
@@ -24,23 +16,20 @@ class JoinAggregator final : public Aggregator {
   JoinAggregator(const v1::Aggregation& aggregation, const AggregationContext& context,
                  const JoinDef::Relation& relation)
       : context_(context),
-        parent_id_(*relation.parent_id),
-        children_(documents_of(context, {aggregation.join().type()})),
-        parents_(documents_of(context, {relation.parent})),
+        children_(context, relation, {aggregation.join().type()}),
+        parents_(context, relation, {relation.parent}),
         to_parents_(aggregation.join().parent()),
         joined_context_(without_query(context)),
         buckets_(aggregation.sub_aggregations(), joined_context_, 1) {}
 
-  void begin_segment(size_t segment) override {
-    ids_.emplace(context_.snapshot, parent_id_, segment);
-    from_ = matching_docs(to_parents_ ? *children_ : *parents_, context_.snapshot.segment(segment), segment);
-  }
+  void begin_segment(size_t segment) override { segment_ = segment; }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
     size_t before = found_.size();
+    keys_.resize(docs.size());
+    (to_parents_ ? children_ : parents_).read_keys(segment_, docs, keys_.data());
     for (size_t i = 0; i < docs.size(); ++i) {
-      if (!from_.get(docs[i])) continue;
-      if (uint32_t id = ids_->of(docs[i]); id != ParentIds::kNone) found_.push_back({id, owner_at(owners, i)});
+      if (keys_[i] != JoinSide::kNoKey) found_.push_back({keys_[i], owner_at(owners, i)});
     }
     reserve_memory(context_, (found_.size() - before) * 3 * sizeof(uint32_t));
   }
@@ -68,31 +57,28 @@ class JoinAggregator final : public Aggregator {
   void join() {
     joined_ = true;
     sort_owners();
-    for (size_t i = 0; i < context_.snapshot.segment_count() && !owners_.empty(); ++i) {
-      const SegmentReader& reader = context_.snapshot.segment(i);
-      ParentIds ids(context_.snapshot, parent_id_, i);
-      BitSet to = matching_docs(to_parents_ ? *parents_ : *children_, reader, i);
-      buckets_.begin_segment(i);
-      for (uint32_t from = 0; from < reader.max_doc() && !context_.deadline->expired(); from += kBatch) {
-        uint32_t end = std::min(from + kBatch, reader.max_doc());
-        for (uint32_t doc = to.next_set(from); doc < end; doc = to.next_set(doc + 1)) {
-          uint32_t id = ids.of(doc);
-          if (id == ParentIds::kNone || !reader.is_live(doc)) continue;
-          auto begin = owners_.begin() + ends_[id], end_of_owners = owners_.begin() + ends_[id + 1];
-          if (to_parents_) {  // an owner may have several children of one parent
-            std::sort(begin, end_of_owners);
-            end_of_owners = std::unique(begin, end_of_owners);
-          }
-          for (auto owner = begin; owner != end_of_owners; ++owner) buckets_.add(doc, *owner, 0);
+    DocSet keys(parents_.key_limit());
+    for (const Found& found : found_) keys.add(found.id);
+    keys.finish();
+    size_t segment = SIZE_MAX;
+    (to_parents_ ? parents_ : children_).for_each_match(keys, nullptr, false, [&](const JoinSide::Batch& batch) {
+      if (context_.deadline->was_noticed()) return;
+      if (std::exchange(segment, batch.segment) != batch.segment) buckets_.begin_segment(segment);
+      for (size_t i = 0; i < batch.docs.size(); ++i) {
+        auto begin = owners_.begin() + ends_[batch.keys[i]], end = owners_.begin() + ends_[batch.keys[i] + 1];
+        if (to_parents_) {  // an owner may have several children of one parent
+          std::sort(begin, end);
+          end = std::unique(begin, end);
         }
-        buckets_.flush();
+        for (auto owner = begin; owner != end; ++owner) buckets_.add(batch.docs[i], *owner, 0);
       }
-    }
+      buckets_.flush();
+    });
   }
 
   // Sorts the owners by parent id.
   void sort_owners() {
-    uint32_t size = context_.snapshot.ordinals(parent_id_.name).size();
+    uint32_t size = parents_.key_limit();
     reserve_memory(context_, (size + uint64_t{2}) * sizeof(uint32_t));
     ends_.assign(size + size_t{2}, 0);
     for (const Found& found : found_) ++ends_[found.id + 2];
@@ -102,13 +88,12 @@ class JoinAggregator final : public Aggregator {
   }
 
   const AggregationContext& context_;
-  const FieldDef& parent_id_;
-  WeightPtr children_, parents_;
+  const JoinSide children_, parents_;
   bool to_parents_;
   const AggregationContext joined_context_;
   FixedBuckets buckets_;
-  std::optional<ParentIds> ids_;  // of the current segment
-  BitSet from_;                   // its documents of the side that is collected
+  size_t segment_ = 0;
+  std::vector<uint32_t> keys_;  // of a batch
   std::vector<Found> found_;
   std::vector<uint32_t> owners_, ends_;  // the owners with parent id i are owners_[ends_[i], ends_[i + 1])
   bool joined_ = false;

@@ -228,7 +228,11 @@ inline std::string_view TermDictionary::suffix_of(const Entry& entry, std::strin
 TermDictionary::Place TermDictionary::locate(uint32_t ordinal) const {
   DIAGON_ASSERT(ordinal < size());
   const uint8_t* block = reinterpret_cast<const uint8_t*>(terms_.data()) + blocks_[ordinal / kTermsPerBlock];
-  __builtin_prefetch(block);
+  // The term is found by a walk from the start of its block.
+  constexpr size_t kLine = 64, kMaxLines = 6;
+  const size_t walked =
+      std::min<size_t>((ordinal % kTermsPerBlock + 1) * (meta_.suffix_base + kEscape / 2) + kLine, kMaxLines * kLine);
+  for (size_t at = 0; at < walked; at += kLine) __builtin_prefetch(block + at);
   return {block, ordinal % kTermsPerBlock};
 }
 

@@ -41,70 +41,85 @@ class PathPatterns {
   std::vector<std::string> wildcards_;
 };
 
-class Filter {
+}  // namespace
+
+class SourceFiltering::Filter {
  public:
-  Filter(const SourceParser& source, const v1::SourceFilter& filter, bool keeps_places)
-      : source_(source), includes_(filter.includes()), excludes_(filter.excludes()), keeps_places_(keeps_places) {}
+  Filter(const v1::SourceFilter& filter, bool keeps_places)
+      : includes_(filter.includes()), excludes_(filter.excludes()), keeps_places_(keeps_places) {}
 
-  // Appends the part of the object at the path that is kept; empty: the document.
-  void part(const simdjson::dom::object& members, const std::string& path, std::string& out) const {
-    if (!path.empty() && excludes_.matches(path)) {
-      out = "{}";
-      return;
-    }
-    const bool included = includes_.empty() || (!path.empty() && includes_.matches(path));
-    object(members, path, included, out);
-  }
-
-  // Appends the members that are kept, without those that are empty because of the filter. `included`: an include
-  // pattern matches the object itself.
-  void object(const simdjson::dom::object& members, const std::string& path, bool included, std::string& out) const {
-    out += '{';
-    const size_t begin = out.size();
-    for (auto [name, value] : members) {
-      std::string full = path.empty() ? std::string(name) : path + "." + std::string(name);
-      if (excludes_.matches(full)) continue;
-      std::string kept;
-      if (!add(value, full, included || includes_.matches(full), kept)) continue;
-      if (out.size() > begin) out += ',';
-      append_member_name(name, out);
-      out += kept;
-    }
-    out += '}';
+  std::string apply(std::string_view source, const std::string& path) {
+    const element document = parser_.parse(source);
+    if (!path.empty() && excludes_.matches(path)) return "{}";
+    path_ = path;
+    out_.clear();
+    add(document, includes_.empty() || (!path.empty() && includes_.matches(path)));
+    return out_;
   }
 
  private:
-  // Returns whether anything is kept.
-  bool add(const element& value, const std::string& path, bool included, std::string& out) const {
+  // Appends what is kept of the value at path_, and returns whether there is anything. `included`: an include pattern
+  // matches the value itself.
+  bool add(const element& value, bool included) {
+    if (!value.is_object() && !value.is_array()) {
+      if (included) add_scalar(value);
+      return included;
+    }
     const DepthGuard guard("the document");
-    if (value.is_object()) {
-      object(value.get_object().value_unsafe(), path, included, out);
-      return included || out != "{}";
-    }
-    if (value.is_array()) {
-      const simdjson::dom::array items = value.get_array().value_unsafe();
-      out += '[';
-      for (element item : items) {
-        std::string kept;
-        if (!add(item, path, included, kept) && !(keeps_places_ && item.is_object())) continue;
-        // As in OpenSearch, an array loses the objects and arrays that the filter has emptied.
-        if (!keeps_places_ && (kept == "{}" || kept == "[]") && simdjson::minify(item) != kept) continue;
-        if (out.size() > 1) out += ',';
-        out += kept;
-      }
-      out += ']';
-      return included || out != "[]";
-    }
-    if (included) out += value.is_number() ? source_.text(value) : simdjson::minify(value);
-    return included;
+    const size_t begin = out_.size();
+    value.is_object() ? add_members(value, included) : add_items(value, included);
+    return included || out_.size() - begin > 2;
   }
 
-  const SourceParser& source_;
+  void add_scalar(const element& value) {
+    auto is_plain = [](char c) { return static_cast<unsigned char>(c) >= 0x20 && c != '"' && c != '\\'; };
+    if (std::string_view text; value.get(text) == simdjson::SUCCESS && std::ranges::all_of(text, is_plain))
+      ((out_ += '"') += text) += '"';
+    else
+      out_ += value.is_number() ? parser_.text(value) : simdjson::minify(value);
+  }
+
+  void add_members(const simdjson::dom::object& members, bool included) {
+    const size_t begin = (out_ += '{').size(), length = path_.size();
+    for (auto [name, value] : members) {
+      (length == 0 ? path_ : path_ += '.') += name;
+      const bool is_included = included || includes_.matches(path_);
+      if ((is_included || value.is_object() || value.is_array()) && !excludes_.matches(path_)) {
+        const size_t before = out_.size();
+        append_member_name(name, before == begin ? out_ : out_ += ',');
+        if (!add(value, is_included)) out_.resize(before);
+      }
+      path_.resize(length);
+    }
+    out_ += '}';
+  }
+
+  void add_items(const simdjson::dom::array& items, bool included) {
+    const size_t begin = (out_ += '[').size();
+    for (element item : items) {
+      const size_t before = out_.size(), start = (before == begin ? out_ : out_ += ',').size();
+      const bool has_any = add(item, included) || (keeps_places_ && item.is_object());
+      const std::string_view kept = std::string_view(out_).substr(start);
+      // As in OpenSearch, an array loses the objects and arrays that the filter has emptied.
+      if (!has_any || (!keeps_places_ && (kept == "{}" || kept == "[]") && simdjson::minify(item) != kept))
+        out_.resize(before);
+    }
+    out_ += ']';
+  }
+
   const PathPatterns includes_, excludes_;
   const bool keeps_places_;
+  SourceParser parser_;
+  std::string path_, out_;
 };
 
-}  // namespace
+SourceFiltering::SourceFiltering(const v1::SourceFilter& filter, bool keeps_places)
+    : filter_(std::make_unique<Filter>(filter, keeps_places)) {}
+SourceFiltering::~SourceFiltering() = default;
+
+std::string SourceFiltering::apply(std::string_view source, const std::string& path) {
+  return filter_->apply(source, path);
+}
 
 void append_member_name(std::string_view name, std::string& out) {
   out += '"';
@@ -118,15 +133,6 @@ void append_member_name(std::string_view name, std::string& out) {
     out += c;
   }
   out += "\":";
-}
-
-std::string filter_source(std::string_view source, const v1::SourceFilter& filter, const std::string& path,
-                          bool keeps_places) {
-  SourceParser parser;
-  std::string kept;
-  const element document = parser.parse(source);
-  Filter(parser, filter, keeps_places).part(document.get_object().value_unsafe(), path, kept);
-  return kept;
 }
 
 }  // namespace diagon

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -7,10 +8,22 @@
 
 namespace diagon {
 
-// Returns the part of a document that the filter keeps, as JSON. `source` is a valid JSON object: the document, or the
-// nested object at a path of it. keeps_places: arrays keep objects that the filter has emptied.
-std::string filter_source(std::string_view source, const v1::SourceFilter& filter, const std::string& path = "",
-                          bool keeps_places = false);
+// Applies a filter, which must outlive it, to sources. Not thread-safe.
+class SourceFiltering {
+ public:
+  // keeps_places: arrays keep objects that the filter has emptied.
+  explicit SourceFiltering(const v1::SourceFilter& filter, bool keeps_places = false);
+  ~SourceFiltering();
+
+  // Returns the part of a document that the filter keeps, as JSON. `source` is a valid JSON object: the document, or
+  // the
+  // nested object at a path of it.
+  std::string apply(std::string_view source, const std::string& path = "");
+
+ private:
+  class Filter;
+  std::unique_ptr<Filter> filter_;
+};
 
 // Appends the name as a JSON string, and a colon.
 void append_member_name(std::string_view name, std::string& out);

@@ -1,5 +1,6 @@
 #include "mapping/source_parser.h"
 
+#include <algorithm>
 #include <bit>
 #include <charconv>
 #include <cmath>
@@ -116,7 +117,7 @@ void SourceParser::add_spellings(const Json& value, size_t& at) const {
     std::string_view lexeme;
     while (at < padded_.size() && !begins_number((lexeme = next_lexeme(padded_, at))[0])) {
     }
-    spellings_[std::bit_cast<Identity>(value)] = lexeme;
+    spellings_.emplace_back(std::bit_cast<Identity>(value), lexeme);
   }
 }
 
@@ -126,8 +127,9 @@ std::string SourceParser::text(const Json& value) const {
   const bool may_be_negative_zero = value.is_int64() && value.get_int64().value_unsafe() == 0;
   if (value.type() != simdjson::dom::element_type::DOUBLE && !may_be_negative_zero) return simdjson::minify(value);
   if (size_t at = 0; spellings_.empty()) add_spellings(root_, at);
-  auto found = spellings_.find(std::bit_cast<Identity>(value));
-  return found == spellings_.end() ? simdjson::minify(value) : std::string(found->second);
+  const auto identity = std::bit_cast<Identity>(value);
+  const auto found = std::ranges::partition_point(spellings_, [&](const auto& each) { return each.first < identity; });
+  return found == spellings_.end() || found->first != identity ? simdjson::minify(value) : std::string(found->second);
 }
 
 }  // namespace diagon

@@ -3,9 +3,9 @@
 #include <simdjson.h>
 
 #include <array>
-#include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace diagon {
 
@@ -22,13 +22,14 @@ class SourceParser {
   std::string text(const Json& value) const;
 
  private:
-  using Identity = std::array<char, sizeof(Json)>;  // an element is a position in a document
+  using Identity = std::array<size_t, sizeof(Json) / sizeof(size_t)>;  // an element is a position in a document
   void add_spellings(const Json& value, size_t& at) const;
 
   simdjson::dom::parser parser_;
   std::string padded_;
   Json root_;
-  mutable std::map<Identity, std::string_view> spellings_;  // of all numbers; filled at the first need
+  // Of all numbers, by ascending position. Filled at the first need.
+  mutable std::vector<std::pair<Identity, std::string_view>> spellings_;
 };
 
 // Stands in the parsed document for a number beyond the range of a double.

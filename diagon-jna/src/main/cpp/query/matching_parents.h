@@ -5,9 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "base/bit_set.h"
-#include "query/compiler.h"
-#include "query/parent_ids.h"
+#include "query/join_side.h"
 
 namespace diagon {
 
@@ -19,18 +17,16 @@ class MatchingParents {
     uint32_t min = 1, max = UINT32_MAX;
   };
 
-  // mode: SCORE_NONE if scores are not needed. The context must outlive the result.
-  MatchingParents(const QueryContext& context, const FieldDef& parent_id, const Weight& query,
-                  v1::NestedQuery::ScoreMode mode, Limits limits);
+  // mode: SCORE_NONE if scores are not needed. among: the only keys to look at; null: all. The context must outlive the
+  // result.
+  MatchingParents(const QueryContext& context, const JoinSide& side, const Weight& query,
+                  v1::NestedQuery::ScoreMode mode, Limits limits, const DocSet* among = nullptr);
+  ~MatchingParents() { context_.memory->release(reserved_); }
 
-  uint32_t size() const noexcept { return size_; }
-  bool contains(uint32_t parent) const noexcept { return parent != ParentIds::kNone && parents_.get(parent); }
+  const DocSet& keys() const noexcept { return keys_; }
+  bool contains(uint32_t parent) const noexcept { return parent != JoinSide::kNoKey && keys_.contains(parent); }
   // Only for parents that are contained.
   float score(uint32_t parent) const noexcept;
-  template <typename F>
-  void for_each(F&& f) const {
-    for (uint32_t at = parents_.next_set(0); at < parents_.size(); at = parents_.next_set(at + 1)) f(at);
-  }
 
  private:
   struct Match {
@@ -38,17 +34,17 @@ class MatchingParents {
     uint32_t count = 0;
   };
   // Most queries match few parents, so only pages with matches take memory.
-  static constexpr uint32_t kPage = 1024;
+  static constexpr uint32_t kPage = 256;
   using Page = std::array<Match, kPage>;
 
   const Match& match(uint32_t parent) const noexcept { return (*pages_[parent / kPage])[parent % kPage]; }
-  void add_segment(const SegmentReader& reader, Scorer& scorer, const ParentIds& parents);
+  void reserve(uint64_t bytes);
   void add(uint32_t parent, double score);
 
   const QueryContext& context_;
   v1::NestedQuery::ScoreMode mode_;
-  BitSet parents_;  // by global ordinal, see ParentIds
-  uint32_t size_ = 0;
+  DocSet keys_;  // see JoinSide
+  uint64_t reserved_ = 0;
   std::vector<std::unique_ptr<Page>> pages_;  // empty if neither counts nor scores are needed
 };
 

@@ -119,6 +119,8 @@ class Weight {
   virtual bool matches_nothing() const { return false; }
   // Whether the query matches nothing because analysis left no token of its text.
   virtual bool has_no_tokens() const { return false; }
+  // Whether all matches of the shard have the same score.
+  virtual bool has_constant_score() const { return false; }
   // An upper bound on the score of any document.
   virtual float max_score() const { return std::numeric_limits<float>::infinity(); }
 

@@ -65,27 +65,27 @@ void CollapsingCollector::begin_segment(size_t segment, uint32_t base) {
 void CollapsingCollector::collect(std::span<const uint32_t> docs, const double* scores, const uint32_t*) {
   Hits& hits = owners_[0];
   const size_t fields = comparators_.size();
-  read_batch(docs, scores);
+  read_candidates(docs, scores, std::min(hits.max_first_key, worst_.empty() ? INT64_MAX : worst_[0]));
   std::optional<PackedLongs::Cursor> codes;
   if (column_ != nullptr && column_->is_dense()) codes.emplace(column_->codes);
   for (size_t i = 0; i < docs.size(); ++i) {
-    if (batch_[i] > hits.max_first_key) continue;
     // With equal keys the earlier document wins.
     if (!worst_.empty() && compare_batch(i, worst_.data()) >= 0) continue;
     if (!after_keys_.empty() && compare_batch(i, after_keys_.data()) <= 0) continue;
     const Group group = codes ? column_->value_of((*codes)[docs[i]]) : group_of(column_, docs[i]);
     auto [place, added] = places_.try_emplace(group, hits.heap.size());
     if (added) {
-      hits.heap.push_back({0, 0, hits.heap.size()});
+      hits.heap.push_back({0, 0, 0, hits.heap.size()});
       hits.slots.resize(hits.slots.size() + fields);
       ++hit_count_;
     } else if (compare_batch(i, keys_at(hits, place->second)) >= 0) {
       continue;
     }
     Entry& entry = hits.heap[place->second];
+    entry.first_key = batch_key(0, i);
     entry.doc = docs[i];
     entry.score = scores == nullptr ? 0 : static_cast<float>(scores[i]);
-    for (size_t f = 0; f < fields; ++f) hits.slots[entry.slot * fields + f] = batch_[f * kBatch + i];
+    for (size_t f = 0; f < fields; ++f) hits.slots[entry.slot * fields + f] = batch_key(f, i);
     ++changes_;
     if (hits.heap.size() >= 2 * size_t{size_}) keep_best();
   }
@@ -97,23 +97,11 @@ void CollapsingCollector::collect(std::span<const uint32_t> docs, const double* 
 // Drops the groups that can not be among the top hits any more.
 void CollapsingCollector::keep_best() {
   Hits& hits = owners_[0];
-  const size_t fields = comparators_.size();
-  auto last = hits.heap.begin() + static_cast<ptrdiff_t>(wanted_) - 1;
-  std::nth_element(hits.heap.begin(), last, hits.heap.end(),
-                   [&](const Entry& a, const Entry& b) { return before(hits, a, b); });
-  worst_.assign(keys_at(hits, last->slot), keys_at(hits, last->slot) + fields);
-  hit_count_ -= hits.heap.size() - wanted_;
-  hits.heap.resize(wanted_);
+  keep_first(hits, wanted_);
+  worst_.assign(keys_at(hits, 0), keys_at(hits, 1));
   changes_ = 0;
-  std::vector<int64_t> slots;
   places_.clear();
-  for (size_t i = 0; i < hits.heap.size(); ++i) {
-    Entry& entry = hits.heap[i];
-    slots.insert(slots.end(), keys_at(hits, entry.slot), keys_at(hits, entry.slot) + fields);
-    entry.slot = i;
-    places_[group_of(column_, entry.doc)] = i;
-  }
-  hits.slots = std::move(slots);
+  for (const Entry& entry : hits.heap) places_[group_of(column_, entry.doc)] = entry.slot;
 }
 
 void CollapsingCollector::remove_duplicates(std::vector<FieldDoc>& hits) const {

@@ -20,6 +20,7 @@
 #include "search/derived_hits.h"
 #include "search/field_comparator.h"
 #include "search/highlight/field_highlighter.h"
+#include "search/hit_documents.h"
 #include "search/inner_hits.h"
 #include "search/percolated_hits.h"
 #include "search/score_explainer.h"
@@ -28,7 +29,7 @@
 namespace diagon {
 namespace {
 
-// Reads docvalue_fields and _ignored of a hit.
+// Reads the docvalue_fields of a hit.
 class FieldValueFetcher {
  public:
   FieldValueFetcher(const QueryContext& context, const v1::FetchSpec& spec);
@@ -123,7 +124,6 @@ void FieldValueFetcher::add(const SegmentReader& reader, uint32_t doc, v1::Fetch
     values.mutable_format()->set_kind(v1::ValueFormat::LONG);
     values.add_values()->set_long_value(reader.seq_no_of(doc));
   }
-  for (std::string& name : reader.ignored_fields(doc)) out.add_ignored_fields(std::move(name));
 }
 
 // Finds the named queries (_name) that a hit matches.
@@ -198,11 +198,17 @@ struct DocumentFetcher::Parts {
         percolated(context, spec),
         derived(context, spec) {
     if (context.nested != nullptr) nested.emplace(context);
+    if (spec.has_source_filter()) filtering.emplace(spec.source_filter());
     for (const auto& field : spec.script_fields()) scripts.emplace_back(field, context);
     for (const v1::InnerHits& hits : spec.inner_hits()) inner_hits.push_back(InnerHitsFetcher::make(context, hits));
   }
 
-  void add(uint32_t doc, v1::FetchedDocument& out);
+  StoredBatch::Wanted wanted_parts() const {
+    return {.source = spec.source() || highlights.needs_source() || source_fields.needs_source() ||
+                      stored_fields.needs_source(),
+            .numbers = spec.version() || spec.seq_no_and_primary_term()};
+  }
+  void add(HitDocuments& hits, v1::FetchedDocument& out);
   void add_script_fields(size_t segment, uint32_t doc, v1::FetchedDocument& out) const;
   // Calls f(), and measures it if the request is profiled and asks for what this step does.
   template <typename F>
@@ -232,6 +238,7 @@ struct DocumentFetcher::Parts {
   DerivedHits derived;
   std::vector<Script> scripts;  // one for each script field
   std::optional<NestedObjects> nested;
+  std::optional<SourceFiltering> filtering;
   std::vector<std::unique_ptr<InnerHitsFetcher>> inner_hits;  // null if the index lacks the path or type
   v1::ProfiledPart* profile = nullptr;
 };
@@ -242,21 +249,18 @@ DocumentFetcher::DocumentFetcher(const QueryContext& context, const v1::FetchSpe
 }
 DocumentFetcher::~DocumentFetcher() = default;
 
-void DocumentFetcher::Parts::add(uint32_t doc, v1::FetchedDocument& out) {
+void DocumentFetcher::Parts::add(HitDocuments& hits, v1::FetchedDocument& out) {
   const v1::IndexMapping& mapping = context.schema().mapping();
   if (!spec.fields().empty() && mapping.has_source_enabled() && !mapping.source_enabled())
     reject_argument("Unable to retrieve the requested [fields] since _source is disabled in the mappings for index [" +
                     context.snapshot.name().index + "]");
-  size_t segment = segment_of(context.snapshot, doc);
-  doc -= context.snapshot.base_of(segment);
-  const SegmentReader& reader = context.snapshot.segment(segment);
   StoredDocument stored;
-  step("stored_fields", true, [&] {
-    stored = reader.document(doc, spec.source() || highlights.needs_source() || source_fields.needs_source() ||
-                                      stored_fields.needs_source());
-  });
+  step("stored_fields", true, [&] { stored = hits.next(); });
+  const size_t segment = hits.segment();
+  const uint32_t doc = hits.doc();
+  const SegmentReader& reader = context.snapshot.segment(segment);
   out.set_id(std::move(stored.id));
-  if (!nested) out.set_routing(std::move(stored.routing));
+  if (!nested && !stored.routing.empty()) out.set_routing(std::move(stored.routing));
   if (spec.version()) out.set_version(stored.version);
   if (spec.seq_no_and_primary_term()) {
     out.set_seq_no(stored.seq_no);
@@ -273,6 +277,9 @@ void DocumentFetcher::Parts::add(uint32_t doc, v1::FetchedDocument& out) {
   stored_fields.add(stored.stored_fields.empty() ? stored.source : stored.stored_fields, out);
   step("docvalue_fields", !spec.docvalue_fields().empty(),
        [&] { (fields ? *fields : fields.emplace(context, spec)).add(reader, doc, out); });
+  if (hits.may_have_ignored_fields()) {
+    for (std::string& name : reader.ignored_fields(doc)) out.add_ignored_fields(std::move(name));
+  }
   step("script_fields", !scripts.empty(), [&] { add_script_fields(segment, doc, out); });
   step("fields", !spec.fields().empty(), [&] { source_fields.add(stored.source, out); });
   step("highlight", spec.has_highlight(), [&] { highlights.add(stored, out, &reader, doc); });
@@ -283,8 +290,7 @@ void DocumentFetcher::Parts::add(uint32_t doc, v1::FetchedDocument& out) {
   if (!spec.source()) return;
   step("source", true, [&] {
     std::string& source = nested ? object : stored.source;
-    if (spec.has_source_filter() && !source.empty())
-      source = filter_source(source, spec.source_filter(), nested ? context.nested->path : "");
+    if (filtering && !source.empty()) source = filtering->apply(source, nested ? context.nested->path : "");
     out.set_source(std::move(source));
   });
 }
@@ -304,6 +310,7 @@ void DocumentFetcher::fetch(std::span<const uint32_t> docs, size_t max_bytes,
   // Inner hits are found for this many documents at once.
   constexpr size_t kGroup = 128;
   size_t bytes = 0;
+  HitDocuments stored(parts_->context.snapshot, docs, parts_->wanted_parts());
   for (size_t i = 0; i < docs.size() && bytes < max_bytes; ++i) {
     if (i % kGroup == 0) {
       parts_->step("inner_hits", !parts_->inner_hits.empty(), [&] {
@@ -313,7 +320,7 @@ void DocumentFetcher::fetch(std::span<const uint32_t> docs, size_t max_bytes,
       });
     }
     v1::FetchedDocument& document = *out.Add();
-    parts_->add(docs[i], document);
+    parts_->add(stored, document);
     for (const auto& hits : parts_->inner_hits) {
       v1::FetchedHits& found = *document.add_inner_hits();
       if (hits != nullptr) hits->add(static_cast<uint32_t>(i % kGroup), found);

@@ -113,8 +113,7 @@ std::unique_ptr<FieldComparator> make_field_comparator(const v1::SortField& sort
     case v1::SortField::KEY_NOT_SET: throw Error(ErrorCode::kParsing, "sort field without a key");
   }
   if (sort.has_distance()) return distance_comparator(sort, context);
-  check_id_fielddata(context, sort.field());
-  if (sort.field() == "_id" || sort.field() == "_index") return metadata_comparator(sort, context);
+  if (sort.field() == "_index") return index_comparator(sort, context);
   const FieldDef* field =
       sort.field().starts_with('_') ? context.field(sort.field()) : context.schema().find(sort.field());
   FieldDef unmapped;

@@ -125,7 +125,7 @@ std::unique_ptr<FieldComparator> string_comparator(const v1::SortField& sort, co
 std::unique_ptr<FieldComparator> distance_comparator(const v1::SortField& sort, const QueryContext& context);
 std::unique_ptr<FieldComparator> script_comparator(const v1::SortField& sort, const QueryContext& context);
 std::unique_ptr<FieldComparator> computed_comparator(const v1::SortField& sort, const QueryContext& context);
-std::unique_ptr<FieldComparator> metadata_comparator(const v1::SortField& sort, const QueryContext& context);
+std::unique_ptr<FieldComparator> index_comparator(const v1::SortField& sort, const QueryContext& context);
 
 // < 0, 0 or > 0; reversed if descending.
 template <typename T>

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <numeric>
 
+#include "query/candidate_filter.h"
 #include "query/clauses/clauses.h"
-#include "query/parent_ids.h"
+#include "query/join_side.h"
 
 namespace diagon {
 namespace {
@@ -19,19 +21,22 @@ class NestedHits final : public InnerHitsFetcher {
  protected:
   void collect(const std::vector<Hit>& hits) override {
     if (!inner_.nested->is_within(outer_.nested)) return;
-    std::unique_ptr<Scorer> matches;
+    std::optional<CandidateFilter> matches;
+    uint32_t from = 0;
     std::optional<NestedParents> parents;
     for (size_t i = 0; i < hits.size(); ++i) {
       const Hit& hit = hits[i];
       if (i == 0 || hit.segment != hits[i - 1].segment) {
-        matches = weight_->scorer(hit.segment);
+        matches.emplace(*weight_, hit.segment);
+        from = 0;
         parents.emplace(inner_.snapshot, hit.segment, *inner_.nested, outer_.nested);
         collector_.begin_segment(hit.segment);
       }
-      if (matches == nullptr) continue;
-      uint32_t from = parents->first_of(hit.doc);
-      for (uint32_t to = parents->first_of(hit.doc + 1, from); from < to;) {
-        uint32_t count = matches->next_batch(from, to, docs_.data(), scores_.data());
+      from = parents->first_of(hit.doc, from);
+      for (uint32_t at = from, to = parents->first_of(hit.doc + 1, from); at < to; at += kBatch) {
+        uint32_t count = std::min(kBatch, to - at);
+        std::iota(docs_.begin(), docs_.begin() + count, at);
+        count = matches->keep_matches(docs_.data(), scores_.data(), count);
         owners_.assign(count, hit.owner);
         collector_.collect({docs_.data(), count}, scores_.data(), owners_.data());
       }
@@ -41,7 +46,7 @@ class NestedHits final : public InnerHitsFetcher {
  private:
   std::unique_ptr<Weight> weight_;
   std::array<uint32_t, kBatch> docs_;
-  std::array<double, kBatch> scores_{};
+  std::array<double, kBatch> scores_;
   std::vector<uint32_t> owners_;
 };
 
@@ -49,70 +54,49 @@ class NestedHits final : public InnerHitsFetcher {
 class JoinedHits final : public InnerHitsFetcher {
  public:
   // kinds: of the hits; inner_kinds: of their inner hits.
-  JoinedHits(const QueryContext& outer, const JoinDef::Relation& relation, std::vector<std::string> kinds,
-             std::vector<std::string> inner_kinds, const v1::InnerHits& hits, const v1::Query& query)
+  JoinedHits(const QueryContext& outer, const JoinDef::Relation& relation, const std::vector<std::string>& kinds,
+             const std::vector<std::string>& inner_kinds, const v1::InnerHits& hits, const v1::Query& query)
       : InnerHitsFetcher(outer, outer.without_statistics(), hits, query),  // as in the query
-        parent_id_(*relation.parent_id),
-        kinds_(std::move(kinds)),
-        inner_kinds_(std::move(inner_kinds)) {}
+        side_(inner_, relation, kinds),
+        inner_side_(inner_, relation, inner_kinds) {}
 
  protected:
   void collect(const std::vector<Hit>& hits) override {
-    std::multimap<uint32_t, uint32_t> owners;  // by parent id
-    std::vector<std::string> ids;
-    Compiler compiler(inner_, collector_.needs_scores());
-    const FieldDef& kind = *inner_.schema().join()->field;
-    WeightPtr of_kind = term_in_set_weight(compiler, kind, kinds_, 0);
+    std::vector<uint32_t> keys;
+    std::multimap<uint32_t, uint32_t> owners;  // by key
     for (const Hit& hit : hits) {
-      auto scorer = of_kind->scorer(hit.segment);
-      uint32_t parent = ParentIds(inner_.snapshot, parent_id_, hit.segment).of(hit.doc);
-      if (parent == ParentIds::kNone || scorer == nullptr || scorer->seek(hit.doc) != hit.doc) continue;
-      owners.emplace(parent, hit.owner);
-      ids.emplace_back(inner_.snapshot.ordinals(parent_id_.name).terms().term(parent));
+      side_.read_keys(hit.segment, {&hit.doc, 1}, &keys.emplace_back());
+      if (keys.back() != JoinSide::kNoKey) owners.emplace(keys.back(), hit.owner);
     }
     if (owners.empty()) return;
-    BoolClauses clauses;
-    clauses.must.push_back(compiler.compile(query_, 1));
-    clauses.filter.push_back(term_in_set_weight(compiler, kind, inner_kinds_, 0));
-    clauses.filter.push_back(term_in_set_weight(compiler, parent_id_, std::move(ids), 0));
-    WeightPtr weight = bool_weight(compiler, std::move(clauses));
-    for (size_t i = 0; i < inner_.snapshot.segment_count(); ++i) collect_segment(i, *weight, owners);
-  }
-
- private:
-  void collect_segment(size_t segment, const Weight& weight, const std::multimap<uint32_t, uint32_t>& owners) {
-    auto scorer = weight.scorer(segment);
-    if (scorer == nullptr) return;
-    collector_.begin_segment(segment);
-    const SegmentReader& reader = inner_.snapshot.segment(segment);
-    ParentIds parents(inner_.snapshot, parent_id_, segment);
-    std::array<uint32_t, kBatch> docs;
-    std::array<double, kBatch> scores{};
-    std::vector<uint32_t> found, found_owners;
-    std::vector<double> found_scores;
-    auto flush = [&] {
-      collector_.collect(found, found_scores.data(), found_owners.data());
-      found.clear();
-      found_scores.clear();
-      found_owners.clear();
-    };
-    for (uint32_t from = 0; from < reader.max_doc();) {
-      uint32_t count = scorer->next_batch(from, reader.max_doc(), docs.data(), scores.data());
-      for (uint32_t i = 0; i < count; ++i) {
-        if (!reader.is_live(docs[i])) continue;
-        for (auto [owner, end] = owners.equal_range(parents.of(docs[i])); owner != end; ++owner) {
-          found.push_back(docs[i]);
-          found_scores.push_back(scores[i]);
-          found_owners.push_back(owner->second);
-          if (found.size() == kBatch) flush();
+    if (weight_ == nullptr) weight_ = compile(query_, inner_, collector_.needs_scores());
+    size_t segment = SIZE_MAX;
+    inner_side_.for_each_match(side_.key_set(keys), weight_.get(), true, [&](const JoinSide::Batch& batch) {
+      if (std::exchange(segment, batch.segment) != batch.segment) collector_.begin_segment(segment);
+      for (size_t i = 0; i < batch.docs.size(); ++i) {
+        for (auto [owner, end] = owners.equal_range(batch.keys[i]); owner != end; ++owner) {
+          docs_.push_back(batch.docs[i]);
+          scores_.push_back(batch.scores[i]);
+          owners_.push_back(owner->second);
+          if (docs_.size() == kBatch) flush();
         }
       }
       flush();
-    }
+    });
   }
 
-  const FieldDef& parent_id_;
-  const std::vector<std::string> kinds_, inner_kinds_;
+ private:
+  void flush() {
+    collector_.collect(docs_, scores_.data(), owners_.data());
+    docs_.clear();
+    scores_.clear();
+    owners_.clear();
+  }
+
+  const JoinSide side_, inner_side_;
+  WeightPtr weight_;
+  std::vector<uint32_t> docs_, owners_;
+  std::vector<double> scores_;
 };
 
 }  // namespace

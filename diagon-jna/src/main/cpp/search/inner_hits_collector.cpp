@@ -115,7 +115,7 @@ void InnerHitsCollector::result(uint32_t owner, uint32_t skip, v1::FetchedHits& 
   for (size_t i = skip; i < best.size(); ++i) {
     docs.push_back(best[i].doc);
     if (reports_scores_) hits.add_scores(best[i].score);
-    if (!hits_.sort().empty()) *hits.add_sort_keys() = std::move(best[i].key);
+    if (!hits_.sort().empty()) best[i].write_key(*hits.add_sort_keys());
   }
   for (size_t fetched = 0; fetched < docs.size(); fetched = static_cast<size_t>(out.documents_size())) {
     documents_.fetch(std::span(docs).subspan(fetched), kMaxFetchedBytes, *out.mutable_documents());

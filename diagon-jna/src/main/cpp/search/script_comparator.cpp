@@ -72,16 +72,11 @@ void select_nested(const NestedSort& sort, std::vector<std::vector<uint32_t>>& d
   if (sort.context() == nullptr) return docs.clear();
   for (size_t segment = 0; segment < docs.size(); ++segment) {
     sort.context()->memory->reserve(sort.context()->snapshot.segment(segment).max_doc() * sizeof(uint32_t), "script");
-    const NestedParents parents = sort.parents(segment);
-    const auto matches = sort.matches(segment);
+    NestedSelector selector = sort.selector(segment);
     std::vector<uint32_t> children;
-    uint32_t at = 0;
     for (uint32_t doc : docs[segment]) {
-      at = parents.first_of(doc, at);
-      const size_t limit = children.size() + sort.max_children();
-      for (const uint32_t end = parents.first_of(doc + 1, at); at < end && children.size() < limit; ++at) {
-        if (matches == nullptr || matches->get(at)) children.push_back(at);
-      }
+      const auto all = selector.of(doc);
+      std::copy_n(all.begin(), std::min<size_t>(all.size(), sort.max_children()), std::back_inserter(children));
     }
     docs[segment] = std::move(children);
   }

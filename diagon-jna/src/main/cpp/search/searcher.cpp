@@ -122,6 +122,7 @@ void ShardSearcher::run(v1::ShardSearchResponse& response) {
   switch (choose_mode()) {
     case CollectMode::kCountOnly: count_matches(); break;
     case CollectMode::kTopScores: collect_top_scores(); break;
+    case CollectMode::kNextDocs: collect_next_docs(); break;
     case CollectMode::kAll:
       can_skip_by_sort() && aggregating_ == nullptr ? collect_skipping() : run_pass(&ShardSearcher::collect_slice);
   }
@@ -179,6 +180,7 @@ const char* ShardSearcher::collector_name() const noexcept {
 ShardSearcher::CollectMode ShardSearcher::choose_mode() const {
   if (aggregating_ != nullptr || !all_matches_are_hits()) return CollectMode::kAll;
   if (request_.size() == 0) return CollectMode::kCountOnly;
+  if (top_scores_ && after_score_ && weight_->has_constant_score()) return CollectMode::kNextDocs;
   return by_score() && weight_->can_prune() ? CollectMode::kTopScores : CollectMode::kAll;
 }
 
@@ -219,6 +221,28 @@ void ShardSearcher::collect_top_scores() {
   total_ = std::max(total_, hits);
 }
 
+void ShardSearcher::collect_next_docs() {
+  count_matches();
+  std::array<uint32_t, kBatch> docs;
+  std::array<double, kBatch> scores;
+  uint32_t first = 0;  // in the shard. It is known once a match has told the score
+  for (size_t segment = 0; segment < context_.snapshot.segment_count() && !top_scores_->full(); ++segment) {
+    const SegmentReader& reader = context_.snapshot.segment(segment);
+    const uint32_t base = context_.snapshot.base_of(segment), max_doc = reader.max_doc();
+    const auto scorer = base + max_doc <= first ? nullptr : weight_->scorer(segment);
+    for (uint32_t from = 0; scorer != nullptr && !top_scores_->full();) {
+      if ((from = std::max(from, std::max(first, base) - base)) >= max_doc) break;
+      if (context_.deadline->expired()) return;
+      const uint32_t count = scorer->next_batch(from, max_doc, docs.data(), scores.data());
+      if (count == 0) continue;
+      if (static_cast<float>(scores[0]) > *after_score_) return;
+      if (static_cast<float>(scores[0]) == *after_score_) first = after_doc_.value_or(0);
+      collect_hits({docs.data(), drop_deleted(reader.live_docs(), docs.data(), scores.data(), count)}, scores.data(),
+                   base);
+    }
+  }
+}
+
 std::vector<ScoreDoc> ShardSearcher::top_docs() {
   if (rescorers_.empty()) return top_scores_->top_docs(request_.skip());
   std::vector<ScoreDoc> hits = top_scores_->top_docs(0);
@@ -244,7 +268,7 @@ void ShardSearcher::write_response(v1::ShardSearchResponse& response) {
       FieldDoc& hit = sorted[i];
       hits.add_docs(hit.doc);
       if (report_scores_) hits.add_scores(hit.score);
-      if (!request_.sort().empty()) *hits.add_sort_keys() = std::move(hit.key);
+      if (!request_.sort().empty()) hit.write_key(*hits.add_sort_keys());
       if (groups_ != nullptr) *hits.add_collapse_values() = groups_->value_of(hit.doc);
     }
     if (!request_.sort().empty()) {

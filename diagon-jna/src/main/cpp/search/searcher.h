@@ -33,8 +33,8 @@ class ShardSearcher {
 
  private:
   // Which matches are collected: none, because only the count is needed; only those that may be among the top hits by
-  // score; or all.
-  enum class CollectMode { kCountOnly, kTopScores, kAll };
+  // score; only those after search_after, because all have the same score; or all.
+  enum class CollectMode { kCountOnly, kTopScores, kNextDocs, kAll };
   CollectMode choose_mode() const;
 
   // Whether hits are sorted by score only, so that non-competitive documents can be skipped.
@@ -54,6 +54,7 @@ class ShardSearcher {
   // Counts the live matches in [from, to) without bit sets, for queries with few matches.
   uint64_t count_by_batches(Scorer& scorer, const BitSet* live, uint32_t from, uint32_t to) const;
   void collect_top_scores();
+  void collect_next_docs();
   // Collects the top hits by score. While counts_hits_ is set, it also counts matches and skips no documents.
   bool top_scores_slice(const Slice& slice);
   // Collects each match.

@@ -4,13 +4,35 @@
 
 namespace diagon {
 
+void NestedSelector::add_level(NestedParents parents, const Weight* filter, size_t segment) {
+  levels_.push_back({std::move(parents)});
+  if (filter != nullptr) levels_.back().filter.emplace(*filter, segment);
+}
+
+std::span<const uint32_t> NestedSelector::of(uint32_t doc) {
+  if (doc == last_) return docs_;
+  docs_.assign(1, doc);
+  for (Level& level : levels_) {
+    if (doc < last_) level.next = 0;
+    outer_.swap(docs_);
+    docs_.clear();
+    for (uint32_t parent : outer_) {
+      uint32_t at = level.parents.first_of(parent, level.next);
+      for (level.next = level.parents.first_of(parent + 1, at); at < level.next; ++at) docs_.push_back(at);
+    }
+    if (level.filter)
+      docs_.resize(level.filter->keep_matches(docs_.data(), nullptr, static_cast<uint32_t>(docs_.size())));
+  }
+  last_ = doc;
+  return docs_;
+}
+
 void NestedValues::read(uint32_t doc, std::vector<int64_t>& out) const {
   out.clear();
-  uint32_t at = parents_.first_of(doc), end = parents_.first_of(doc + 1, at);
-  for (uint32_t children = 0; at < end && children < max_children_; ++at) {
-    if ((matches_ != nullptr && !matches_->get(at)) || !column_.has_value(at)) continue;
-    ++children;
-    for (auto [from, to] = column_.indexes_of(at); from < to; ++from) out.push_back(column_.value_at(from));
+  uint32_t children = 0;
+  for (uint32_t child : selector_.of(doc)) {
+    if (children == max_children_) return;
+    if (values_.each_value(child, [&](int64_t value) { out.push_back(value); })) ++children;
   }
 }
 
@@ -36,20 +58,14 @@ NestedSort::NestedSort(const QueryContext& context, const v1::NestedSort& sort)
   }
 }
 
-std::unique_ptr<BitSet> NestedSort::matches(size_t segment) const {
-  const QueryContext& inner = levels_.back()->context;
-  std::unique_ptr<BitSet> matches;
+NestedSelector NestedSort::selector(size_t segment) const {
+  NestedSelector selector;
+  const NestedDef* outer = outer_;
   for (const auto& level : levels_) {
-    if (level->filter == nullptr) continue;
-    const SegmentReader& reader = level->context.snapshot.segment(segment);
-    BitSet found = matching_docs(*level->filter, reader, segment);
-    NestedParents parents(inner.snapshot, segment, *inner.nested, level->context.nested);
-    if (matches == nullptr) matches = std::make_unique<BitSet>(inner.snapshot.segment(segment).max_doc(), true);
-    for (uint32_t doc = matches->next_set(0); doc < matches->size(); doc = matches->next_set(doc + 1)) {
-      if (!found.get(parents.parent_of(doc))) matches->clear(doc);
-    }
+    selector.add_level({level->context.snapshot, segment, *level->context.nested, outer}, level->filter.get(), segment);
+    outer = level->context.nested;
   }
-  return matches;
+  return selector;
 }
 
 SortValues::SortValues(const QueryContext& context, const v1::SortField& sort, const FieldDef& field)
@@ -65,8 +81,7 @@ const Column* SortValues::column(size_t segment) const {
 std::unique_ptr<const NestedValues> SortValues::nested(size_t segment) const {
   const Column* values = nested_ ? column(segment) : nullptr;
   if (values == nullptr) return nullptr;
-  return std::make_unique<NestedValues>(*values, nested_->parents(segment), nested_->matches(segment),
-                                        nested_->max_children());
+  return std::make_unique<NestedValues>(*values, nested_->selector(segment), nested_->max_children());
 }
 
 }  // namespace diagon

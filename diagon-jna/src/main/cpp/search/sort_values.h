@@ -5,28 +5,46 @@
 #include <string>
 #include <vector>
 
-#include "base/bit_set.h"
 #include "mapping/schema.h"
+#include "query/candidate_filter.h"
 #include "query/context.h"
 #include "query/scorer.h"
 
 namespace diagon {
 
+// Finds the nested documents of a segment that pass the filters of a sort. Ascending documents are fastest.
+class NestedSelector {
+ public:
+  // The levels go from the outside in. filter: may be null.
+  void add_level(NestedParents parents, const Weight* filter, size_t segment);
+  // Valid until the next call.
+  std::span<const uint32_t> of(uint32_t doc);
+
+ private:
+  struct Level {
+    NestedParents parents;
+    std::optional<CandidateFilter> filter{};
+    uint32_t next = 0;  // the nested documents before it belong to last_ or earlier documents
+  };
+
+  std::vector<Level> levels_;
+  std::vector<uint32_t> docs_, outer_;
+  uint32_t last_ = kNoMoreDocs;
+};
+
 // Reads the values that the nested documents of each document of a segment have in a column.
 class NestedValues {
  public:
-  // column: of the nested documents. matches: those that are read; null: all.
-  NestedValues(const Column& column, NestedParents parents, std::unique_ptr<const BitSet> matches,
-               uint32_t max_children)
-      : column_(column), parents_(std::move(parents)), matches_(std::move(matches)), max_children_(max_children) {}
+  // column: of the nested documents.
+  NestedValues(const Column& column, NestedSelector selector, uint32_t max_children)
+      : values_(column), selector_(std::move(selector)), max_children_(max_children) {}
 
   // Replaces `out` by the values of the first max_children nested documents that have one.
   void read(uint32_t doc, std::vector<int64_t>& out) const;
 
  private:
-  const Column& column_;
-  NestedParents parents_;
-  std::unique_ptr<const BitSet> matches_;
+  mutable ColumnCursor values_;
+  mutable NestedSelector selector_;
   uint32_t max_children_;
 };
 
@@ -39,9 +57,8 @@ class NestedSort {
   // The request on these documents; null: there are none.
   const QueryContext* context() const noexcept { return levels_.empty() ? nullptr : &levels_.back()->context; }
   uint32_t max_children() const noexcept { return max_children_; }
-  // These two need a context. Returns the documents that pass the filters; null: all.
-  std::unique_ptr<BitSet> matches(size_t segment) const;
-  NestedParents parents(size_t segment) const { return {context()->snapshot, segment, *context()->nested, outer_}; }
+  // Needs a context.
+  NestedSelector selector(size_t segment) const;
 
  private:
   // The nested objects from the sort's outermost path inwards.

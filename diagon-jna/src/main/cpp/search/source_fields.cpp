@@ -61,41 +61,43 @@ SourceFieldFetcher::SourceFieldFetcher(const QueryContext& context, const v1::Fe
   for (const auto& each : spec.fields()) {
     if (reads_stored && schema.object(each.field()) != nullptr)
       reject_argument("field [" + each.field() + "] isn't a leaf field");
-    auto add = [&](const std::string& name) {
-      const FieldDef* def = schema.find(name);
+    auto add = [&](const std::string& name, const FieldDef* def) {
       if (def == nullptr || (reads_stored && !def->stored)) return;
       for (std::string& path :
            reads_stored ? stored_value_paths(schema, *def, context.nested) : std::vector{source_path(*def)})
-        places_.emplace(std::move(path), fields_.size());
+        places_.emplace_back(std::move(path), fields_.size());
       add_field(*def, name, each.format());
     };
     if (each.field().find('*') == std::string::npos) {
-      add(each.field());
+      add(each.field(), schema.find(each.field()));
       if (auto path = schema.find_in_flat_object(each.field()); path && !reads_stored) {
-        places_.emplace(each.field(), fields_.size());
-        add_field(*path, each.field(), each.format());
+        places_.emplace_back(each.field(), fields_.size());
+        add_field(own_.emplace_front(std::move(*path)), each.field(), each.format());
       }
       continue;
     }
     for (const FieldDef* def : schema.expand(each.field())) {
-      if (matches_wildcard(each.field(), def->name)) add(def->name);
+      if (matches_wildcard(each.field(), def->name)) add(def->name, def);
     }
     for (const auto& [alias, path] : schema.aliases()) {
-      if (matches_wildcard(each.field(), alias)) add(alias);
+      if (matches_wildcard(each.field(), alias)) add(alias, schema.find(alias));
     }
   }
+  if (!std::ranges::is_sorted(places_)) std::ranges::sort(places_);
 }
 
 void SourceFieldFetcher::add_field(const FieldDef& def, const std::string& name, const std::string& format) {
-  Field field{name, def, {}};
+  FieldDef* changed = nullptr;
+  auto change = [&] { return changed != nullptr ? changed : changed = &own_.emplace_front(def); };
   // As in the document, with all digits.
-  if (def.type == v1::HALF_FLOAT || def.type == v1::RANK_FEATURE || def.vector) field.def.type = v1::FLOAT;
-  field.def.is_version = false;
+  if (def.type == v1::HALF_FLOAT || def.type == v1::RANK_FEATURE || def.vector) change()->type = v1::FLOAT;
+  if (def.is_version) change()->is_version = false;
   if ((def.is_hash && !reads_stored_) || def.type == v1::COMPLETION) {
-    field.def.type = v1::TEXT;
-    field.def.is_hash = false;
+    change()->type = v1::TEXT;
+    change()->is_hash = false;
   }
-  if (def.type == v1::BINARY) field.def.doc_values = true;  // so that the parser returns it
+  if (def.type == v1::BINARY) change()->doc_values = true;  // so that the parser returns it
+  Field field{name, changed == nullptr ? def : *changed, {}};
   field.format = (def.is_range() ? *def.bound : field.def).value_format();
   field.format.clear_is_base64();  // only doc values lose their padding
   if (!format.empty()) {
@@ -117,17 +119,22 @@ void SourceFieldFetcher::add(std::string_view source, v1::FetchedDocument& out) 
   if (fields_.empty() || source.empty()) return;
   Json document;
   if (parser_.parse(source).get(document) != simdjson::SUCCESS) return;
-  std::vector<std::vector<Found>> found(fields_.size());
+  found_.clear();
   std::string path;
-  find_members(document, 0, path, found);
+  find_members(document, 0, path);
+  std::ranges::stable_sort(found_, {},
+                           [this](const Found& each) { return std::pair(each.field, reads_stored_ ? 0 : each.depth); });
   const auto& ignored = out.ignored_fields();
   int doc_values = out.fields_size();
-  for (size_t i = 0; i < fields_.size(); ++i) {
-    if (!reads_stored_) std::ranges::stable_sort(found[i], {}, &Found::depth);
-    v1::FieldValues values;
-    for (const Found& each : found[i]) add_value(fields_[i], each.value, values);
-    if (values.values().empty() && values.objects().empty() && values.ranges().empty()) continue;
-    if (std::find(ignored.begin(), ignored.end(), fields_[i].name) != ignored.end()) continue;
+  for (auto each = found_.begin(); each != found_.end();) {
+    const size_t i = each->field;
+    v1::FieldValues& values = *out.add_fields();
+    for (; each != found_.end() && each->field == i; ++each) add_value(fields_[i], each->value, values);
+    if ((values.values().empty() && values.objects().empty() && values.ranges().empty()) ||
+        std::find(ignored.begin(), ignored.end(), fields_[i].name) != ignored.end()) {
+      out.mutable_fields()->RemoveLast();
+      continue;
+    }
     for (int f = doc_values; f-- > 0;) {  // replaced, as in OpenSearch
       if (out.fields(f).field() != fields_[i].name) continue;
       out.mutable_fields()->DeleteSubrange(f, 1);
@@ -135,16 +142,14 @@ void SourceFieldFetcher::add(std::string_view source, v1::FetchedDocument& out) 
     }
     values.set_field(fields_[i].name);
     *values.mutable_format() = fields_[i].format;
-    *out.add_fields() = std::move(values);
   }
 }
 
-void SourceFieldFetcher::find_members(const Json& value, uint32_t depth, std::string& path,
-                                      std::vector<std::vector<Found>>& out) const {
+void SourceFieldFetcher::find_members(const Json& value, uint32_t depth, std::string& path) {
   const DepthGuard guard("the document");
   if (value.is_array()) {
     const simdjson::dom::array items = value.get_array().value_unsafe();
-    for (Json item : items) find_members(item, depth + 1, path, out);
+    for (Json item : items) find_members(item, depth + 1, path);
     return;
   }
   if (!value.is_object()) return;
@@ -153,24 +158,20 @@ void SourceFieldFetcher::find_members(const Json& value, uint32_t depth, std::st
     size_t length = path.size();
     if (length > 0) path += '.';
     path += name;
-    auto [begin, end] = places_.equal_range(path);
-    for (; begin != end; ++begin) find_values(fields_[begin->second], member, depth, out[begin->second]);
-    path += '.';
-    auto below = places_.lower_bound(path);
-    bool wanted = below != places_.end() && below->first.starts_with(path);
-    path.pop_back();
-    if (wanted) find_members(member, depth, path, out);
+    auto place = std::ranges::partition_point(places_, [&](const auto& each) { return each.first < path; });
+    for (; place != places_.end() && place->first == path; ++place) find_values(place->second, member, depth);
+    if (place != places_.end() && place->first.starts_with(path)) find_members(member, depth, path);
     path.resize(length);
   }
 }
 
-void SourceFieldFetcher::find_values(const Field& field, const Json& value, uint32_t depth, std::vector<Found>& out) {
+void SourceFieldFetcher::find_values(size_t field, const Json& value, uint32_t depth) {
   const DepthGuard guard("the document");
-  if (value.is_array() && !(field.def.type == v1::GEO_POINT && ValueParser::is_position(value))) {
+  if (value.is_array() && !(fields_[field].def.type == v1::GEO_POINT && ValueParser::is_position(value))) {
     const simdjson::dom::array items = value.get_array().value_unsafe();
-    for (Json item : items) find_values(field, item, depth + 1, out);
+    for (Json item : items) find_values(field, item, depth + 1);
   } else {
-    out.push_back({depth, value});
+    found_.push_back({field, depth, value});
   }
 }
 

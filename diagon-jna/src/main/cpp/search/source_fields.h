@@ -2,7 +2,7 @@
 
 #include <simdjson.h>
 
-#include <map>
+#include <forward_list>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,24 +31,27 @@ class SourceFieldFetcher {
 
   struct Field {
     std::string name;  // as requested; differs from def.name for an alias
-    FieldDef def;
+    const FieldDef& def;
     v1::ValueFormat format;
   };
 
   void add_field(const FieldDef& def, const std::string& name, const std::string& format);
   struct Found {
+    size_t field;
     uint32_t depth;  // the number of arrays around the value
     Json value;
   };
 
-  void find_members(const Json& value, uint32_t depth, std::string& path, std::vector<std::vector<Found>>& out) const;
-  static void find_values(const Field& field, const Json& value, uint32_t depth, std::vector<Found>& out);
+  void find_members(const Json& value, uint32_t depth, std::string& path);
+  void find_values(size_t field, const Json& value, uint32_t depth);
   void add_range(const FieldDef& bound, const Json& range, v1::FieldValues& out);
   void add_value(const Field& field, const Json& value, v1::FieldValues& out);
 
   bool reads_stored_;
   std::vector<Field> fields_;
-  std::multimap<std::string, size_t, std::less<>> places_;  // numbers of fields by path in the document
+  std::forward_list<FieldDef> own_;                     // the definitions that the schema does not have
+  std::vector<std::pair<std::string, size_t>> places_;  // the numbers of fields, sorted by path in the document
+  std::vector<Found> found_;                            // in the current document
   SourceParser parser_;
 };
 

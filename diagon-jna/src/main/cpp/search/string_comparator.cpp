@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <numeric>
 #include <vector>
 
 #include "search/field_comparator.h"
@@ -132,44 +131,6 @@ class StringComparator final : public FieldComparator {
   StringOrder order_;
 };
 
-// _id has no column, so the ids of a segment are sorted when it is searched. The id of rank n has the key 2n + 1; even
-// keys are for ids that no document has.
-class IdKeys final : public SegmentSortKeys {
- public:
-  IdKeys(const SegmentReader& reader, const StringOrder& order)
-      : order_(order), ids_(reader.max_doc()), ranks_(reader.max_doc()) {
-    std::vector<uint32_t> docs(ids_.size());
-    std::iota(docs.begin(), docs.end(), 0u);
-    std::vector<std::string> texts(ids_.size());
-    for (uint32_t doc = 0; doc < texts.size(); ++doc) texts[doc] = reader.id_of(doc);
-    std::sort(docs.begin(), docs.end(), [&](uint32_t a, uint32_t b) { return texts[a] < texts[b]; });
-    int64_t rank = -1;
-    for (uint32_t doc : docs) {
-      // A deleted document and its newer version have the same id.
-      if (rank < 0 || ids_[static_cast<size_t>(rank)] != texts[doc]) ids_[static_cast<size_t>(++rank)] = texts[doc];
-      ranks_[doc] = static_cast<uint32_t>(rank);
-    }
-    ids_.resize(static_cast<size_t>(rank + 1));
-  }
-
-  void keys(std::span<const uint32_t> docs, const double*, int64_t* out) const override {
-    for (size_t i = 0; i < docs.size(); ++i) out[i] = order_.key(2 * int64_t{ranks_[docs[i]]} + 1);
-  }
-  void value(int64_t key, v1::SortValue& out) const override {
-    out.set_string_value(ids_[static_cast<size_t>((order_.descending ? ~key : key) / 2)]);
-  }
-  int64_t key_of(const v1::SortValue& value) const override {
-    auto at = std::lower_bound(ids_.begin(), ids_.end(), value.string_value());
-    bool exact = at != ids_.end() && *at == value.string_value();
-    return order_.key(2 * (at - ids_.begin()) + (exact ? 1 : 0));
-  }
-
- private:
-  const StringOrder& order_;
-  std::vector<std::string> ids_;
-  std::vector<uint32_t> ranks_;
-};
-
 // All documents of a shard have the same _index, with the key 1.
 class IndexKeys final : public SegmentSortKeys {
  public:
@@ -188,16 +149,12 @@ class IndexKeys final : public SegmentSortKeys {
   const StringOrder& order_;
 };
 
-class MetadataComparator final : public FieldComparator {
+class IndexComparator final : public FieldComparator {
  public:
-  MetadataComparator(const v1::SortField& sort, const QueryContext& context)
-      : context_(context), order_(order_of(sort)), is_index_(sort.field() == "_index") {}
+  IndexComparator(const v1::SortField& sort, const QueryContext& context) : context_(context), order_(order_of(sort)) {}
 
-  std::unique_ptr<SegmentSortKeys> segment(size_t index) const override {
-    if (is_index_) return std::make_unique<IndexKeys>(context_.snapshot.name().index, order_);
-    const SegmentReader& reader = context_.snapshot.segment(index);
-    context_.memory->reserve(uint64_t{reader.max_doc()} * 100, "sort by _id");
-    return std::make_unique<IdKeys>(reader, order_);
+  std::unique_ptr<SegmentSortKeys> segment(size_t) const override {
+    return std::make_unique<IndexKeys>(context_.snapshot.name().index, order_);
   }
   int compare(const v1::SortValue& a, const v1::SortValue& b) const override { return order_.compare(a, b); }
   v1::ValueFormat format() const override { return format_of(v1::ValueFormat::STRING); }
@@ -205,7 +162,6 @@ class MetadataComparator final : public FieldComparator {
  private:
   const QueryContext& context_;
   StringOrder order_;
-  bool is_index_;
 };
 
 }  // namespace
@@ -215,8 +171,8 @@ std::unique_ptr<FieldComparator> string_comparator(const v1::SortField& sort, co
   return std::make_unique<StringComparator>(sort, context, field);
 }
 
-std::unique_ptr<FieldComparator> metadata_comparator(const v1::SortField& sort, const QueryContext& context) {
-  return std::make_unique<MetadataComparator>(sort, context);
+std::unique_ptr<FieldComparator> index_comparator(const v1::SortField& sort, const QueryContext& context) {
+  return std::make_unique<IndexComparator>(sort, context);
 }
 
 }  // namespace diagon

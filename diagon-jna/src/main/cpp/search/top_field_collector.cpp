@@ -38,8 +38,7 @@ TopFieldCollector::Hits& TopFieldCollector::open(uint32_t owner) {
   Hits& hits = owners_[owner];
   hits.in_segment = true;
   // Keys are comparable only within a segment. So the worst hit so far is converted from its value.
-  hits.max_first_key =
-      hits.earlier.size() < size_ ? INT64_MAX : segment_keys_[0]->key_of(hits.earlier.back().key.values(0));
+  hits.max_first_key = hits.earlier.size() < size_ ? INT64_MAX : segment_keys_[0]->key_of(hits.earlier.back().key[0]);
   opened_.push_back(owner);
   return hits;
 }
@@ -139,55 +138,96 @@ std::optional<float> TopFieldCollector::min_competitive_score() const {
 }
 
 bool TopFieldCollector::before(const Hits& hits, const Entry& a, const Entry& b) const noexcept {
+  if (a.first_key != b.first_key) return a.first_key < b.first_key;
   const int64_t* x = keys_at(hits, a.slot);
   const int64_t* y = keys_at(hits, b.slot);
-  for (size_t i = 0; i < comparators_.size(); ++i) {
+  for (size_t i = 1; i < comparators_.size(); ++i) {
     if (x[i] != y[i]) return x[i] < y[i];
   }
   return a.doc < b.doc;
 }
 
-void TopFieldCollector::read_batch(std::span<const uint32_t> docs, const double* scores) {
+void TopFieldCollector::read_candidates(std::span<const uint32_t>& docs, const double*& scores, int64_t max_key) {
   if (!docs.empty()) collected_end_ = std::max(collected_end_, docs.back() + 1);
-  batch_.resize(comparators_.size() * kBatch);
-  for (size_t f = 0; f < comparators_.size(); ++f) segment_keys_[f]->keys(docs, scores, batch_.data() + f * kBatch);
+  if (docs.size() > batch_size_) {
+    batch_size_ = docs.size();
+    batch_.resize(comparators_.size() * batch_size_);
+    candidates_.resize(batch_size_);
+    candidate_scores_.resize(batch_size_);
+  }
+  int64_t* const keys = batch_.data();
+  segment_keys_[0]->keys(docs, scores, keys);
+  const int64_t min_key = after_keys_.empty() ? INT64_MIN : after_keys_[0];
+  size_t count = 0;
+  for (size_t i = 0, size = docs.size(); i < size; ++i) {
+    if (keys[i] > max_key || keys[i] < min_key) continue;
+    if (scores != nullptr) candidate_scores_[count] = scores[i];
+    candidates_[count] = docs[i];
+    keys[count++] = keys[i];
+  }
+  docs = {candidates_.data(), count};
+  if (scores != nullptr) scores = candidate_scores_.data();
+  for (size_t f = 1; f < comparators_.size() && count != 0; ++f)
+    segment_keys_[f]->keys(docs, scores, keys + f * batch_size_);
+}
+
+void TopFieldCollector::keep_first(Hits& hits, size_t count) {
+  auto order = [&](const Entry& a, const Entry& b) { return before(hits, a, b); };
+  std::vector<Entry>& all = hits.heap;
+  auto last = all.begin() + static_cast<ptrdiff_t>(count) - 1;
+  if (!std::is_sorted(all.begin(), all.end(), order)) std::nth_element(all.begin(), last, all.end(), order);
+  std::rotate(all.begin(), last, last + 1);
+  hit_count_ -= all.size() - count;
+  all.resize(count);
+  const size_t fields = comparators_.size();
+  std::vector<int64_t> slots;
+  slots.reserve(hits.slots.size());
+  for (size_t i = 0; i < count; ++i)
+    std::copy_n(keys_at(hits, std::exchange(all[i].slot, i)), fields, std::back_inserter(slots));
+  hits.slots = std::move(slots);
 }
 
 void TopFieldCollector::collect(std::span<const uint32_t> docs, const double* scores, const uint32_t* owners) {
   constexpr size_t kStep = 256;  // small, so that keys that are slow to compute soon have a bound
   for (size_t begin = 0; begin < docs.size(); begin += kStep) {
-    if (owners == nullptr) segment_keys_[0]->set_max_key(competitive_keys().greatest);
-    collect_step(docs.subspan(begin, std::min(kStep, docs.size() - begin)),
-                 scores == nullptr ? nullptr : scores + begin, owners == nullptr ? nullptr : owners + begin);
+    const int64_t max_key = owners == nullptr ? competitive_keys().greatest : INT64_MAX;
+if (owners == nullptr) segment_keys_[0]->set_max_key(max_key);
+    DIAGON_ASSERT(owners == nullptr || after_.empty());  // so all documents stay, in the places of their owners
+    auto step = docs.subspan(begin, std::min(kStep, docs.size() - begin));
+    const double* step_scores = scores == nullptr ? nullptr : scores + begin;
+    read_candidates(step, step_scores, max_key);
+    collect_step(step, step_scores, owners == nullptr ? nullptr : owners + begin);
   }
 }
 
 void TopFieldCollector::collect_step(std::span<const uint32_t> docs, const double* scores, const uint32_t* owners) {
   size_t fields = comparators_.size();
-  read_batch(docs, scores);
   Hits* hits = owners_.data();
   for (size_t i = 0; i < docs.size(); ++i) {
     if (owners != nullptr) hits = &hits_of(owners[i]);
     if (batch_[i] > hits->max_first_key) continue;
     std::vector<Entry>& heap = hits->heap;
-    bool full = heap.size() == size_;
+    bool full = heap.size() >= size_;
     // With equal keys the earlier document wins.
     const int against_worst = full ? compare_batch(i, keys_at(*hits, heap.front().slot)) : -1;
     if (against_worst > 0 || (against_worst == 0 && docs[i] >= heap.front().doc)) continue;
     if (!after_keys_.empty() && compare_batch(i, after_keys_.data()) <= 0) continue;
     auto order = [&](const Entry& a, const Entry& b) { return before(*hits, a, b); };
-    Entry entry{docs[i], scores == nullptr ? 0 : static_cast<float>(scores[i]), heap.size()};
-    if (full) {
+    Entry entry{batch_[i], docs[i], scores == nullptr ? 0 : static_cast<float>(scores[i]), heap.size()};
+    if (full && size_ <= kMaxHeapSize) {
       std::pop_heap(heap.begin(), heap.end(), order);
       entry.slot = heap.back().slot;
       heap.pop_back();
+      for (size_t f = 0; f < fields; ++f) hits->slots[entry.slot * fields + f] = batch_key(f, i);
     } else {
-      hits->slots.resize(hits->slots.size() + fields);
+      for (size_t f = 0; f < fields; ++f) hits->slots.push_back(batch_key(f, i));
       ++hit_count_;
     }
-    for (size_t f = 0; f < fields; ++f) hits->slots[entry.slot * fields + f] = batch_[f * kBatch + i];
     heap.push_back(entry);
-    std::push_heap(heap.begin(), heap.end(), order);
+    if (size_ <= kMaxHeapSize)
+      std::push_heap(heap.begin(), heap.end(), order);
+    else if (heap.size() == size_ || heap.size() == size_t{2} * size_)
+      keep_first(*hits, size_);
   }
 }
 
@@ -198,15 +238,19 @@ void TopFieldCollector::end_segment() {
 
 void TopFieldCollector::close(Hits& hits) {
   std::vector<FieldDoc>& all = hits.earlier;
-  std::sort(hits.heap.begin(), hits.heap.end(), [&](const Entry& a, const Entry& b) { return before(hits, a, b); });
-  size_t middle = all.size();
-  for (const Entry& entry : hits.heap) {
-    FieldDoc hit{base_ + entry.doc, entry.score, {}};
-    for (size_t f = 0; f < comparators_.size(); ++f)
-      segment_keys_[f]->value(keys_at(hits, entry.slot)[f], *hit.key.add_values());
+  std::vector<Entry>& found = hits.heap;
+  auto order = [&](const Entry& a, const Entry& b) { return before(hits, a, b); };
+  if (found.size() > size_) keep_first(hits, size_);
+  if (found.size() == size_) std::rotate(found.begin(), found.begin() + 1, found.end());
+  if (!std::is_sorted(found.begin(), found.end(), order)) std::sort(found.begin(), found.end(), order);
+  const size_t middle = all.size();
+  all.reserve(middle + found.size());
+  for (const Entry& entry : found) {
+    FieldDoc hit{base_ + entry.doc, entry.score, std::vector<v1::SortValue>(comparators_.size())};
+    for (size_t f = 0; f < comparators_.size(); ++f) segment_keys_[f]->value(keys_at(hits, entry.slot)[f], hit.key[f]);
     all.push_back(std::move(hit));
   }
-  merge_sorted(all, middle);
+  if (!found.empty()) merge_sorted(all, middle);
   hits.in_segment = false;
   hits.heap.clear();
   hits.slots.clear();
@@ -224,8 +268,8 @@ void TopFieldCollector::merge(TopFieldCollector& other) {
 void TopFieldCollector::merge_sorted(std::vector<FieldDoc>& all, size_t middle) {
   std::inplace_merge(all.begin(), all.begin() + static_cast<std::ptrdiff_t>(middle), all.end(),
                      [&](const FieldDoc& a, const FieldDoc& b) {
-                       for (int f = 0; f < a.key.values_size(); ++f) {
-                         int order = comparators_[static_cast<size_t>(f)]->compare(a.key.values(f), b.key.values(f));
+                       for (size_t f = 0; f < a.key.size(); ++f) {
+                         int order = comparators_[f]->compare(a.key[f], b.key[f]);
                          if (order != 0) return order < 0;
                        }
                        return a.doc < b.doc;

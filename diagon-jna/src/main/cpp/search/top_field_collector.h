@@ -12,7 +12,11 @@ namespace diagon {
 struct FieldDoc {
   uint32_t doc;  // document number in the shard
   float score;
-  v1::SortKey key;
+  std::vector<v1::SortValue> key;
+
+  void write_key(v1::SortKey& out) const {
+    for (const v1::SortValue& value : key) *out.add_values() = value;
+  }
 };
 
 // Collects the top hits by one or more sort fields, for one or more owners. An owner is the search, a bucket, or a hit
@@ -67,6 +71,7 @@ class TopFieldCollector {
 
  protected:
   struct Entry {
+    int64_t first_key;
     uint32_t doc;  // document number in the segment
     float score;
     size_t slot;  // of its keys
@@ -75,20 +80,30 @@ class TopFieldCollector {
     std::vector<FieldDoc> earlier;  // of earlier segments
     bool in_segment = false;        // the members below are those of the current segment
     int64_t max_first_key = 0;      // the highest first key that can still enter the top hits of all segments so far
-    std::vector<Entry> heap;        // the last hit on top
+    std::vector<Entry> heap;        // the last hit on top; see kMaxHeapSize
     std::vector<int64_t> slots;
   };
 
+  // More hits are kept in no heap. New ones are appended, and now and then keep_first drops the worst. That costs a few
+  // comparisons for each hit, and nearly none if they come in order, as the pages of an export do.
+  static constexpr uint32_t kMaxHeapSize = 64;
+
+  // Keeps the best `count` entries, with the last of them at the front. The slot of each is its position.
+  void keep_first(Hits& hits, size_t count);
+  // The keys of the documents are read.
   void collect_step(std::span<const uint32_t> docs, const double* scores, const uint32_t* owners);
   const int64_t* keys_at(const Hits& hits, size_t slot) const noexcept {
     return hits.slots.data() + slot * comparators_.size();
   }
-  // Computes the keys of a batch.
-  void read_batch(std::span<const uint32_t> docs, const double* scores);
+  // Computes the keys of a batch. Leaves out documents whose first key is above max_key or before search_after, so
+  // their
+  // other keys are not read. The results are valid until the next call.
+  void read_candidates(std::span<const uint32_t>& docs, const double*& scores, int64_t max_key);
+  int64_t batch_key(size_t field, size_t i) const noexcept { return batch_[field * batch_size_ + i]; }
   // Orders document i of the batch and other keys: the result is < 0, 0 or > 0.
   int compare_batch(size_t i, const int64_t* other) const noexcept {
     for (size_t f = 0; f < comparators_.size(); ++f) {
-      int64_t key = batch_[f * kBatch + i];
+      int64_t key = batch_key(f, i);
       if (key != other[f]) return key < other[f] ? -1 : 1;
     }
     return 0;
@@ -105,7 +120,7 @@ class TopFieldCollector {
   // The keys that a hit of owner 0 has to precede in the current segment; null: none yet.
   virtual const int64_t* last_keys() const {
     const Hits& hits = owners_[0];
-    return hits.heap.size() == size_ ? keys_at(hits, hits.heap.front().slot) : nullptr;
+    return hits.heap.size() >= size_ ? keys_at(hits, hits.heap.front().slot) : nullptr;
   }
   // Called with all hits up to the end of a segment, in order, before only the first are kept.
   virtual void remove_duplicates(std::vector<FieldDoc>& /*hits*/) const {}
@@ -122,6 +137,9 @@ class TopFieldCollector {
   std::vector<int64_t> after_keys_;
   std::vector<uint32_t> opened_;  // the owners with hits in the current segment
   std::vector<int64_t> batch_;
+  size_t batch_size_ = 0;
+  std::vector<uint32_t> candidates_;
+  std::vector<double> candidate_scores_;
 };
 
 }  // namespace diagon

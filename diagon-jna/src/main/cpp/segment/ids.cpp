@@ -9,14 +9,6 @@ namespace diagon {
 namespace {
 
 constexpr size_t kStemSize = 12, kCounterDigits = 8;
-constexpr std::string_view kBase64Url = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-constexpr uint8_t kNoDigit = 64;
-constexpr std::array<uint8_t, 256> kDigits = [] {
-  std::array<uint8_t, 256> digits;
-  digits.fill(kNoDigit);
-  for (uint8_t digit = 0; digit < kNoDigit; ++digit) digits[static_cast<uint8_t>(kBase64Url[digit])] = digit;
-  return digits;
-}();
 
 // With five bits a stem and five stems a word, about one lookup in a hundred reads the dictionary in vain.
 constexpr uint64_t kStemsPerWord = 5;
@@ -36,10 +28,10 @@ IdKey::IdKey(std::string_view id) : stem(id) {
   if (id.size() == kStemSize + kCounterDigits) {
     uint64_t number = 0, all = 0;
     for (char c : id.substr(kStemSize)) {
-      number = number << 6 | kDigits[static_cast<uint8_t>(c)];
-      all |= kDigits[static_cast<uint8_t>(c)];
+      number = number << 6 | kBase64UrlDigits[static_cast<uint8_t>(c)];
+      all |= kBase64UrlDigits[static_cast<uint8_t>(c)];
     }
-    if (all < kNoDigit) {
+    if (all < kNoBase64Digit) {
       stem = id.substr(0, kStemSize);
       counter = number + 1;
     }
@@ -97,8 +89,23 @@ IdReader::IdReader(const SectionFile& file, uint32_t max_doc)
 }
 
 std::string IdReader::id(uint32_t doc) const {
-  const uint64_t rank = ranks_[doc], counter = counters_[rank];
-  std::string id = dictionary_.term(static_cast<uint32_t>(stems_[rank]));
+  const uint64_t rank = ranks_[doc];
+  return id({dictionary_.locate(static_cast<uint32_t>(stems_[rank])), counters_[rank]});
+}
+
+void IdReader::locate(std::span<const uint32_t> docs, Place* out) const {
+  std::array<uint32_t, kPackedBlock> ranks, stems;
+  std::array<uint64_t, kPackedBlock> counters;
+  ranks_.gather(docs, ranks.data());
+  stems_.gather({ranks.data(), docs.size()}, stems.data());
+  counters_.gather({ranks.data(), docs.size()}, counters.data());
+  for (size_t i = 0; i < docs.size(); ++i) out[i] = {dictionary_.locate(stems[i]), counters[i]};
+}
+
+std::string IdReader::id(const Place& place) const {
+  const uint64_t counter = place.counter;
+  std::string id;
+  dictionary_.append_term(place.stem, id);
   for (size_t digit = kCounterDigits; counter != 0 && digit-- > 0;) id += kBase64Url[(counter - 1) >> 6 * digit & 63];
   return id;
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -10,6 +11,15 @@
 #include "encoding/term_dictionary.h"
 
 namespace diagon {
+
+inline constexpr std::string_view kBase64Url = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+inline constexpr uint8_t kNoBase64Digit = 64;
+inline constexpr std::array<uint8_t, 256> kBase64UrlDigits = [] {
+  std::array<uint8_t, 256> digits;
+  digits.fill(kNoBase64Digit);
+  for (uint8_t digit = 0; digit < kNoBase64Digit; ++digit) digits[static_cast<uint8_t>(kBase64Url[digit])] = digit;
+  return digits;
+}();
 
 // A document id as a stem and a counter. A generated id has 20 characters of base64url, and its last eight count up.
 // So all generated ids of a segment share a few stems, and their counters pack into a few bits.
@@ -59,6 +69,13 @@ class IdReader {
   IdReader(const SectionFile& file, uint32_t max_doc);
 
   std::string id(uint32_t doc) const;
+  // The same in two steps, so that the cache misses of several documents overlap. Takes at most kPackedBlock of them.
+  struct Place {
+    TermDictionary::Place stem;
+    uint64_t counter;
+  };
+  void locate(std::span<const uint32_t> docs, Place* out) const;
+  std::string id(const Place& place) const;
   // Returns the newest document with the id.
   std::optional<uint32_t> find(const IdKey& key) const;
   // Returns a counter above all that the stem of the key has here, or 0 if it has none.

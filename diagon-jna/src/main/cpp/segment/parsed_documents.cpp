@@ -106,11 +106,11 @@ class ParsedDocuments::Builder final : public FieldSink {
     const v1::IndexMapping& mapping = schema.mapping();
     std::string stored_fields;
     std::optional<std::string> filtered;
-    if (schema.stored_paths()) stored_fields = filter_source(document.source, *schema.stored_paths(), "", true);
+    if (schema.stored_paths()) stored_fields = SourceFiltering(*schema.stored_paths(), true).apply(document.source);
     if (mapping.has_source_enabled() && !mapping.source_enabled())
       filtered.emplace();
     else if (mapping.has_source_filter())
-      filtered = filter_source(document.source, mapping.source_filter());
+      filtered = SourceFiltering(mapping.source_filter()).apply(document.source);
     const std::string& source = filtered ? *filtered : document.source;
     find_column_values(schema);
     if (stored_fields.empty() && !source.ends_with('\0'))

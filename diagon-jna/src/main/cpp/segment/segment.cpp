@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "mapping/schema.h"
+#include "segment/stored_batch.h"
 
 namespace diagon {
 
@@ -77,14 +78,7 @@ StoredDocument SegmentReader::document_for_get(uint32_t doc, bool with_source) c
 }
 
 StoredDocument Segment::document(uint32_t doc, bool with_source) const {
-  const StoredFieldsReader& stored = core_->stored();
-  const auto [seq_no, version, primary_term] = stored.numbers(doc);
-  StoredDocument document{stored.ids().id(doc), stored.routing(doc), {}, {}, version, seq_no, primary_term};
-  if (with_source) {
-    document.source = stored.source(doc);
-    split_stored_fields(document.source, document.stored_fields);
-  }
-  return document;
+  return StoredBatch(core_->stored(), {&doc, 1}, {.source = with_source, .numbers = true}).document(0);
 }
 
 namespace {

@@ -8,6 +8,7 @@
 
 #include "encoding/packing.h"
 #include "segment/segment_fields.h"
+#include "segment/term_cache.h"
 #include "values/time_zone.h"
 
 namespace diagon {
@@ -376,33 +377,51 @@ void SourceShape::start_reads(uint32_t doc) const {
   }
 }
 
-std::string SourceShape::rebuild(uint32_t doc, std::string_view record) const {
+// A term costs up to five cache misses in a row. Those of different terms overlap if each step has a loop of its own.
+void SourceShape::read_values(std::span<const uint32_t> docs, Value* out) const {
+  const size_t width = parts_.size();
+  std::array<uint64_t, kMaxDocs> codes;
+  for (size_t p = 0; p < width; ++p) {
+    const Column* column = parts_[p].column;
+    if (column == nullptr) continue;
+    const bool gathers = docs.size() > 1 && !column->multi_valued();
+    if (gathers) column->codes.gather(docs, codes.data());
+    for (size_t i = 0; i < docs.size(); ++i)
+      out[i * width + p] = {gathers ? column->value_of(codes[i]) : column->first_value(docs[i]), {}};
+  }
+  for (size_t p = 0; p < width; ++p) {
+    const Column* column = parts_[p].column;
+    if (column == nullptr || column->kind != Column::Kind::kOrdinal || TermCache::suits(*column, docs.size())) continue;
+    for (size_t i = p; i < docs.size() * width; i += width)
+      out[i].term = column->terms.locate(static_cast<uint32_t>(out[i].number));
+  }
+}
+
+std::string SourceShape::rebuild(uint32_t doc, std::string_view record, const Value* values) const {
   constexpr size_t kUsualValueBytes = 32;
   if (is_whole_) return std::string(record);
   std::string source;
   source.reserve(text_.size() + record.size() + kUsualValueBytes * parts_.size());
   size_t done = 0;
-  // A term costs up to five cache misses in a row. Those of different terms overlap if each step has a loop of its own.
-  constexpr size_t kPartsAtOnce = 32;
-  std::array<uint32_t, kPartsAtOnce> ordinals;
-  std::array<TermDictionary::Place, kPartsAtOnce> places;
-  for (size_t first = 0; first < parts_.size(); first += kPartsAtOnce) {
-    const auto parts = std::span(parts_).subspan(first, std::min(kPartsAtOnce, parts_.size() - first));
-    for (size_t i = 0; i < parts.size(); ++i) {
-      if (parts[i].hole == Hole::kTerm) ordinals[i] = static_cast<uint32_t>(parts[i].column->first_value(doc));
-    }
-    for (size_t i = 0; i < parts.size(); ++i) {
-      if (parts[i].hole == Hole::kTerm) places[i] = parts[i].column->terms.locate(ordinals[i]);
-    }
-    for (size_t i = 0; i < parts.size(); ++i) {
-      source.append(text_.data() + done, parts[i].text_end - done);
-      done = parts[i].text_end;
-      if (parts[i].hole == Hole::kTerm)
-        parts[i].column->terms.append_term(places[i], source);
-      else if (parts[i].hole == Hole::kUncut)
-        source += take_string(record);
+  Printed buffer;
+  for (const Part& part : parts_) {
+    const Value& value = *values++;
+    source.append(text_.data() + done, part.text_end - done);
+    done = part.text_end;
+    if (part.hole == Hole::kUncut) {
+      source += take_string(record);
+    } else if (part.column == nullptr) {
+      append_value(part, doc, source);
+    } else if (part.hole > Hole::kVector) {
+      source += print_number(part.hole, value.number, buffer);
+    } else {
+      const size_t begin = source.size();
+      if (value.term.block == nullptr)
+        TermCache::append(*part.column, static_cast<uint32_t>(value.number), source);
       else
-        append_value(parts[i], doc, source);
+        part.column->terms.append_term(value.term, source);
+      if (part.hole == Hole::kIpv4)
+        source.replace(begin, std::string::npos, print_ipv4(std::string_view(source).substr(begin), buffer));
     }
   }
   source.append(text_, done);

@@ -71,13 +71,23 @@ std::string example_source(std::string_view shape, const std::function<std::stri
 // A shape with the columns of one segment, which must outlive it. Immutable. Throws kCorruptIndex if they do not fit.
 class SourceShape {
  public:
+  static constexpr size_t kMaxDocs = kPackedBlock;
+  // What a document has in the column of a hole.
+  struct Value {
+    int64_t number;
+    TermDictionary::Place term;  // without a block if it is not located yet
+  };
+
   SourceShape(std::string_view shape, const SegmentFields& fields, const std::vector<NestedDocuments>& nested);
 
   size_t memory_bytes() const noexcept { return sizeof(*this) + text_.capacity() + parts_.capacity() * sizeof(Part); }
   bool needs_record() const noexcept { return needs_record_; }
   // Starts the reads for all values of the document, so that they do not wait for each other on a cold disk.
   void start_reads(uint32_t doc) const;
-  std::string rebuild(uint32_t doc, std::string_view record) const;
+  size_t value_count() const noexcept { return parts_.size(); }
+  // Writes value_count() values for each of at most kMaxDocs documents.
+  void read_values(std::span<const uint32_t> docs, Value* out) const;
+  std::string rebuild(uint32_t doc, std::string_view record, const Value* values) const;
 
  private:
   struct Part {

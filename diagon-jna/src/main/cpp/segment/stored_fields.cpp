@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <numeric>
 
-#include "base/allocation_guard.h"
 #include "base/error.h"
 #include "base/memory.h"
 #include "segment/segment_fields.h"
+#include "segment/stored_batch.h"
 
 namespace diagon {
 namespace {
@@ -82,6 +82,7 @@ StoredFieldsReader::StoredFieldsReader(const SectionFile& file, const SegmentFie
     : fields_(fields),
       nested_(nested),
       ids_(file, fields.max_doc()),
+      has_routings_(fields.stored_column("_routing") != nullptr),
       records_(file, fields.max_doc()),
       shapes_(file.section("s/shapes")),
       shape_ends_(file.array<uint32_t>("s/shape_ends")),
@@ -96,7 +97,7 @@ StoredFieldsReader::StoredFieldsReader(const SectionFile& file, const SegmentFie
 StoredFieldsReader::~StoredFieldsReader() = default;
 
 std::string StoredFieldsReader::routing(uint32_t doc) const {
-  const Column* column = fields_.stored_column("_routing");
+  const Column* column = has_routings_ ? fields_.stored_column("_routing") : nullptr;
   const bool has_routing = column != nullptr && column->kind == Column::Kind::kOrdinal && column->has_value(doc);
   return has_routing ? column->term(column->first_value(doc)) : "";
 }
@@ -121,25 +122,13 @@ void StoredFieldsReader::touch(uint32_t doc, size_t part, bool with_source) cons
   }
 }
 
-std::string StoredFieldsReader::source(uint32_t doc) const {
-  const uint64_t number = doc_shapes_[doc];
-  const AllocationGuard guard(AllocationGuard::Work::kEssential);  // a forged shape may repeat a long term
+std::string StoredFieldsReader::source(uint32_t doc) const { return SourceBatch(*this, {&doc, 1}).source(0); }
+
+const SourceShape& StoredFieldsReader::bound_shape(size_t number, std::forward_list<SourceShape>& uncached) const {
   const Lazy<CachedShape>& cached = bound_shapes_[number];
   auto bind = [&] { return SourceShape(shape(number), fields_, nested_); };
-  std::optional<SourceShape> uncached;
-  const SourceShape& bound =
-      cached.find() == nullptr && !CachedShape::has_room()
-          ? uncached.emplace(bind())
-          : static_cast<const SourceShape&>(cached.get([&] { return std::make_unique<CachedShape>(bind()); }));
-  RecordCursor records(records_, RecordCursor::Cache::kUse);
-  const std::string_view record = bound.needs_record() ? records.record(doc) : std::string_view();
-  try {
-    const NoDiskWait scope;
-    return bound.rebuild(doc, record);
-  } catch (const WorkerThreadRequired&) {
-    bound.start_reads(doc);
-    return bound.rebuild(doc, record);
-  }
+  if (cached.find() == nullptr && !CachedShape::has_room()) return uncached.emplace_front(bind());
+  return cached.get([&] { return std::make_unique<CachedShape>(bind()); });
 }
 
 }  // namespace diagon

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <forward_list>
 #include <memory>
 #include <span>
 #include <string>
@@ -8,6 +9,7 @@
 #include <vector>
 
 #include "base/lazy.h"
+#include "segment/id_hashes.h"
 #include "segment/ids.h"
 #include "segment/records.h"
 #include "segment/source_shape.h"
@@ -67,6 +69,9 @@ class StoredFieldsReader {
   ~StoredFieldsReader();
 
   const IdReader& ids() const noexcept { return ids_; }
+  const IdHashes& id_hashes() const {
+    return id_hashes_.get([this] { return std::make_unique<IdHashes>(ids_); });
+  }
   const RecordReader& records() const noexcept { return records_; }
   std::string routing(uint32_t doc) const;
   int64_t seq_no(uint32_t doc) const { return static_cast<int64_t>(seq_nos_[doc]); }
@@ -80,12 +85,16 @@ class StoredFieldsReader {
 
   size_t shape_count() const noexcept { return shape_ends_.size(); }
   std::string_view shape(size_t number) const;
+  // The result is in `uncached` if the cache has no room.
+  const SourceShape& bound_shape(size_t number, std::forward_list<SourceShape>& uncached) const;
   const PackedLongs& doc_shapes() const noexcept { return doc_shapes_; }
 
  private:
   const SegmentFields& fields_;
   const std::vector<NestedDocuments>& nested_;
   IdReader ids_;
+  Lazy<IdHashes> id_hashes_;
+  const bool has_routings_;
   RecordReader records_;
   Section shapes_;
   std::span<const uint32_t> shape_ends_;

@@ -68,6 +68,7 @@ class JoinTest : public ::testing::Test {
     }
     auto ids = fixture.ids(search(query));
     EXPECT_EQ(std::set<std::string>(ids.begin(), ids.end()), expected) << query.ShortDebugString();
+    for (int number : {30, 98}) fixture.expect_same_beside(at_least(number), query);
   }
   uint32_t children(const std::string& id, const std::string& kind, int number) const {
     uint32_t count = 0;
@@ -83,9 +84,10 @@ class JoinTest : public ::testing::Test {
 
 void JoinTest::check() const {
   for (int number : {0, 50, 97}) {
-    expect_hits(has_child("answer", at_least(number)), [&](const std::string& id, const Node& node) {
-      return node.kind == "question" && children(id, "answer", number) > 0;
-    });
+    expect_hits(has_child("answer", at_least(number), v1::NestedQuery::SCORE_SUM),
+                [&](const std::string& id, const Node& node) {
+                  return node.kind == "question" && children(id, "answer", number) > 0;
+                });
     v1::Query some = has_child("vote", at_least(number));
     some.mutable_has_child()->set_min_children(2);
     some.mutable_has_child()->set_max_children(3);

@@ -83,6 +83,10 @@ class NestedTest : public ::testing::Test {
     auto ids = fixture.ids(response);
     EXPECT_EQ(std::set<std::string>(ids.begin(), ids.end()), expected) << query.ShortDebugString();
     EXPECT_EQ(response.top_hits().total_hits(), expected.size()) << query.ShortDebugString();
+    v1::Query lead;
+    lead.mutable_range()->set_field("number");
+    lead.mutable_range()->mutable_from()->set_long_value(expected.size() % 2 == 0 ? 900 : 995);
+    fixture.expect_same_beside(lead, query);
   }
   void check() const;
 
@@ -106,6 +110,21 @@ void NestedTest::check() const {
                                         nested("comments.replies", term("comments.replies.word", author)))),
                 [&](const Comment& comment) { return comment.author == "a" && reply(comment); });
     expect_hits(term("comments.author", author), [](const Comment&) { return false; });  // outside a nested query
+  }
+  v1::ShardSearchRequest sorted;
+  sorted.set_size(10'000);
+  v1::SortField& sort = *sorted.add_sort();
+  sort.set_field("comments.stars");
+  sort.set_mode(v1::SortField::SUM);
+  sort.mutable_missing_value()->set_long_value(0);
+  sort.mutable_nested()->set_path("comments");
+  *sort.mutable_nested()->mutable_filter() = term("comments.author", "b");
+  const v1::TopHits hits = fixture.search(sorted).top_hits();
+  for (int i = 0; i < hits.docs_size(); ++i) {
+    int sum = 0;
+    for (const Comment& comment : model.at(fixture.id_of(hits.docs(i))))
+      sum += comment.author == "b" ? comment.stars : 0;
+    ASSERT_EQ(hits.sort_keys(i).values(0).long_value(), sum);
   }
 }
 
@@ -139,6 +158,14 @@ class SortedNestedTest : public NestedTest {
 };
 
 TEST_F(SortedNestedTest, FindsDocumentsWhoseNestedDocumentMatchesAsAWhole) { find_in_random_documents(); }
+
+TEST_F(NestedTest, FindsRareMatchesBetweenEmptyWindows) {
+  for (int i = 0; i < 13'000; ++i)
+    put(std::to_string(i), i % 50 == 0 ? Comments{{i % 6450 <= 50 ? "rare" : "a", 1, {}}} : Comments{});
+  fixture.shard().refresh();
+  expect_hits(nested("comments", term("comments.author", "rare")),
+              [](const Comment& comment) { return comment.author == "rare"; });
+}
 
 TEST_F(NestedTest, CombinesTheScoresOfNestedDocuments) {
   put("1", {{"a", 1, {}}, {"a", 3, {}}, {"b", 5, {}}});

@@ -17,10 +17,11 @@ struct FetchedShard : SearchFixture {
     response.ParseFromString(diagon::fetch(*shard().snapshot(), spec.SerializeAsString(), docs.data(), docs.size()));
     return response.documents_size();
   }
-  v1::ShardSearchResponse search_with_documents(uint32_t size) {
+  v1::ShardSearchResponse search_with_documents(uint32_t size, uint32_t fetch_to = 0) {
     v1::ShardSearchRequest request;
     request.mutable_query()->mutable_match_all();
     request.set_size(size);
+    request.set_fetch_to(fetch_to);
     request.mutable_fetch()->set_source(true);
     return search(request);
   }
@@ -38,11 +39,12 @@ TEST(FetcherTest, ReturnsADocumentAboveTheLimitAlone) {
   EXPECT_EQ(documents.fetch({0, 1}), 1);
 }
 
-TEST(FetcherTest, SearchOmitsFetchedDocumentsAboveTheLimit) {
+TEST(FetcherTest, SearchOfOneShardReturnsTheDocumentsThatFit) {
   FetchedShard documents(8, kMaxFetchedBytes * 2 / 5);
   auto response = documents.search_with_documents(8);
   EXPECT_EQ(response.top_hits().docs_size(), 8);
-  EXPECT_FALSE(response.has_fetched());
+  EXPECT_EQ(response.fetched().documents_size(), 3);
+  EXPECT_FALSE(documents.search_with_documents(8, 8).has_fetched());
   EXPECT_EQ(documents.search_with_documents(2).fetched().documents_size(), 2);
 }
 

@@ -145,6 +145,26 @@ class SearchFixture {
     force_way(before);
     return chosen;
   }
+  // Expects that a clause beside the lead, and negated, keeps the matches and scores that it has alone, in each way.
+  void expect_same_beside(const v1::Query& lead, const v1::Query& clause) const {
+    auto scores = [this](const v1::Query& query) {
+      v1::ShardSearchRequest request;
+      request.set_size(100'000);
+      *request.mutable_query() = query;
+      const v1::TopHits hits = search_each_way(request).top_hits();
+      std::map<uint32_t, float> found;
+      for (int i = 0; i < hits.docs_size(); ++i) found[hits.docs(i)] = hits.scores(i);
+      return found;
+    };
+    std::map<uint32_t, float> alone = scores(clause), with, without;
+    for (auto [doc, score] : scores(lead)) alone.contains(doc) ? with[doc] = alone[doc] : without[doc] = 0;
+    v1::Query must;
+    *must.mutable_bool_()->add_filter() = lead;
+    v1::Query must_not = must;
+    *must.mutable_bool_()->add_must() = *must_not.mutable_bool_()->add_must_not() = clause;
+    EXPECT_EQ(scores(must), with);
+    EXPECT_EQ(scores(must_not), without);
+  }
   // The ids of the hits in order.
   std::vector<std::string> ids(const v1::ShardSearchResponse& response) const {
     std::vector<std::string> result;

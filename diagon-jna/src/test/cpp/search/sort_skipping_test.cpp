@@ -40,6 +40,40 @@ class SortSkippingTest : public ::testing::Test {
   SearchFixture fixture_;
 };
 
+TEST_F(SortSkippingTest, PagesOfAllSlicesHaveEachMatchOnceAndInOrder) {
+  fill();
+  for (const std::string field : {"number", "tag", "_id", "_score", "_doc"}) {
+    v1::ShardSearchRequest request;
+    v1::BoolQuery& query = *request.mutable_query()->mutable_bool_();
+    query.add_must()->mutable_exists()->set_field("price");
+    v1::SortField& sort = *request.add_sort();
+    field == "_score" ? sort.set_score(true) : field == "_doc" ? sort.set_doc(true) : sort.set_field(field);
+    sort.set_descending(field == "_score" || pick(2) == 0);
+    request.add_sort()->set_shard_doc(true);
+    request.set_size(100'000);
+    std::map<uint32_t, size_t> ranks;
+    for (const auto all = fixture_.search(request); uint32_t doc : all.top_hits().docs())
+      ranks.emplace(doc, ranks.size() + 1);
+    v1::SliceQuery& slice = *query.add_filter()->mutable_slice();
+    slice.set_max(3);
+    for (uint32_t id = 0; id < slice.max(); ++id) {
+      slice.set_id(id);
+      request.clear_search_after();
+      for (size_t last = 0;;) {
+        request.set_size(1 + static_cast<uint32_t>(pick(400)));
+        const v1::TopHits page = fixture_.search(request).top_hits();
+        if (page.docs().empty()) break;
+        for (uint32_t doc : page.docs()) {
+          ASSERT_GT(ranks[doc], last) << field;
+          last = ranks.extract(doc).mapped();
+        }
+        *request.mutable_search_after() = page.sort_keys().rbegin()->values();
+      }
+    }
+    EXPECT_EQ(ranks.size(), 0u) << field;
+  }
+}
+
 TEST_F(SortSkippingTest, ReturnsTheHitsOfASearchWithoutSkipping) {
   fill();
   for (int round = 0; round < 200; ++round) {

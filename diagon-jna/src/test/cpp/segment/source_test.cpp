@@ -3,6 +3,7 @@
 #include <map>
 #include <random>
 
+#include "segment/stored_batch.h"
 #include "shard/commits.h"
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
@@ -111,6 +112,24 @@ class SourceTest : public ::testing::Test {
     }
     const v1::GetResponse response = shard_->get(request);
     for (const auto& found : response.documents()) ASSERT_EQ(found.source(), sources_[found.id()]) << found.id();
+    const auto snapshot = shard_->snapshot();
+    for (const Segment& segment : snapshot->segments()) {
+      for (int round = 0; round < 10; ++round) expect_batch(segment);
+    }
+  }
+
+  void expect_batch(const Segment& segment) {
+    std::vector<uint32_t> docs(1 + pick(SourceBatch::kMaxDocs));
+    size_t at = pick(segment.max_doc()), step = pick(3) == 0 ? segment.max_doc() : 3;
+    for (uint32_t& doc : docs) doc = static_cast<uint32_t>((at += pick(step)) % segment.max_doc());
+    StoredBatch batch(segment.core()->stored(), docs, {.source = true, .numbers = false});
+    for (size_t i = 0; i < docs.size(); ++i) {
+      const StoredDocument found = batch.document(i);
+      ASSERT_EQ(found.id, segment.id_of(docs[i]));
+      if (segment.is_live(docs[i])) {
+        ASSERT_EQ(found.source, sources_[found.id]);
+      }
+    }
   }
 
   static constexpr v1::FieldType kTypes[] = {

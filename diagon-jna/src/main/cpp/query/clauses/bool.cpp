@@ -192,6 +192,9 @@ class BoolWeight final : public Weight {
     };
     return all(clauses_.must) && all(clauses_.should);
   }
+  bool has_constant_score() const override {
+    return clauses_.should.empty() && std::ranges::all_of(clauses_.must, &Weight::has_constant_score);
+  }
   float max_score() const override {
     double sum = 0;
     for (const auto& weight : clauses_.must) sum += weight->max_score();

@@ -110,6 +110,7 @@ class ConstantScoreWeight final : public Weight {
   bool can_prune() const override { return true; }
   bool cheap_to_count() const override { return filter_->cheap_to_count(); }
   float max_score() const override { return score_; }
+  bool has_constant_score() const override { return true; }
   bool matches_nothing() const override { return filter_->matches_nothing(); }
   bool has_no_tokens() const override { return filter_->has_no_tokens(); }
   void explain(size_t segment, uint32_t doc, v1::Explanation& out) const override {

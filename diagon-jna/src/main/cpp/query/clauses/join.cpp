@@ -1,3 +1,4 @@
+#include <cmath>
 #include <limits>
 #include <memory>
 #include <optional>
@@ -7,148 +8,172 @@
 #include "query/clauses/clauses.h"
 #include "query/explain.h"
 #include "query/matching_parents.h"
+#include "query/scorers/batch.h"
 
 namespace diagon {
 namespace {
 
 using v1::NestedQuery;
 
-// Documents with the scores of their parents.
-class JoinScorer final : public WindowScorer {
- public:
-  JoinScorer(BitSet docs, uint64_t cost, ParentIds parents, const MatchingParents& matches, float boost)
-      : WindowScorer(docs.size(), cost), docs_(std::move(docs)), parents_(parents), matches_(matches), boost_(boost) {}
-
-  float score() override { return score_of(doc_); }
-  float max_score(uint32_t) override { return std::numeric_limits<float>::infinity(); }
-  uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
-    uint32_t count = WindowScorer::next_batch(from, limit, docs, nullptr);
-    for (uint32_t i = 0; i < count && scores != nullptr; ++i) scores[i] = score_of(docs[i]);
-    return count;
-  }
-  uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
-    DIAGON_ASSERT(is_batch(docs, count));
-    count = WindowScorer::apply(occur, docs, scores, count);
-    for (uint32_t i = 0; i < count && scores != nullptr && occur != Occur::kMustNot; ++i) {
-      if (docs_.get(docs[i])) scores[i] += score_of(docs[i]);
-    }
-    return count;
-  }
-
- protected:
-  void evaluate(uint32_t from, uint32_t to, uint64_t* words) override { copy_bits(docs_, from, to, words); }
-
- private:
-  float score_of(uint32_t doc) const { return matches_.score(parents_.of(doc)) * boost_; }
-
-  BitSet docs_;
-  ParentIds parents_;
-  const MatchingParents& matches_;
-  float boost_;
-};
-
-// Documents of one side of a relation, if enough documents of the other side with the same parent match a query.
+// Documents of one side of a relation, if enough documents of the other side with the same parent match a query. To
+// list them, it runs that query on the whole shard. To test candidates, it runs it on their relatives.
 class JoinWeight final : public Weight {
  public:
   // from: the kinds of documents that the query is for; to: those of the documents that are found.
-  JoinWeight(Compiler& outer, const FieldDef& parent_id, std::vector<std::string> from, std::vector<std::string> to,
-             const v1::Query& query, NestedQuery::ScoreMode mode, MatchingParents::Limits limits, float boost)
+  JoinWeight(Compiler& outer, const JoinDef::Relation& relation, std::vector<std::string> from,
+             const std::vector<std::string>& to, const v1::Query& query, NestedQuery::ScoreMode mode,
+             MatchingParents::Limits limits, float boost)
       : context_(outer.context().without_statistics()),
-        parent_id_(parent_id),
+        from_(context_, relation, from),
+        to_(context_, relation, to),
         mode_(mode),
         limits_(limits),
-        boost_(boost),
-        docs_(context_.snapshot.segment_count()) {
-    Compiler inner(context_, mode != NestedQuery::SCORE_NONE);
-    const FieldDef& kind = *context_.schema().join()->field;
+        boost_(boost) {
+    Compiler inner(context_, has_scores());
     BoolClauses clauses;
     clauses.must.push_back(inner.compile(query, 1));
-    clauses.filter.push_back(term_in_set_weight(inner, kind, std::move(from), 0));
-    from_ = bool_weight(inner, std::move(clauses));
-    to_ = term_in_set_weight(inner, kind, std::move(to), 0);
+    clauses.filter.push_back(term_in_set_weight(inner, *context_.schema().join()->field, std::move(from), 0));
+    query_ = bool_weight(inner, std::move(clauses));
   }
 
   std::unique_ptr<Scorer> scorer(size_t segment) const override {
-    if (!matches_) matches_.emplace(context_, parent_id_, *from_, mode_, limits_);
-    ParentIds parents(context_.snapshot, parent_id_, segment);
-    std::optional<BitSet>& docs = docs_[segment];
-    if (!docs) {
-      uint32_t max_doc = context_.snapshot.segment(segment).max_doc();
-      context_.memory->reserve(max_doc / 8, "join");
-      docs = matches_->size() * kDocsPerLookup < max_doc ? look_up(segment) : compare(segment, parents);
-    }
-    uint32_t count = docs->count();
-    if (count == 0) return nullptr;
-    if (mode_ == NestedQuery::SCORE_NONE) return std::make_unique<BitSetScorer>(*docs, count);
-    return std::make_unique<JoinScorer>(*docs, count, parents, *matches_, boost_);
+    if (!estimate_) estimate();
+    const uint32_t max_doc = context_.snapshot.segment(segment).max_doc();
+    const uint64_t cost =
+        docs_.empty() ? static_cast<uint64_t>(std::ceil(estimate_->share * max_doc)) : docs_[segment].size();
+    return !docs_.empty() && cost == 0 ? nullptr : std::make_unique<JoinScorer>(*this, segment, max_doc, cost);
   }
-  bool matches_nothing() const override { return from_->matches_nothing(); }
+  bool matches_nothing() const override { return query_->matches_nothing(); }
   void explain(size_t segment, uint32_t doc, v1::Explanation& out) const override {
     if (!out.match()) return Weight::explain(segment, doc, out);
-    uint32_t parent = ParentIds(context_.snapshot, parent_id_, segment).of(doc);
+    uint32_t key;
+    to_.read_keys(segment, {&doc, 1}, &key);
     BestMatch best;
-    for (size_t s = 0; s < context_.snapshot.segment_count(); ++s) {
-      auto scorer = from_->scorer(s);
-      if (scorer == nullptr) continue;
-      ParentIds parents(context_.snapshot, parent_id_, s);
-      const BitSet* live = context_.snapshot.segment(s).live_docs();
-      for (uint32_t at = scorer->seek(0); at != kNoMoreDocs; at = scorer->advance(at + 1)) {
-        if (parents.of(at) == parent && (live == nullptr || live->get(at))) best.add(*from_, s, at);
-      }
-    }
+    from_.for_each_match(to_.key_set({&key, 1}), query_.get(), false, [&](const JoinSide::Batch& batch) {
+      for (uint32_t each : batch.docs) best.add(*query_, batch.segment, each);
+    });
     best.explain("joined", mode_, out);
   }
 
  private:
-  // Finding a term takes about as long as comparing the parent ids of this many documents.
-  static constexpr uint64_t kDocsPerLookup = 256;
+  static constexpr double kMatchWork = 2 * kLookupWork, kTestWorkPerSegment = 200;
 
-  // Finds the documents by the ids of the matching parents.
-  BitSet look_up(size_t segment) const {
-    const SegmentReader& reader = context_.snapshot.segment(segment);
-    const InvertedField* terms = reader.inverted(parent_id_.name);
-    BitSet docs(reader.max_doc());
-    auto kind = to_->scorer(segment);
-    if (terms == nullptr || kind == nullptr) return docs;
-    TermUnion found(*terms, reader.max_doc());
-    const GlobalOrdinals& ids = context_.snapshot.ordinals(parent_id_.name);
-    matches_->for_each([&](uint32_t parent) {
-      if (auto postings = terms->find(ids.terms().term(parent))) found.add(*postings);
-    });
-    auto scorer = found.scorer();
-    if (scorer == nullptr) return docs;
-    for (uint32_t doc = scorer->advance(0); doc != kNoMoreDocs; doc = scorer->advance(doc + 1)) {
-      if (kind->seek(doc) == doc) docs.set(doc);
+  struct Estimate {
+    double share = 0;  // of the documents of the shard that match the query
+    double setup = 0;
+  };
+
+  class JoinScorer final : public WindowScorer {
+   public:
+    JoinScorer(const JoinWeight& join, size_t segment, uint32_t max_doc, uint64_t cost)
+        : WindowScorer(max_doc, cost), join_(join), segment_(segment) {}
+
+    Work work() const override { return join_.work(cost()); }
+    float score() override {
+      double found;
+      join_.read_scores(segment_, {&doc_, 1}, &found);
+      return static_cast<float>(found);
     }
-    return docs;
+    float max_score(uint32_t) override { return std::numeric_limits<float>::infinity(); }
+    uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
+      const uint32_t count = WindowScorer::next_batch(from, limit, docs, nullptr);
+      if (scores != nullptr) join_.read_scores(segment_, {docs, count}, scores);
+      return count;
+    }
+    uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
+      DIAGON_ASSERT(is_batch(docs, count));
+      if (count == 0) return 0;
+      return join_.apply(segment_, way_.should_test(work(), docs, count, 1, max_doc()), occur, docs, scores, count);
+    }
+
+   protected:
+    void evaluate(uint32_t from, uint32_t to, uint64_t* words) override {
+      join_.docs(segment_).into_bit_set(from, to, words);
+    }
+    uint32_t next_candidate(uint32_t from) override { return join_.docs(segment_).next(from); }
+
+   private:
+    const JoinWeight& join_;
+    const size_t segment_;
+    WayChooser way_;
+  };
+
+  bool has_scores() const noexcept { return mode_ != NestedQuery::SCORE_NONE; }
+  void estimate() const {
+    double all = 1, matches = 1, setup = 0;
+    for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) {
+      const uint64_t max_doc = context_.snapshot.segment(i).max_doc();
+      all += static_cast<double>(max_doc);
+      const auto inner = query_->scorer(i);
+      if (inner == nullptr) continue;
+      matches += static_cast<double>(std::min(inner->cost(), max_doc));
+      setup += inner->work().setup + inner->work().list;
+    }
+    estimate_ = {matches / all, setup + matches * kMatchWork};
   }
-  BitSet compare(size_t segment, const ParentIds& parents) const {
-    BitSet docs = matching_docs(*to_, context_.snapshot.segment(segment), segment);
-    for (uint32_t doc = docs.next_set(0); doc < docs.size(); doc = docs.next_set(doc + 1)) {
-      if (!matches_->contains(parents.of(doc))) docs.clear(doc);
+  // The setup serves all segments, so the tests in all of them count against it. So do the relatives that they have
+  // read, because a parent may have any number of children.
+  Work work(uint64_t matches) const {
+    const double list = static_cast<double>(matches) * kLookupWork;
+    if (all_) return {.list = list, .test = kLookupWork};
+    const double test = static_cast<double>(context_.snapshot.segment_count() + 2) * kTestWorkPerSegment;
+    const double spent = tested_ * test + static_cast<double>(from_.related_count()) * kMatchWork;
+    return {std::max(estimate_->setup - spent, 0.0), list, test};
+  }
+  const MatchingParents& all() const { return all_ ? *all_ : all_.emplace(context_, from_, *query_, mode_, limits_); }
+  const DocSet& docs(size_t segment) const {
+    if (!docs_.empty()) return docs_[segment];
+    std::vector<DocSet> found;
+    for (size_t i = 0; i < context_.snapshot.segment_count(); ++i)
+      context_.memory->reserve(found.emplace_back(context_.snapshot.segment(i).max_doc()).max_doc() / 8, "join");
+    to_.for_each_match(all().keys(), nullptr, false,
+                       [&](const JoinSide::Batch& batch) { found[batch.segment].add(batch.docs); });
+    for (DocSet& each : found) each.finish();
+    return (docs_ = std::move(found))[segment];
+  }
+  // Of documents that were listed.
+  void read_scores(size_t segment, std::span<const uint32_t> docs, double* scores) const {
+    std::array<uint32_t, kBatch> keys;
+    if (has_scores()) to_.read_any_keys(segment, docs, keys.data());
+    for (size_t i = 0; i < docs.size(); ++i) scores[i] = has_scores() ? all_->score(keys[i]) * boost_ : 0;
+  }
+  uint32_t apply(size_t segment, bool tests, Occur occur, uint32_t* docs, double* scores, uint32_t count) const {
+    std::array<uint32_t, kBatch> keys;
+    to_.read_keys(segment, {docs, count}, keys.data());
+    std::optional<MatchingParents> some;
+    if (tests && !all_) {
+      const DocSet among = to_.key_set({keys.data(), count});
+      some.emplace(context_, from_, *query_, mode_, limits_, &among);
+      tested_ += count;
     }
-    return docs;
+    const MatchingParents& parents = some ? *some : all();
+    return keep_if(docs, scores, count, [&](uint32_t i) {
+      const bool hit = parents.contains(keys[i]);
+      if (hit && scores != nullptr && has_scores()) scores[i] += parents.score(keys[i]) * boost_;
+      return occur != (hit ? Occur::kMustNot : Occur::kMust);
+    });
   }
 
   // As in OpenSearch, the inner query is always scored by the statistics of the shard.
   const QueryContext context_;
-  const FieldDef& parent_id_;
+  const JoinSide from_, to_;
   NestedQuery::ScoreMode mode_;
   MatchingParents::Limits limits_;
   float boost_;
-  WeightPtr from_, to_;
-  // Found when the first scorer is created: queries are also compiled for highlighting and statistics.
-  mutable std::optional<MatchingParents> matches_;
-  mutable std::vector<std::optional<BitSet>> docs_;  // by segment: the documents that are found
+  WeightPtr query_;
+  // Found at their first use: queries are also compiled for highlighting and statistics.
+  mutable std::optional<Estimate> estimate_;
+  mutable std::optional<MatchingParents> all_;
+  mutable std::vector<DocSet> docs_;  // by segment: the live documents that are found
+  mutable double tested_ = 0;
 };
 
 WeightPtr join_weight(Compiler& compiler, const JoinDef::Relation& relation, std::vector<std::string> from,
-                      std::vector<std::string> to, const v1::Query& query, NestedQuery::ScoreMode mode,
+                      const std::vector<std::string>& to, const v1::Query& query, NestedQuery::ScoreMode mode,
                       MatchingParents::Limits limits, float boost) {
   if (compiler.context().nested != nullptr) return match_none_weight();
   if (!compiler.scores()) mode = NestedQuery::SCORE_NONE;
-  auto weight = std::make_unique<JoinWeight>(compiler, *relation.parent_id, std::move(from), std::move(to), query, mode,
-                                             limits, boost);
+  auto weight = std::make_unique<JoinWeight>(compiler, relation, std::move(from), to, query, mode, limits, boost);
   if (mode != NestedQuery::SCORE_NONE) return weight;
   return constant_score_weight(std::move(weight), boost);
 }

@@ -2,8 +2,10 @@
 #include <array>
 #include <bit>
 
+#include "query/candidate_filter.h"
 #include "query/clauses/clauses.h"
 #include "query/explain.h"
+#include "query/scorers/batch.h"
 
 namespace diagon {
 namespace {
@@ -12,16 +14,23 @@ using v1::NestedQuery;
 
 // The documents that have a nested document with a match. The nested documents of a window of documents follow each
 // other, so their matches are read in batches and added to the window, whose bits and scores are then read like those
-// of any other query.
+// of any other query. For few candidates, only their own nested documents are tested.
 class NestedScorer final : public Scorer {
  public:
   // mode: SCORE_NONE if scores are not needed.
-  NestedScorer(std::unique_ptr<Scorer> matches, NestedParents parents, NestedQuery::ScoreMode mode, uint32_t max_doc)
-      : matches_(std::move(matches)), parents_(std::move(parents)), mode_(mode), max_doc_(max_doc) {}
+  NestedScorer(std::unique_ptr<Scorer> matches, CandidateFilter filter, NestedParents parents,
+               NestedQuery::ScoreMode mode, uint32_t max_doc, uint32_t max_nested)
+      : matches_(std::move(matches)),
+        filter_(std::move(filter)),
+        parents_(std::move(parents)),
+        mode_(mode),
+        max_doc_(max_doc),
+        max_nested_(max_nested),
+        reads_ahead_(matches_->cost() < max_doc / kBatch * 4) {}
 
   uint32_t advance(uint32_t target) override {
     DIAGON_ASSERT(before(target));
-    for (; target < max_doc_; target = window_to_) {
+    for (; (target = next_candidate(target)) < max_doc_; target = window_to_) {
       load(target);
       for (uint32_t w = (target - window_) / 64; w < words_.size(); ++w) {
         uint64_t word = words_[w];
@@ -33,9 +42,15 @@ class NestedScorer final : public Scorer {
   }
   float score() override { return static_cast<float>(score_at(doc_)); }
   uint64_t cost() const override { return matches_->cost(); }
+  Work work() const override {
+    const Work inner = matches_->work();
+    const auto matches = static_cast<double>(std::min<uint64_t>(cost(), max_nested_));
+    return {inner.setup, inner.list + matches * 4 * kPostingWork,
+            3 * kLookupWork + inner.test * max_nested_ / max_doc_};
+  }
 
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
-    if (from >= std::min(limit, max_doc_)) {
+    if ((from = next_candidate(from)) >= std::min(limit, max_doc_)) {
       from = limit;
       return 0;
     }
@@ -53,10 +68,23 @@ class NestedScorer final : public Scorer {
     return count;
   }
 
+  uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
+    DIAGON_ASSERT(is_batch(docs, count));
+    if (runs_scripts() || chooser_.should_test(work(), docs, count, kBatch, max_doc_))
+      return test(occur, docs, scores, count);
+    return keep_if(docs, scores, count, [&](uint32_t i) {
+      load(docs[i]);
+      const bool hit = docs[i] >= window_ && (words_[(docs[i] - window_) / 64] >> (docs[i] % 64) & 1) != 0;
+      if (scores != nullptr && hit) scores[i] += static_cast<float>(score_at(docs[i]));
+      return occur != (hit ? Occur::kMustNot : Occur::kMust);
+    });
+  }
+
   void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override {
     DIAGON_ASSERT(from % 64 == 0);
     to = std::min(to, max_doc_);
-    for (uint32_t at = from; at < to; at = window_to_) {
+    for (uint32_t at = from; (at = next_candidate(at)) < to; at = window_to_) {
+      at &= ~63u;
       load(at);
       uint32_t end = std::min(to, window_to_), first = (at - window_) / 64;
       for (uint32_t w = 0; w * 64 < end - at; ++w) {
@@ -68,25 +96,70 @@ class NestedScorer final : public Scorer {
   }
 
  private:
+  uint32_t test(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
+    struct Found {
+      double score = 0;
+      uint32_t count = 0;
+    };
+    std::vector<Found> found(count);
+    std::array<uint32_t, kBatch> nested;
+    std::array<double, kBatch> buffer;
+    double* const nested_scores = scores == nullptr || mode_ == NestedQuery::SCORE_NONE ? nullptr : buffer.data();
+    uint32_t size = 0, owner = 0;
+    auto flush = [&] {
+      for (uint32_t i = 0, kept = filter_.keep_matches(nested.data(), nested_scores, std::exchange(size, 0)); i < kept;
+           ++i) {
+        for (const uint32_t doc = parents_.parent_of(nested[i]); docs[owner] != doc;) ++owner;
+        Found& each = found[owner];
+        if (nested_scores != nullptr) each.score = combine_scores(mode_, each.score, each.count, nested_scores[i]);
+        ++each.count;
+      }
+    };
+    for (uint32_t i = 0, at = 0; i < count; ++i) {
+      for (at = parents_.first_of(docs[i], at); at < max_nested_ && parents_.parent_of(at) == docs[i]; ++at) {
+        nested[size++] = at;
+        if (size == kBatch) flush();
+      }
+    }
+    flush();
+    return keep_if(docs, scores, count, [&](uint32_t i) {
+      const bool hit = found[i].count != 0;
+      if (scores != nullptr && hit) scores[i] += static_cast<float>(final_score(found[i].score, found[i].count));
+      return occur != (hit ? Occur::kMustNot : Occur::kMust);
+    });
+  }
+
+  // No document in [from, result) matches.
+  uint32_t next_candidate(uint32_t from) const {
+    if (from < window_to_) return std::max(from, window_);
+    const uint32_t nested = next_ < count_ ? nested_[next_] : read_to_;
+    return nested >= max_nested_ ? kNoMoreDocs : std::max(from, parents_.parent_of(nested));
+  }
+
   // Makes the window contain the document. Windows only move forward.
   void load(uint32_t doc) {
-    if (doc >= window_ && doc < window_to_) return;
+    if (doc < window_to_) return;
     // The window starts at a multiple of 64, so into_bit_set copies words without shifting them.
     window_ = doc & ~63u;
     window_to_ = std::min(window_ + kBatch, max_doc_);
     words_.fill(0);
-    uint32_t from = parents_.first_of(window_, read_to_), to = parents_.first_of(window_to_, from);
-    read_to_ = to;
-    std::array<uint32_t, kBatch> nested;
-    std::array<double, kBatch> scores;
-    while (from < to) {
-      uint32_t count =
-          matches_->next_batch(from, to, nested.data(), mode_ == NestedQuery::SCORE_NONE ? nullptr : scores.data());
-      for (uint32_t i = 0; i < count; ++i) add(parents_.parent_of(nested[i]) - window_, scores[i]);
+    const uint32_t from = parents_.first_of(window_, nested_to_);
+    nested_to_ = parents_.first_of(window_to_, from);
+    const uint32_t limit = reads_ahead_ ? max_nested_ : nested_to_;
+    for (read_to_ = std::max(read_to_, from);; read_to_ = std::min(read_to_, limit)) {
+      uint32_t i = next_;
+      for (; i < count_ && nested_[i] < nested_to_; ++i) {
+        if (nested_[i] >= from) add(parents_.parent_of(nested_[i]) - window_, nested_scores_[i]);
+      }
+      next_ = i;
+      if (next_ < count_ || read_to_ >= nested_to_) return;
+      count_ = matches_->next_batch(read_to_, limit, nested_.data(),
+                                    mode_ == NestedQuery::SCORE_NONE ? nullptr : nested_scores_.data());
+      next_ = 0;
     }
   }
 
-  void add(uint32_t at, double score) {
+  void add(uint32_t at, const double& score) {
     uint64_t bit = uint64_t{1} << (at % 64);
     bool first = (words_[at / 64] & bit) == 0;
     words_[at / 64] |= bit;
@@ -97,16 +170,25 @@ class NestedScorer final : public Scorer {
 
   double score_at(uint32_t doc) const {
     if (mode_ == NestedQuery::SCORE_NONE) return 0;
-    uint32_t at = doc - window_;
-    return mode_ == NestedQuery::SCORE_AVG ? scores_[at] / counts_[at] : scores_[at];
+    return final_score(scores_[doc - window_], counts_[doc - window_]);
+  }
+  double final_score(double combined, uint32_t count) const {
+    return mode_ == NestedQuery::SCORE_AVG ? combined / count : combined;
   }
 
   std::unique_ptr<Scorer> matches_;  // of nested documents
+  CandidateFilter filter_;
+  WayChooser chooser_;
   NestedParents parents_;
   NestedQuery::ScoreMode mode_;
-  uint32_t max_doc_;
+  uint32_t max_doc_, max_nested_;
+  bool reads_ahead_;  // matches are rare, so they tell which windows to skip
   uint32_t window_ = 0, window_to_ = 0;
-  uint32_t read_to_ = 0;  // the nested documents before this one belong to this window or earlier ones
+  uint32_t nested_to_ = 0;  // the nested documents before this one belong to this window or earlier ones
+  // The matches before read_to_ are read. Those at [next_, count_) belong to later windows.
+  uint32_t read_to_ = 0, next_ = 0, count_ = 0;
+  std::array<uint32_t, kBatch> nested_;
+  std::array<double, kBatch> nested_scores_;
   std::array<uint64_t, kBatch / 64> words_{};
   std::array<double, kBatch> scores_;    // by document of the window, if its bit is set
   std::array<uint32_t, kBatch> counts_;  // of matching nested documents
@@ -123,9 +205,10 @@ class NestedWeight final : public Weight {
   std::unique_ptr<Scorer> scorer(size_t segment) const override {
     auto matches = query_->scorer(segment);
     if (matches == nullptr) return nullptr;
-    return std::make_unique<NestedScorer>(std::move(matches),
+    return std::make_unique<NestedScorer>(std::move(matches), CandidateFilter(*query_, segment),
                                           NestedParents(inner_.snapshot, segment, *inner_.nested, outer_.nested), mode_,
-                                          outer_.snapshot.segment(segment).max_doc());
+                                          outer_.snapshot.segment(segment).max_doc(),
+                                          inner_.snapshot.segment(segment).max_doc());
   }
   uint64_t max_count(size_t segment) const override { return query_->max_count(segment); }
   bool cheap_to_count() const override { return query_->cheap_to_count(); }

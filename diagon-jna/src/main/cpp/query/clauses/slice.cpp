@@ -1,72 +1,66 @@
 // Divides documents as OpenSearch does: by a hash of their ids, or of the numbers in a field.
+#include <numeric>
+
 #include "base/hash.h"
 #include "query/clauses/clauses.h"
+#include "query/scorers/batch.h"
+#include "segment/stored_fields.h"
 
 namespace diagon {
 namespace {
-
-// Empty unless the id is URL-safe base64 without padding, and has no spare bits set.
-std::string decode_base64_id(std::string_view id) {
-  constexpr std::string_view kDigits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-  std::string bytes;
-  uint32_t buffer = 0, bits = 0;
-  for (char c : id) {
-    const size_t digit = kDigits.find(c);
-    if (digit == std::string_view::npos) return "";
-    buffer = buffer << 6 | static_cast<uint32_t>(digit);
-    if ((bits += 6) >= 8) bytes += static_cast<char>(buffer >> (bits -= 8));
-  }
-  return bits == 6 || (buffer & ((1u << bits) - 1)) != 0 ? "" : bytes;
-}
-
-// The term that OpenSearch indexes for an id: two digits in a byte, the decoded base64, or the text. A first byte from
-// 0xFD tells which.
-std::string id_term(const std::string& id) {
-  if (id.find_first_not_of("0123456789") == std::string::npos) {
-    std::string term = "\xFE";
-    for (size_t i = 0; i < id.size(); i += 2)
-      term += static_cast<char>((id[i] - '0') << 4 | (i + 1 == id.size() ? 0xF : id[i + 1] - '0'));
-    return term;
-  }
-  const std::string bytes = decode_base64_id(id);
-  return bytes.empty() ? '\xFF' + id : static_cast<uint8_t>(bytes[0]) >= 0xFD ? '\xFD' + bytes : bytes;
-}
 
 class SliceScorer final : public WindowScorer {
  public:
   // field: null stands for _id.
   SliceScorer(const SegmentReader& reader, const FieldDef* field, uint32_t id, uint32_t max)
-      : WindowScorer(reader.max_doc(), reader.max_doc() / max), reader_(reader), field_(field), id_(id), max_(max) {}
+      : WindowScorer(reader.max_doc(), reader.max_doc() / max, 64),
+        reader_(reader),
+        field_(field),
+        id_(static_cast<int32_t>(id)),
+        max_(static_cast<int32_t>(max)) {}
+
+  // Listing tests every document, so nearly any query leads.
+  Work work() const override { return {.list = max_doc() * kTermSeekWork, .test = kTermSeekWork}; }
 
  protected:
   void evaluate(uint32_t from, uint32_t to, uint64_t* words) override {
-    constexpr uint32_t kSeed = 7919;
-    const Column* column = field_ == nullptr ? nullptr : reader_.column(field_->name);
-    for (uint32_t doc = from; doc < to; ++doc) {
-      auto add = [&](uint64_t hash) {
-        const bool is_in = (static_cast<int32_t>(hash) % max_ + max_) % max_ == id_;
-        words[(doc - from) >> 6] |= uint64_t{is_in} << ((doc - from) & 63);
-      };
-      if (field_ == nullptr) {
-        add(murmur3_32(id_term(reader_.id_of(doc)), kSeed));
-        continue;
-      }
-      each_value(
-          column, {&doc, 1}, [&](size_t, int64_t value) { add(mix_bits(static_cast<uint64_t>(value))); },
-          [&](size_t) { add(0); });
+    std::array<uint32_t, kBatch> docs;
+    std::iota(docs.begin(), docs.begin() + (to - from), from);
+    for (uint32_t doc : std::span(docs).first(keep_matches(docs.data(), to - from)))
+      words[(doc - from) / 64] |= uint64_t{1} << (doc % 64);
+  }
+  uint32_t keep_matches(uint32_t* docs, uint32_t count) override {
+    if (field_ == nullptr) {
+      const StoredFieldsReader* stored = reader_.stored_fields();
+      const IdHashes* hashes = stored == nullptr ? nullptr : &stored->id_hashes();
+      return keep_if(docs, nullptr, count, [&](uint32_t i) {
+        return is_in(hashes == nullptr ? slice_hash(reader_.id_of(docs[i])) : hashes->of(docs[i]));
+      });
     }
+    std::array<bool, kBatch> found;
+    std::fill_n(found.begin(), count, false);
+    each_value(
+        reader_.column(field_->name), {docs, count},
+        [&](size_t i, int64_t value) { found[i] |= is_in(mix_bits(static_cast<uint64_t>(value))); },
+        [&](size_t i) { found[i] = is_in(0); });
+    return keep_if(docs, nullptr, count, [&](uint32_t i) { return found[i]; });
   }
 
  private:
+  bool is_in(uint64_t hash) const {
+    const int32_t rest = static_cast<int32_t>(hash) % max_;
+    return rest + (rest < 0 ? max_ : 0) == id_;
+  }
+
   const SegmentReader& reader_;
   const FieldDef* field_;
-  int64_t id_, max_;
+  int32_t id_, max_;
 };
 
 }  // namespace
 
 WeightPtr compile_slice(Compiler& compiler, const v1::SliceQuery& query) {
-  if (query.max() < 2 || query.id() >= query.max())
+  if (query.max() < 2 || query.max() > INT32_MAX || query.id() >= query.max())
     reject_argument("max must be greater than 1, and id smaller than max");
   const FieldDef* field = nullptr;
   if (!query.field().empty() && !is_computed(query.field())) {

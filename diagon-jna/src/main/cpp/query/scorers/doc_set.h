@@ -26,6 +26,7 @@ class DocSet {
   uint32_t max_doc() const noexcept { return max_doc_; }
   uint32_t size() const noexcept { return size_; }
   Work work() const noexcept;
+  bool contains(uint32_t doc) const noexcept { return is_list() ? next(doc) == doc : bits_.get(doc); }
   // The first document >= from, or kNoMoreDocs.
   uint32_t next(uint32_t from) const noexcept;
   // As the methods of WindowScorer.

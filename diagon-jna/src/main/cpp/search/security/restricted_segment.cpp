@@ -52,7 +52,7 @@ const InvertedField* RestrictedSegment::inverted(std::string_view field) const {
 const Column* RestrictedSegment::column(std::string_view field) const {
   const Column* all = all_.column(field);
   if (all == nullptr || is_hidden(field)) return nullptr;
-  if (!is_masked(field)) return all;
+  if (!is_masked(field) || field == "_id") return all;  // every hit shows its id, also with a pattern such as *_id
   const FieldDef* definition = schema_.find(field);
   if (definition == nullptr || !definition->is_keyword()) return nullptr;
   std::lock_guard lock(mutex_);

@@ -1,0 +1,80 @@
+#include "segment/stored_batch.h"
+
+#include <bitset>
+
+#include "base/allocation_guard.h"
+#include "base/assertions.h"
+#include "base/error.h"
+
+namespace diagon {
+namespace {
+
+// If `read` would wait for the disk, the reads of all values of the document start first.
+template <typename F>
+auto with_parallel_reads(const SourceShape& shape, uint32_t doc, F&& read) {
+  try {
+    const NoDiskWait scope;
+    return read();
+  } catch (const WorkerThreadRequired&) {
+    shape.start_reads(doc);
+    return read();
+  }
+}
+
+}  // namespace
+
+SourceBatch::SourceBatch(const StoredFieldsReader& stored, std::span<const uint32_t> docs)
+    : docs_(docs), records_(stored.records(), RecordCursor::Cache::kUse) {
+  DIAGON_ASSERT(docs.size() <= kMaxDocs);
+  const AllocationGuard guard(AllocationGuard::Work::kEssential);
+  std::array<uint32_t, kMaxDocs> shapes, alike;
+  std::bitset<kMaxDocs> done;
+  stored.doc_shapes().gather(docs, shapes.data());
+  for (size_t first = 0; first < docs.size(); ++first) {
+    if (done[first]) continue;
+    const SourceShape& shape = stored.bound_shape(shapes[first], uncached_);
+    if (first == 0) values_.reserve(docs.size() * shape.value_count());
+    size_t count = 0;
+    for (size_t i = first; i < docs.size(); ++i) {
+      if (shapes[i] != shapes[first]) continue;
+      done[i] = true;
+      rows_[i] = {&shape, values_.size() + count * shape.value_count()};
+      alike[count++] = docs[i];
+    }
+    values_.resize(values_.size() + count * shape.value_count());
+    with_parallel_reads(shape, docs[first], [&] {
+      shape.read_values({alike.data(), count}, values_.data() + rows_[first].first_value);
+    });
+  }
+}
+
+std::string SourceBatch::source(size_t i) {
+  const AllocationGuard guard(AllocationGuard::Work::kEssential);  // a forged shape may repeat a long term
+  const SourceShape& shape = *rows_[i].shape;
+  const std::string_view record = shape.needs_record() ? records_.record(docs_[i]) : std::string_view();
+  std::string source = with_parallel_reads(
+      shape, docs_[i], [&] { return shape.rebuild(docs_[i], record, values_.data() + rows_[i].first_value); });
+  records_.release_large_block();
+  return source;
+}
+
+StoredBatch::StoredBatch(const StoredFieldsReader& stored, std::span<const uint32_t> docs, Wanted wanted)
+    : stored_(stored), docs_(docs), with_numbers_(wanted.numbers) {
+  stored.ids().locate(docs, ids_.data());
+  if (wanted.source) sources_.emplace(stored, docs);
+}
+
+StoredDocument StoredBatch::document(size_t i) {
+  const auto [seq_no, version, primary_term] = with_numbers_ ? stored_.numbers(docs_[i]) : DocNumbers{};
+  StoredDocument document{stored_.ids().id(ids_[i]),
+                          stored_.routing(docs_[i]),
+                          sources_ ? sources_->source(i) : std::string(),
+                          {},
+                          version,
+                          seq_no,
+                          primary_term};
+  split_stored_fields(document.source, document.stored_fields);
+  return document;
+}
+
+}  // namespace diagon
