@@ -232,9 +232,11 @@ void ShardSearcher::collect_skipping() {
       total_is_lower_bound_ |= !total_is_known_;
     } else if (auto scorer = weight_->max_count(s) == 0 ? nullptr : weight_->scorer(s)) {
       // A sparse query collects all its matches, because reading the zone map would cost more. But the pages of
-// an export would then read the same matches again and again.
-const bool has_many_pages = !request_.search_after().empty() && scorer->cost() > std::max(request_.size(), kBatch);
-      const bool is_dense = scorer->cost() >= max_doc / (2 * ZoneMap::kDocs) || request_.sort().empty() || has_many_pages;
+      // an export would then read the same matches again and again.
+      const bool has_many_pages =
+          !request_.search_after().empty() && scorer->cost() > std::max(request_.size(), kBatch);
+      const bool is_dense =
+          scorer->cost() >= max_doc / (2 * ZoneMap::kDocs) || request_.sort().empty() || has_many_pages;
       if (may_skip && try_collect_by_index(s, scorer))
         total_is_lower_bound_ |= !total_is_known_;
       else if (may_skip && is_dense && !scores_needed_ && top_fields_->prefers_later_docs(max_doc))

@@ -191,7 +191,7 @@ void TopFieldCollector::collect(std::span<const uint32_t> docs, const double* sc
   constexpr size_t kStep = 256;  // small, so that keys that are slow to compute soon have a bound
   for (size_t begin = 0; begin < docs.size(); begin += kStep) {
     const int64_t max_key = owners == nullptr ? competitive_keys().greatest : INT64_MAX;
-if (owners == nullptr) segment_keys_[0]->set_max_key(max_key);
+    if (owners == nullptr) segment_keys_[0]->set_max_key(max_key);
     DIAGON_ASSERT(owners == nullptr || after_.empty());  // so all documents stay, in the places of their owners
     auto step = docs.subspan(begin, std::min(kStep, docs.size() - begin));
     const double* step_scores = scores == nullptr ? nullptr : scores + begin;

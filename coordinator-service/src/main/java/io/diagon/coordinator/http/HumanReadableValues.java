@@ -31,6 +31,11 @@ final class HumanReadableValues extends JsonGeneratorDelegate {
     }
 
     @Override
+    public JsonGenerator writeName(SerializableString next) {
+        return writeName(next.getValue());
+    }
+
+    @Override
     public JsonGenerator writeNumber(int value) {
         return writeNumber((long) value);
     }

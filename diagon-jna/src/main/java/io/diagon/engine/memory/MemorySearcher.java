@@ -119,7 +119,10 @@ record MemorySearcher(Snapshot snapshot) implements EngineSearcher {
             FetchedDocument.Builder fetched =
                     response.addDocumentsBuilder().setId(document.id()).setRouting(document.routing());
             if (spec.getSource()) {
-                fetched.setSource(document.source());
+                fetched.setSource(
+                        spec.hasSourceFilter()
+                                ? new FilteredSource(spec.getSourceFilter()).of(document.source())
+                                : document.source());
             }
             if (spec.getVersion()) {
                 fetched.setVersion(document.version());

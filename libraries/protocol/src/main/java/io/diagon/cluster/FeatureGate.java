@@ -63,6 +63,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.GetResponse.Document.fetched_fields", 1),
             Map.entry("diagon.v1.GetResponse.Document.ignored_fields", 1),
             Map.entry("diagon.v1.SearchBody.phase_took", 1),
+            Map.entry("diagon.v1.SearchContext.total_hits", 1),
             Map.entry("diagon.v1.ExplainAllocationResponse.rebalancing_refused", 1),
             Map.entry("diagon.v1.ExplainAllocationResponse.weight_ranking", 1),
             Map.entry("diagon.v1.SearchGroupStats.query_current", 1),

@@ -3,10 +3,13 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Hits within hits and buckets, collapsed hits, and sorts by nested documents. The expected answers are those of
@@ -129,6 +132,41 @@ class InnerHitsTest extends SharedClusterTest {
                         + "\"hits\":["
                         + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":1},"
                         + "\"_score\":null,\"_source\":{\"a\":\"q\"},\"sort\":[3]}]}}}}}");
+    }
+
+    /** A page of one hit searches its group alone. The groups of {@code few} are too large for one search. */
+    @Test
+    void groupsHaveTheSameInnerHitsAloneAndTogether() throws Exception {
+        send("PUT", "/groups", "{\"settings\": {\"number_of_shards\": 2}}");
+        index(
+                "groups",
+                IntStream.range(0, 240)
+                        .mapToObj(i -> "{\"k\": \"g%d\", \"many\": %d, \"few\": %d, \"n\": %d, \"t\": \"%s\"}"
+                                .formatted(i % 31, i % 47, i % 3, i % 5, "a ".repeat(i % 7)))
+                        .toList());
+        String body = """
+                {"query": {"match": {"t": "a"}}, "from": %d, "size": %d, "collapse": {"field": "%s", "inner_hits": [
+                  {"name": "a"}, {"name": "b", "sort": ["n"], "from": 1, "_source": "n"}, {"name": "c", "size": 0},
+                  {"name": "d", "sort": ["_score", "n"]}, {"name": "e", "sort": ["n"], "track_scores": true}]}}""";
+        for (String field : List.of("k.keyword", "many", "few")) {
+            JsonNode together =
+                    json("GET", "/groups/_search", body.formatted(0, 3, field)).at("/hits/hits/2");
+            assertThat(together.path("inner_hits").size()).isEqualTo(5);
+            assertThat(together)
+                    .isEqualTo(json("GET", "/groups/_search", body.formatted(2, 1, field))
+                            .at("/hits/hits/0"));
+        }
+    }
+
+    @Test
+    void laterPagesOfAScrollHaveTheTotalAndTheSortOfTheFirst() throws Exception {
+        String id = json("GET", "/h/_search?scroll=1m&size=3&sort=n&_source=n", "{}")
+                .path("_scroll_id")
+                .asString();
+        assertThat(send("GET", "/_search/scroll?filter_path=hits.total,**.sort,**._source&scroll_id=" + id, "{}"))
+                .isEqualTo("{\"hits\":{\"total\":{\"value\":4,\"relation\":\"eq\"},"
+                        + "\"hits\":[{\"_source\":{\"n\":4},\"sort\":[4]}]}}");
+        send("DELETE", "/_search/scroll", "{\"scroll_id\": \"" + id + "\"}");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.diagon.coordinator.core.write.WriteValidation;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestErrors;
+import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -54,15 +55,21 @@ final class MultiGetEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.getOrPost("/_mget", Action.MULTI_GET, this::get, PARAMETERS);
-        routes.getOrPost("/{index}/_mget", Action.MULTI_GET, this::get, PARAMETERS);
+        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
+            routes.onNonBlocking(method, "/_mget", Action.MULTI_GET, this::get, PARAMETERS);
+            routes.onNonBlocking(method, "/{index}/_mget", Action.MULTI_GET, this::get, PARAMETERS);
+        }
     }
 
     private RestResponse get(RestRequest request) {
         List<Item> items = items(request);
         validate(items);
-        List<GetResult> results =
-                reader.read(items.stream().map(Item::item).toList(), GetEndpoint.options(request), request.memory());
+        return new RestResponse.PendingResponse(
+                reader.start(items.stream().map(Item::item).toList(), GetEndpoint.options(request), request.memory())
+                        .then(results -> render(items, results, request)));
+    }
+
+    private RestResponse render(List<Item> items, List<GetResult> results, RestRequest request) {
         ClusterState state = request.view(watcher.current());
         return RestResponse.object(json -> {
             json.writeArrayPropertyStart("docs");

@@ -29,9 +29,18 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.io.SerializedString;
 
 /** Writes the hits of a search, or the hits within these. */
 final class HitWriter {
+    // Every hit has these names, so they are encoded once.
+    private static final SerializableString INDEX = new SerializedString("_index");
+    private static final SerializableString ID = new SerializedString("_id");
+    private static final SerializableString SCORE = new SerializedString("_score");
+    private static final SerializableString SOURCE = new SerializedString("_source");
+    private static final SerializableString SORT = new SerializedString("sort");
+
     private final FetchSpec fetch;
     private final JsonGenerator json;
     private final SearchResponseWriter.Style style;
@@ -92,7 +101,7 @@ final class HitWriter {
         TopHits top = hits.getTopHits();
         json.writeObjectPropertyStart("hits");
         SearchResponseWriter.writeTotal(top.getTotalHits(), false, style.totalAsInteger(), json);
-        SearchResponseWriter.writeScore("max_score", top.hasMaxScore() ? top.getMaxScore() : Float.NaN, json);
+        SearchResponseWriter.writeScore(top.hasMaxScore() ? top.getMaxScore() : Float.NaN, json.writeName("max_score"));
         json.writeArrayPropertyStart("hits");
         for (int i = from; i < Math.min(hits.getDocumentsCount(), from + size); i++) {
             FetchedDocument document = hits.getDocuments(i);
@@ -125,20 +134,22 @@ final class HitWriter {
             json.writeStringProperty("_shard", ShardKey.describe(shard));
             json.writeStringProperty("_node", hit.shardResult().node().getId());
         }
-        json.writeStringProperty("_index", index);
+        json.writeName(INDEX).writeString(index);
         if (!fetch.getWithoutIds()) {
-            json.writeStringProperty("_id", document.getId());
+            json.writeName(ID).writeString(document.getId());
         }
-        writeNested(document.getNestedList());
+        if (document.getNestedCount() > 0) {
+            writeNested(document.getNestedList());
+        }
         writeVersion(document);
-        SearchResponseWriter.writeScore("_score", score, json);
+        SearchResponseWriter.writeScore(score, json.writeName(SCORE));
         if (!document.getRouting().isEmpty() && !fetch.getWithoutIds()) {
             json.writeStringProperty("_routing", document.getRouting());
         }
         if (document.getIgnoredFieldsCount() > 0 && !fetch.getWithoutIds()) {
             JsonMembers.writeTexts(json, "_ignored", document.getIgnoredFieldsList());
         }
-        writeSource(document, hit != null && hit.isEdited());
+        writeSource(document, fetch.hasSourceFilter() || (hit != null && hit.isEdited()));
         fieldValues.write(document.getFieldsList());
         writeHighlights(document);
         if (sortKey != null) {
@@ -180,7 +191,8 @@ final class HitWriter {
     }
 
     private void writeInnerHits(FetchedDocument document, String index, List<SearchResponse> group) {
-        if (group.isEmpty() && document.getInnerHitsList().stream().noneMatch(FetchedHits::hasTopHits)) {
+        if (group.isEmpty()
+                && (innerHits.isEmpty() || document.getInnerHitsList().stream().noneMatch(FetchedHits::hasTopHits))) {
             return;
         }
         json.writeObjectPropertyStart("inner_hits");
@@ -235,8 +247,7 @@ final class HitWriter {
     private void writeSource(FetchedDocument document, boolean isFiltered) {
         if (fetch.getSource() && !document.getSource().isEmpty()) {
             ByteString source = document.getSource();
-            RawJson.write(
-                    json.writeName("_source"), filtering == null || isFiltered ? source : filtering.apply(source));
+            RawJson.write(json.writeName(SOURCE), filtering == null || isFiltered ? source : filtering.apply(source));
         }
     }
 
@@ -264,11 +275,17 @@ final class HitWriter {
             this.json = json;
         }
 
-        /** @param hits the hits of the shard that the key comes from */
+        /**
+         * @param key it may have more values than the sort of the user
+         * @param hits the hits of the shard that the key comes from
+         */
         void write(SortKey key, TopHits hits) {
+            if (fields.isEmpty()) {
+                return;
+            }
             List<ValueFormatter> formats = texts.computeIfAbsent(hits, this::formats);
-            json.writeArrayPropertyStart("sort");
-            for (int i = 0; i < key.getValuesCount(); i++) {
+            json.writeName(SORT).writeStartArray();
+            for (int i = 0; i < Math.min(key.getValuesCount(), fields.size()); i++) {
                 write(
                         key.getValues(i),
                         formats.get(i),

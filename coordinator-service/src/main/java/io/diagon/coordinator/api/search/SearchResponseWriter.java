@@ -120,7 +120,7 @@ final class SearchResponseWriter {
             json.writeNumberProperty("total", -1);
         }
         boolean hasPage = response.plan().body().getShard().getSize() > 0;
-        writeScore("max_score", hasPage ? response.hits().maxScore() : Float.NaN, json);
+        writeScore(hasPage ? response.hits().maxScore() : Float.NaN, json.writeName("max_score"));
         JsonMembers.writeArray(json, "hits", response.hits().hits(), writer::write);
         json.writeEndObject();
     }
@@ -161,11 +161,11 @@ final class SearchResponseWriter {
     }
 
     /** @param score NaN: unknown */
-    static void writeScore(String name, float score, JsonGenerator json) {
+    static void writeScore(float score, JsonGenerator json) {
         if (Float.isNaN(score)) {
-            json.writeNullProperty(name);
+            json.writeNull();
         } else {
-            json.writeNumberProperty(name, score);
+            json.writeNumber(score);
         }
     }
 }

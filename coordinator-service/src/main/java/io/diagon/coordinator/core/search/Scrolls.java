@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.search;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.ScrollPage;
+import io.diagon.coordinator.core.search.model.SearchHits;
 import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
@@ -14,7 +15,6 @@ import io.diagon.protocol.search.SearchContext;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.SortField;
 import io.diagon.protocol.search.SortKey;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -51,6 +51,9 @@ final class Scrolls {
                 .clearAggregations();
         try {
             SearchResponse first = page(request, context, keepAliveMillis, SortKey.getDefaultInstance());
+            if (!first.timedOut() && first.failures().isEmpty()) {
+                next.setTotalHits(first.hits().total());
+            }
             return new ScrollPage(
                     request.steps().afterFetch(first), contexts.encode(next.build(), SearchContexts.Kind.SCROLL));
         } catch (RuntimeException failure) {
@@ -64,18 +67,21 @@ final class Scrolls {
         return page(request, context, keepAliveMillis, pointsInTime.scrollPosition(context));
     }
 
-    /** For a caller that keeps the position itself: the sort key of the last hit. */
+    /** For a caller that keeps the position itself: the sort key of the last hit. Only the first page has a total. */
     SearchResponse pageAfter(SearchRequest request, SearchContext readers, long keepAliveMillis, SortKey after) {
-        return search(
-                request,
-                readers.toBuilder().setBody(withTieBreaker(request.body())).build(),
-                keepAliveMillis,
-                after);
+        SearchBody.Builder body = withTieBreaker(request.body()).toBuilder();
+        if (after.getValuesCount() > 0) {
+            body.getShardBuilder().clearTrackTotalHitsUpTo();
+        }
+        return search(request, readers.toBuilder().setBody(body).build(), keepAliveMillis, after);
     }
 
     private SearchResponse search(SearchRequest request, SearchContext context, long keepAliveMillis, SortKey after) {
         SearchBody.Builder body = context.getBody().toBuilder().setPitKeepAliveMillis(keepAliveMillis);
         body.getShardBuilder().clearSearchAfter().addAllSearchAfter(after.getValuesList());
+        if (context.hasTotalHits()) {
+            body.getShardBuilder().clearTrackTotalHitsUpTo();
+        }
         SearchResponse response = phases.start(request.part(body.build()), paged -> pointsInTime.plan(paged, context))
                 .finish();
         if (response.failures().stream().anyMatch(failure -> failure.code() == ErrorCode.SEARCH_CONTEXT_MISSING)) {
@@ -92,7 +98,7 @@ final class Scrolls {
         if (last != null) {
             pointsInTime.setScrollPosition(context, last);
         }
-        return withoutTieBreaker(response, context);
+        return asRequested(response, context);
     }
 
     private static SearchBody withTieBreaker(SearchBody body) {
@@ -110,20 +116,24 @@ final class Scrolls {
         return changed.build();
     }
 
-    /** Removes the sort value that breaks ties, and all sort values if the user sorts by score. */
-    private static SearchResponse withoutTieBreaker(SearchResponse response, SearchContext context) {
-        int sortFields = context.getSortFields();
-        List<SearchHit> hits = new ArrayList<>(response.hits().hits().size());
-        for (SearchHit hit : response.hits().hits()) {
-            SortKey key = hit.sortKey();
-            SortKey shown = sortFields == 0 || key == null
-                    ? null
-                    : SortKey.newBuilder()
-                            .addAllValues(key.getValuesList().subList(0, sortFields))
-                            .build();
-            float score = context.getScoresWanted() ? hit.score() : Float.NaN;
-            hits.add(new SearchHit(hit.shardResult(), hit.position(), score, shown, hit.decoder(), hit.group()));
+    /** Restores the sort of the user, so the response shows no other sort values, and the total of the first page. */
+    private static SearchResponse asRequested(SearchResponse response, SearchContext context) {
+        SearchBody paged = response.plan().body();
+        List<SortField> sort = paged.getShard().getSortList().subList(0, context.getSortFields());
+        SearchHits page = response.hits();
+        List<SearchHit> hits = page.hits();
+        if (!context.getScoresWanted() && sort.stream().anyMatch(SortField::getScore)) {
+            hits = hits.stream()
+                    .map(hit -> new SearchHit(
+                            hit.shardResult(), hit.position(), Float.NaN, hit.sortKey(), hit.decoder(), hit.group()))
+                    .toList();
         }
-        return response.with(response.hits().with(hits));
+        return response.with(
+                paged.toBuilder()
+                        .setShard(paged.getShard().toBuilder().clearSort().addAllSort(sort))
+                        .build(),
+                context.hasTotalHits()
+                        ? new SearchHits(hits, context.getTotalHits(), false, page.maxScore())
+                        : page.with(hits));
     }
 }

@@ -4,10 +4,10 @@ import io.diagon.dsl.json.RawJson;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.search.FieldValues;
 import io.diagon.protocol.search.SortValue;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes the values of fields, docvalue_fields, stored_fields and script_fields. */
@@ -24,15 +24,17 @@ public final class FieldValueWriter {
             return;
         }
         // A request can ask for a field several times, in different formats.
-        Map<String, List<FieldValues>> byName = fields.stream()
-                .collect(Collectors.groupingBy(FieldValues::getField, LinkedHashMap::new, Collectors.toList()));
+        Map<String, List<FieldValues>> byName = LinkedHashMap.newLinkedHashMap(fields.size());
+        for (FieldValues field : fields) {
+            byName.computeIfAbsent(field.getField(), _ -> new ArrayList<>(1)).add(field);
+        }
         json.writeObjectPropertyStart("fields");
         byName.forEach((name, requested) -> {
             json.writeArrayPropertyStart(name);
             for (FieldValues field : requested) {
                 ValueFormatter text = new ValueFormatter(field.getFormat());
-                boolean areDocValues = field.getValuesList().stream().allMatch(SortValue::hasLongValue);
-                if (text.kind() == ValueFormat.Kind.GEO_POINT && areDocValues) {
+                if (text.kind() == ValueFormat.Kind.GEO_POINT
+                        && field.getValuesList().stream().allMatch(SortValue::hasLongValue)) {
                     writePoints(field, text);
                 } else {
                     for (SortValue value : field.getValuesList()) {

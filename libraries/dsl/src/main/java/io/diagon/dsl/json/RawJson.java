@@ -5,7 +5,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -19,9 +18,9 @@ import tools.jackson.core.filter.FilteringGeneratorDelegate;
  * parsed.
  */
 public final class RawJson implements SerializableString {
-    private final byte[] bytes;
+    private final ByteString bytes;
 
-    private RawJson(byte[] bytes) {
+    private RawJson(ByteString bytes) {
         this.bytes = bytes;
     }
 
@@ -30,7 +29,7 @@ public final class RawJson implements SerializableString {
         if (json instanceof FilteringGeneratorDelegate || json.getPrettyPrinter() != null) {
             copy(json, value);
         } else {
-            json.writeRawValue(new RawJson(value.toByteArray()));
+            json.writeRawValue(new RawJson(value));
         }
     }
 
@@ -53,7 +52,7 @@ public final class RawJson implements SerializableString {
 
     @Override
     public String getValue() {
-        return new String(bytes, StandardCharsets.UTF_8);
+        return bytes.toStringUtf8();
     }
 
     @Override
@@ -68,12 +67,12 @@ public final class RawJson implements SerializableString {
 
     @Override
     public byte[] asUnquotedUTF8() {
-        return bytes;
+        return bytes.toByteArray();
     }
 
     @Override
     public byte[] asQuotedUTF8() {
-        return bytes;
+        return bytes.toByteArray();
     }
 
     @Override
@@ -88,11 +87,11 @@ public final class RawJson implements SerializableString {
 
     @Override
     public int appendUnquotedUTF8(byte[] buffer, int offset) {
-        if (bytes.length > buffer.length - offset) {
+        if (bytes.size() > buffer.length - offset) {
             return -1;
         }
-        System.arraycopy(bytes, 0, buffer, offset, bytes.length);
-        return bytes.length;
+        bytes.copyTo(buffer, offset);
+        return bytes.size();
     }
 
     @Override
@@ -112,8 +111,8 @@ public final class RawJson implements SerializableString {
 
     @Override
     public int writeUnquotedUTF8(OutputStream out) throws IOException {
-        out.write(bytes);
-        return bytes.length;
+        bytes.writeTo(out);
+        return bytes.size();
     }
 
     @Override
@@ -123,10 +122,10 @@ public final class RawJson implements SerializableString {
 
     @Override
     public int putUnquotedUTF8(ByteBuffer buffer) {
-        if (bytes.length > buffer.remaining()) {
+        if (bytes.size() > buffer.remaining()) {
             return -1;
         }
-        buffer.put(bytes);
-        return bytes.length;
+        bytes.copyTo(buffer);
+        return bytes.size();
     }
 }

@@ -122,13 +122,18 @@ public final class DocumentReader {
         return new MultiGet(List.of(item), options, memory).start().then(List::getFirst);
     }
 
+    /** Like {@link #read}, but returns without waiting. */
+    public PendingResult<List<GetResult>> start(List<GetItem> items, ReadOptions options, RequestMemory memory) {
+        return new MultiGet(items, options, memory).start();
+    }
+
     /**
      * Reads the documents. The results are in the order of the items.
      *
      * @param memory accounts for the documents
      */
     public List<GetResult> read(List<GetItem> items, ReadOptions options, RequestMemory memory) {
-        return new MultiGet(items, options, memory).start().finish();
+        return start(items, options, memory).finish();
     }
 
     /** @param position among the items of the request */

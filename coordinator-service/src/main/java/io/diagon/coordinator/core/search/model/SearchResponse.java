@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.search.model;
 
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.search.SearchBody;
 import java.util.List;
 
 /**
@@ -33,8 +34,20 @@ public record SearchResponse(
 
     /** The same, with the trace of the pipeline that has changed the hits. */
     public SearchResponse with(SearchHits others, PipelineTrace trace) {
+        return with(plan, others, trace);
+    }
+
+    /** A copy that is written as the response to another body. */
+    public SearchResponse with(SearchBody body, SearchHits others) {
+        return with(
+                new SearchPlan(plan.request().withBody(body), plan.shards(), plan.requests(), plan.skipped()),
+                others,
+                pipelineTrace);
+    }
+
+    private SearchResponse with(SearchPlan otherPlan, SearchHits others, PipelineTrace trace) {
         return new SearchResponse(
-                plan,
+                otherPlan,
                 others,
                 aggregations,
                 suggestions,

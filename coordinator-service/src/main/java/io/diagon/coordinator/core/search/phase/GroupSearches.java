@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.search.phase;
 
+import com.google.common.collect.Lists;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.cluster.RequestCost;
 import io.diagon.coordinator.core.cluster.TimedPhase;
@@ -11,55 +12,71 @@ import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.ExistsQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.TermQuery;
+import io.diagon.protocol.query.TermsQuery;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.SortValue;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Runs the searches for the {@code inner_hits} of {@code collapse}: each of them once for each hit on the page, with
- * the group's documents.
+ * the group's documents, unless {@link SmallGroups} finds them all at once.
  */
 final class GroupSearches {
     private static final int CONCURRENT_SEARCHES = 16;
 
     private GroupSearches() {}
 
-    /** @param start starts a search without waiting */
-    static PendingResult<SearchResponse> start(
-            SearchResponse response, Function<SearchRequest, PendingResult<SearchResponse>> start) {
+    /** Starts a search without waiting. */
+    interface Starter {
+        /** @param selection chooses the hits of the page that are fetched and returned */
+        PendingResult<SearchResponse> start(SearchRequest request, UnaryOperator<List<SearchHit>> selection);
+    }
+
+    static PendingResult<SearchResponse> start(SearchResponse response, Starter starter) {
         RequestCost cost = response.plan().request().cancellation().cost();
         return response.plan().body().getGroupSearchesCount() == 0
                 ? PendingResult.done(response)
-                : PendingResult.blocking(() -> cost.measure(TimedPhase.EXPAND, () -> addTo(response, start)));
+                : PendingResult.blocking(() -> cost.measure(TimedPhase.EXPAND, () -> addTo(response, starter)));
     }
 
-    private static SearchResponse addTo(
-            SearchResponse response, Function<SearchRequest, PendingResult<SearchResponse>> start) {
+    private static SearchResponse addTo(SearchResponse response, Starter starter) {
         SearchRequest request = response.plan().request();
-        List<SearchBody> searches = request.body().getGroupSearchesList();
         List<SearchHit> hits = response.hits().hits();
-        List<SearchBody> all = new ArrayList<>(hits.size() * searches.size());
-        for (SearchHit hit : hits) {
-            searches.forEach(search -> all.add(ofGroup(search, request.body(), hit)));
-        }
-        List<SearchResponse> found = new ArrayList<>(all.size());
-        for (int from = 0; from < all.size(); from += CONCURRENT_SEARCHES) {
-            all.subList(from, Math.min(all.size(), from + CONCURRENT_SEARCHES)).stream()
-                    .map(body -> start.apply(request.part(body)))
+        List<SortValue> groups = hits.stream()
+                .map(hit -> hit.shardResult().response().getTopHits().getCollapseValues(hit.position()))
+                .toList();
+        List<List<SearchResponse>> found = request.body().getGroupSearchesList().stream()
+                .map(search -> new SmallGroups(request, search, groups)
+                        .run(starter)
+                        .orElseGet(() -> searchEach(request, search, groups, starter)))
+                .toList();
+        return response.with(response.hits()
+                .with(IntStream.range(0, hits.size())
+                        .mapToObj(i -> hits.get(i)
+                                .withGroup(
+                                        found.stream().map(each -> each.get(i)).toList()))
+                        .toList()));
+    }
+
+    private static List<SearchResponse> searchEach(
+            SearchRequest outer, SearchBody search, List<SortValue> groups, Starter starter) {
+        List<SearchResponse> found = new ArrayList<>(groups.size());
+        for (List<SortValue> some : Lists.partition(groups, CONCURRENT_SEARCHES)) {
+            some.stream()
+                    .map(group -> starter.start(
+                            outer.part(ofGroups(search, outer.body(), List.of(group))), UnaryOperator.identity()))
                     .toList()
                     .forEach(pending -> found.add(pending.finish()));
         }
-        List<SearchHit> complete = new ArrayList<>(hits.size());
-        for (int i = 0; i < hits.size(); i++) {
-            complete.add(hits.get(i).withGroup(found.subList(i * searches.size(), (i + 1) * searches.size())));
-        }
-        return response.with(response.hits().with(complete));
+        return found;
     }
 
-    private static SearchBody ofGroup(SearchBody search, SearchBody outer, SearchHit hit) {
+    /** Restricts the search to some groups. The group without a value must be alone. */
+    static SearchBody ofGroups(SearchBody search, SearchBody outer, List<SortValue> groups) {
         BoolQuery.Builder query = BoolQuery.newBuilder();
         ShardSearchRequest.Builder shard = search.getShard().toBuilder();
         if (outer.getShard().hasRules()) {
@@ -68,11 +85,17 @@ final class GroupSearches {
         if (shard.hasQuery()) {
             query.addMust(shard.getQuery());
         }
-        SortValue group = hit.shardResult().response().getTopHits().getCollapseValues(hit.position());
+        SortValue group = groups.getFirst();
         String field = outer.getShard().getCollapseField();
         if (group.hasNullValue()) {
             query.addMustNot(
                     Query.newBuilder().setExists(ExistsQuery.newBuilder().setField(field)));
+        } else if (groups.size() > 1) {
+            query.addFilter(Query.newBuilder()
+                    .setTerms(TermsQuery.newBuilder()
+                            .setField(field)
+                            .addAllValues(
+                                    groups.stream().map(GroupSearches::value).toList())));
         } else {
             query.addFilter(Query.newBuilder()
                     .setTerm(TermQuery.newBuilder().setField(field).setValue(value(group))));

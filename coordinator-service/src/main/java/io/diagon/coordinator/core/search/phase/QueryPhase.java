@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.search.phase;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import io.diagon.coordinator.core.cluster.NodeCall;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.cluster.PendingResult;
@@ -16,6 +17,7 @@ import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.RequestShape;
+import io.diagon.memory.HeapArrays;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.NodeResponse;
@@ -86,9 +88,10 @@ public final class QueryPhase {
                 },
                 (shard, node, result) -> {
                     plan.request().cancellation().cost().add(result);
-                    ShardQueryResult decoded = decode(shard, node, result);
+                    ShardQueryResult decoded =
+                            decode(shard, node, result, plan.shards().size() == 1);
                     if (decoded.hasLargeDocuments()) {
-                        plan.request().memory().add(decoded.documentBytes(), "<documents>");
+                        plan.request().memory().add(HeapArrays.bytes(decoded.documentBytes()), "<documents>");
                     }
                     return aggregations.take(decoded);
                 },
@@ -127,10 +130,14 @@ public final class QueryPhase {
         return request.addAllTargets(group.targets());
     }
 
-    private static ShardQueryResult decode(PlannedShard shard, Node node, ShardResult result) throws IOException {
+    /** @param sharesBytes the sources are not copied, and keep the whole response in memory */
+    private static ShardQueryResult decode(PlannedShard shard, Node node, ShardResult result, boolean sharesBytes)
+            throws IOException {
         ByteString encoded = result.getResponse();
+        CodedInputStream input = encoded.newCodedInput();
+        input.enableAliasing(sharesBytes);
         return new ShardQueryResult(
-                shard, node, ShardSearchResponse.parseFrom(encoded), encoded.size(), result.getReaderGeneration());
+                shard, node, ShardSearchResponse.parseFrom(input), encoded.size(), result.getReaderGeneration());
     }
 
     /**

@@ -15,6 +15,7 @@ import io.diagon.coordinator.core.search.fanout.SearchMetrics;
 import io.diagon.coordinator.core.search.fanout.SearchMetrics.Phase;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.core.search.model.PipelineTrace;
+import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -93,10 +95,11 @@ public final class SearchPhases {
 
     /** @param planning selects the shards and their copies, also for the searches within this one */
     public PendingResult<SearchResponse> start(SearchRequest request, Function<SearchRequest, SearchPlan> planning) {
-        return start(firstAttempt(planning.apply(request)), planning);
+        return start(firstAttempt(planning.apply(request)), planning, UnaryOperator.identity());
     }
 
-    private PendingResult<SearchResponse> start(SearchRun run, Function<SearchRequest, SearchPlan> planning) {
+    private PendingResult<SearchResponse> start(
+            SearchRun run, Function<SearchRequest, SearchPlan> planning, UnaryOperator<List<SearchHit>> selection) {
         ReaderRenewal.HeldReaders readers = renewal.hold();
         run.request().memory().onClose(readers::close); // also after a failure
         run.plan().shards().forEach(readers::add);
@@ -106,19 +109,22 @@ public final class SearchPhases {
                 .thenStart(scored -> query(scored, readers))
                 .thenStart(queried -> phraseCollation.start(queried, state))
                 .thenStart(reducePhase::start)
-                .thenStart(this::fetch)
+                .thenStart(
+                        reduced -> fetch(reduced, selection.apply(reduced.hits().hits())))
                 .thenStart(WatchedReads::report)
-                .thenStart(response -> GroupSearches.start(response, group -> start(group, planning)))
+                .thenStart(response -> GroupSearches.start(
+                        response, (group, best) -> start(firstAttempt(planning.apply(group)), planning, best)))
                 .thenStart(response -> {
                     readers.close();
                     return runResponseProcessors(response);
                 })
-                .recover(CopyLostException.class, _ -> startAgain(run, planning));
+                .recover(CopyLostException.class, _ -> startAgain(run, planning, selection));
     }
 
-    private PendingResult<SearchResponse> startAgain(SearchRun run, Function<SearchRequest, SearchPlan> planning) {
+    private PendingResult<SearchResponse> startAgain(
+            SearchRun run, Function<SearchRequest, SearchPlan> planning, UnaryOperator<List<SearchHit>> selection) {
         return PendingResult.blocking(() -> run.nextAttempt(planning.apply(run.request())))
-                .thenStart(next -> start(next, planning));
+                .thenStart(next -> start(next, planning, selection));
     }
 
     /** Returns the statistics of the query's terms in the shards that the request searches, without searching them. */
@@ -170,10 +176,10 @@ public final class SearchPhases {
                 .then(results -> new SearchRun.Queried(run, results, start));
     }
 
-    private PendingResult<SearchResponse> fetch(SearchRun.Reduced reduced) {
+    private PendingResult<SearchResponse> fetch(SearchRun.Reduced reduced, List<SearchHit> hits) {
         SearchRun run = reduced.run();
         Deadline deadline = run.deadline().extended(MIN_FETCH_TIME);
-        return new FetchPhase(client, run.plan(), reduced.hits().hits(), deadline, run.tracked())
+        return new FetchPhase(client, run.plan(), hits, deadline, run.tracked())
                 .start()
                 .then(fetched -> {
                     run.tracked().requireAllowed();

@@ -51,6 +51,8 @@ public final class SearchPlanner {
     /** The same for documents without {@code _source}, which cost much less to read. */
     private static final int MAX_INLINE_FETCH_WITHOUT_SOURCE = 300;
 
+    private static final int MAX_SOURCE_FILTER_BYTES = 2000;
+
     private final ReplicaSelector selector;
     private final Supplier<ClusterState> current;
     private final Supplier<ClusterState> refresh;
@@ -141,14 +143,31 @@ public final class SearchPlanner {
     }
 
     /** @param variants the shards refer to them by index */
-    public SearchPlan plan(SearchRequest request, List<PlannedShard> shards, Collection<Variant> variants) {
+    public SearchPlan plan(SearchRequest search, List<PlannedShard> shards, Collection<Variant> variants) {
+        SearchRequest request = withSourceFilterOnShards(search);
         return new SearchPlan(
                 request,
                 shards,
                 variants.stream()
-                        .map(variant -> shardRequest(request, shards.size(), variant))
+                        .map(variant -> shardRequest(request, shards, variant))
                         .toList(),
                 0);
+    }
+
+    /**
+     * Lets the shards filter the sources, so that they send less. The coordinator keeps that work if the compliance log
+     * needs all fields, and for long patterns, because only it limits their cost.
+     */
+    private static SearchRequest withSourceFilterOnShards(SearchRequest search) {
+        SearchBody body = search.body();
+        if (!body.hasSource()
+                || body.getSource().getSerializedSize() > MAX_SOURCE_FILTER_BYTES
+                || search.access().compliance().watchesReads()) {
+            return search;
+        }
+        return search.withBody(body.toBuilder()
+                .setFetch(body.getFetch().toBuilder().setSourceFilter(body.getSource()))
+                .build());
     }
 
     /** Looks up the copies of the shard in the newest cluster state. */
@@ -161,7 +180,8 @@ public final class SearchPlanner {
         return shard.withCopies(selection.copies(uuid, number), selection.awaitsFailover(uuid, number));
     }
 
-    private ShardSearchRequest shardRequest(SearchRequest search, int shards, Variant variant) {
+    private ShardSearchRequest shardRequest(SearchRequest search, List<PlannedShard> planned, Variant variant) {
+        int shards = planned.size();
         SearchBody body = search.body();
         int size = body.getShard().getSize();
         int window = size == 0 ? 0 : body.getFrom() + size;
@@ -187,11 +207,24 @@ public final class SearchPlanner {
             shard.setHybridDepth(hybridDepth).setSkip(0);
         } else if (shards > 1) {
             fetchWithQuery(search, shards, shard);
-        } else if (size > 0 && size <= MAX_INLINE_FETCH) {
+        } else if (size > 0 && (size <= MAX_INLINE_FETCH || exportsSources(body.getFetch(), planned))) {
             shard.setFetch(search.fetchSpec(shard));
         }
         ShardSearchRequest request = shard.build();
         return isCacheable(request) ? shard.clearNowMillis().build() : request;
+    }
+
+    /**
+     * Whether this is a page of a scroll or a point in time with only sources. No second copy reads them in vain, and
+     * unlike fields they take little more memory when they are decoded.
+     */
+    private static boolean exportsSources(FetchSpec spec, List<PlannedShard> shards) {
+        return shards.stream().noneMatch(shard -> shard.readerId().isEmpty())
+                && spec.getFieldsCount()
+                                + spec.getDocvalueFieldsCount()
+                                + spec.getStoredFieldsCount()
+                                + spec.getInnerHitsCount()
+                        == 0;
     }
 
     /**
