@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "analysis/ascii_scan.h"
+#include "analysis/tokenizers.h"
 #include "base/utf8.h"
 #include "segment/field_texts.h"
 
@@ -29,6 +30,8 @@ TextPhrase::TextPhrase(const FieldDef& field, const std::vector<std::vector<std:
     has_words &= is_ascii_alphanumeric(word[0]) && slots[slot].offset == slots[0].offset + slot &&
                  (terms[slot].size() == 1 || slot + 1 == slots.size());
   }
+  // The tokenizer ends a longer word anywhere.
+  is_last_word_whole_ = terms.back().size() == 1 && words_.back().size() < kMaxTokenLength;
   if (!has_words) words_.clear();
 }
 
@@ -75,7 +78,7 @@ size_t TextPhrase::end_of_words(std::string_view text, size_t at) const {
     while (at < text.size() && !is_ascii_alphanumeric(text[at])) ++at;
     if (!starts_with_folded(text.substr(at), words_[slot])) return 0;
   }
-  return at;
+  return is_last_word_whole_ && at < text.size() && is_ascii_alphanumeric(text[at]) ? 0 : at;
 }
 
 }  // namespace diagon

@@ -36,6 +36,7 @@ class TextPhrase {
   PhraseMatcher matcher_;
   TokenStream tokens_;
   std::vector<std::string> words_;  // the bytes of each slot; empty if they are not known
+  bool is_last_word_whole_;         // no letter or digit follows it
   std::string last_match_;          // most matches are spelled alike
 };
 

@@ -129,6 +129,17 @@ TEST_P(TextShortcutsTest, StoredOffsetsAndSearchedWordsGiveTheTokensOfTheWholeTe
   EXPECT_EQ(stored > 0, GetParam() != std::string("keyword"));
 }
 
+TEST_P(TextShortcutsTest, AWriteOfLevelOneStoresNoOffsets) {
+  v1::WriteBatch batch;
+  batch.set_primary_term(1);
+  batch.set_feature_level(1);
+  batch.add_operations()->set_id("1");
+  batch.mutable_operations(0)->set_source("{\"line\":\"" + text(400) + "\"}");
+  fixture_.shard().write(batch);
+  fixture_.shard().refresh();
+  EXPECT_EQ(fixture_.shard().snapshot()->segment(0).inverted(StoredOffsets::kField), nullptr);
+}
+
 INSTANTIATE_TEST_SUITE_P(Analyzers, TextShortcutsTest,
                          testing::Values("standard", "english", "whitespace", "simple", "keyword"));
 
