@@ -1,3 +1,4 @@
+// Over 400 lines, because terms, rare terms and significant terms share how they collect buckets.
 #include <algorithm>
 #include <cmath>
 #include <memory>
