@@ -37,6 +37,7 @@ void order_buckets(std::vector<Candidate>& all, size_t wanted, const v1::TermsAg
                         order.ascending(),
                         {}};
     if (criterion.by == Criterion::kMetric) {
+      criterion.metrics.reserve(all.size());
       for (const Candidate& each : all) criterion.metrics.push_back(sub_aggregators.metric(each.bucket, order.path()));
     }
     criteria.push_back(std::move(criterion));

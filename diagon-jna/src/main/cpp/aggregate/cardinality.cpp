@@ -2,7 +2,7 @@
 #include <bit>
 #include <cstring>
 
-#include "aggregate/aggregator.h"
+#include "aggregate/streaming_aggregator.h"
 #include "aggregate/term_hashes.h"
 #include "aggregate/values_source.h"
 #include "base/hash.h"
@@ -11,7 +11,7 @@
 namespace diagon {
 namespace {
 
-class CardinalityAggregator final : public Aggregator {
+class CardinalityAggregator final : public StreamingAggregator {
  public:
   CardinalityAggregator(const v1::CardinalityAggregation& aggregation, const AggregationContext& context)
       : context_(context),
@@ -58,12 +58,14 @@ class CardinalityAggregator final : public Aggregator {
             add(owner_at(owners, i),
                 source_.is_string() ? hash_term(static_cast<uint32_t>(value)) : hash_number(value));
         },
-        [&](size_t i) {
-          if (source_.missing_term())
-            add(owner_at(owners, i), murmur3_64(*source_.missing_term()));
-          else if (source_.missing())
-            add(owner_at(owners, i), hash_number(*source_.missing()));
-        });
+        [&](size_t i) { add_missing(owner_at(owners, i)); });
+  }
+  void collect_results(const ScriptResults& results, std::span<const uint32_t> docs, const uint32_t* owners) override {
+    auto add_value = [&](size_t i, int64_t value) {
+      add(owner_at(owners, i),
+          source_.is_string() ? murmur3_64(results.texts()[static_cast<int>(value)]) : hash_number(value));
+    };
+    each_value(&results, docs, add_value, [&](size_t i) { add_missing(owner_at(owners, i)); });
   }
 
   bool try_collect_window(const DocWindow& window) override {
@@ -101,6 +103,12 @@ class CardinalityAggregator final : public Aggregator {
     }
   }
 
+  void add_missing(uint32_t owner) {
+    if (source_.missing_term())
+      add(owner, murmur3_64(*source_.missing_term()));
+    else if (source_.missing())
+      add(owner, hash_number(*source_.missing()));
+  }
   void see(uint32_t ordinal) { seen_[ordinal / 64] |= uint64_t{1} << (ordinal % 64); }
   // Prepares seen_ for more documents. Returns false if they can add nothing, because all terms were seen.
   bool prepare_seen(size_t docs) {

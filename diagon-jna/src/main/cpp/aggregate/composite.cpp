@@ -42,8 +42,7 @@ class CompositeAggregator final : public Aggregator {
     if (docs.empty()) return;
     if (owners != nullptr && std::any_of(owners, owners + docs.size(), [](uint32_t owner) { return owner != 0; }))
       throw Error(ErrorCode::kIllegalArgument, "a composite aggregation cannot be in an aggregation with many buckets");
-    const uint64_t* least = after_.key.empty() ? nullptr : after_.key.data();
-    if (!keys_.may_have_between(docs.front(), docs.back(), least, greatest())) return;
+    if (!keys_.may_have_between(docs.front(), docs.back(), least(), greatest())) return;
     docs = keys_.competitive(docs, greatest());
     if (docs.empty()) return;
     if (sub_aggregators_.empty())
@@ -58,13 +57,16 @@ class CompositeAggregator final : public Aggregator {
   // A window needs no documents if its zones show that it has no competitive key, or only one key.
   bool try_collect_window(const DocWindow& window) override {
     const uint32_t last = window.from + window.size - 1;
-    if (!keys_.may_have_between(window.from, last, after_.key.empty() ? nullptr : after_.key.data(), greatest()))
-      return true;
+    if (!keys_.may_have_between(window.from, last, least(), greatest())) return true;
     const uint64_t* key = keys_.only_key(window.from, last);
     if (key != nullptr && count(key, window.count) && !sub_aggregators_.empty()) deferred_.add(segment_, window);
     if (key != nullptr || window.size <= ZoneMap::kDocs) return key != nullptr;
     // In logs, the key changes in few of the zones.
-    if (keys_.only_key(window.from, window.from + ZoneMap::kDocs - 1) == nullptr) return false;
+    if (keys_.only_key(window.from, window.from + ZoneMap::kDocs - 1) == nullptr) {
+      const auto docs = keys_.competitive(window, least(), greatest());
+      if (docs) collect(*docs, nullptr);
+      return docs.has_value();
+    }
     window.each_zone_or_list([this](const DocWindow& zone) { return try_collect_window(zone); },
                              [this](std::span<const uint32_t> docs) { collect(docs, nullptr); });
     return true;
@@ -102,6 +104,7 @@ class CompositeAggregator final : public Aggregator {
   // A first pruning follows after this many competitive documents, even if there are few keys.
   static constexpr uint64_t kMaxUnpruned = 2 * kBatch;
 
+  const uint64_t* least() const noexcept { return after_.key.empty() ? nullptr : after_.key.data(); }
   const uint64_t* greatest() const noexcept { return greatest_.empty() ? nullptr : greatest_.data(); }
 
   bool competes(const uint64_t* key) const noexcept {

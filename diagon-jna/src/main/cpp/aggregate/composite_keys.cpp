@@ -104,6 +104,24 @@ std::span<const uint32_t> CompositeKeys::competitive(std::span<const uint32_t> d
   return competitive_;
 }
 
+std::optional<std::span<const uint32_t>> CompositeKeys::competitive(const DocWindow& window, const uint64_t* least,
+                                                                    const uint64_t* greatest) {
+  const Part& lead = parts_.front();
+  if (lead.missing_bucket) return std::nullopt;
+  auto code_of = [&](uint64_t word) {
+    return lead.field_of(std::min(word >> lead.shift & lead.mask(), lead.source->max_code()));
+  };
+  const uint64_t one = code_of(least == nullptr ? 0 : least[0]),
+                 other = code_of(greatest == nullptr ? UINT64_MAX : greatest[0]);
+  std::array<uint64_t, kBatch / 64> words{};
+  if (!lead.source->mark_between({std::min(one, other), std::max(one, other)}, window.from, window.size, words.data()))
+    return std::nullopt;
+  for (uint32_t w = 0; w < window.word_count(); ++w) words[w] &= window.words[w];
+  listed_.resize(kBatch);
+  return std::span<const uint32_t>(listed_.data(),
+                                   list_few_bits(words.data(), window.word_count(), window.from, listed_.data()));
+}
+
 CompositeKeys::After CompositeKeys::after(const google::protobuf::RepeatedPtrField<v1::Value>& values) const {
   After after{std::vector<uint64_t>(words_, 0), false};
   bool fill = false;  // the remaining fields have their highest code

@@ -58,6 +58,10 @@ class CompositeKeys {
   // The result is valid until the next call.
   std::span<const uint32_t> competitive(std::span<const uint32_t> docs, const uint64_t* greatest);
 
+  // The same for a window, and with a least key too. Empty if the first source can not tell that quickly.
+  std::optional<std::span<const uint32_t>> competitive(const DocWindow& window, const uint64_t* least,
+                                                       const uint64_t* greatest);
+
   // The greatest key that is not after the values of a request.
   struct After {
     std::vector<uint64_t> key;
@@ -131,7 +135,7 @@ class CompositeKeys {
   std::vector<Part> parts_;
   size_t words_ = 1;
   std::vector<uint64_t> key_;  // of the current document: the key up to each part
-  std::vector<uint32_t> competitive_;
+  std::vector<uint32_t> competitive_, listed_;
   uint64_t combined_ = 0;
 };
 

@@ -41,6 +41,10 @@ class NumberRounding {
     if (min < -kExact / 2 || max > kExact / 2) return std::nullopt;
     return FixedIntervals(static_cast<int64_t>(spec_.interval()), static_cast<int64_t>(spec_.offset()));
   }
+  std::optional<RealIntervals> real_intervals() const {
+    if (spec_.has_hard_min() || spec_.has_hard_max()) return std::nullopt;
+    return RealIntervals{spec_.interval(), spec_.offset()};
+  }
   const CalendarIntervals* calendar_intervals(int64_t, int64_t, uint64_t) const { return nullptr; }
   bool ascends() const { return true; }
   void add_key(v1::HistogramPartial& partial, int64_t key) const {
@@ -49,10 +53,10 @@ class NumberRounding {
 
  private:
   int64_t interval_of(double value) const {
-    double rounded = std::floor((value - spec_.offset()) / spec_.interval());
-    if (!(std::abs(rounded) < 9e18))
+    const RealIntervals intervals{spec_.interval(), spec_.offset()};
+    if (!intervals.has_number(value))
       throw Error(ErrorCode::kIllegalArgument, "histogram interval is too small for the values");
-    return static_cast<int64_t>(rounded);
+    return intervals.number_of(value);
   }
 
   v1::HistogramAggregation spec_;

@@ -9,6 +9,7 @@
 #include "aggregate/bucket_ords.h"
 #include "aggregate/intervals.h"
 #include "aggregate/slot_counts.h"
+#include "aggregate/streaming_aggregator.h"
 #include "aggregate/values_source.h"
 #include "base/error.h"
 #include "columns/code_kernels.h"
@@ -26,11 +27,12 @@ namespace diagon {
 // - const CalendarIntervals* calendar_intervals(min, max, documents): called if there are no fixed intervals. Lists
 //   the intervals of all values in [min, max], or returns null if that costs more than rounding the values of so
 //   many documents. Afterwards keys are interval numbers.
+// - optionally, std::optional<RealIntervals> real_intervals(): set if key_of is its number_of for all doubles.
 // - bool ascends(): whether a greater value never has a lower key.
 // - void add_key(HistogramPartial&, int64_t key): writes the key of a bucket.
 // - void each_key(ValueRange, f): calls f with the key of each bucket that a range touches, in ascending order.
 template <typename Rounding>
-class HistogramAggregator final : public Aggregator {
+class HistogramAggregator final : public StreamingAggregator {
  public:
   HistogramAggregator(const v1::Aggregation& aggregation, const v1::ValueSource& source, const char* name,
                       Rounding rounding, const AggregationContext& context, const ZoneRules& zone = ZoneRules())
@@ -40,6 +42,7 @@ class HistogramAggregator final : public Aggregator {
         buckets_(context),
         sub_aggregators_(aggregation.sub_aggregations(), context) {
     find_range();
+    if constexpr (kHasRealIntervals) find_real_range();
   }
 
   void begin_segment(size_t segment) override {
@@ -52,24 +55,10 @@ class HistogramAggregator final : public Aggregator {
     if (owners == nullptr && !counts_.empty() && column_ != nullptr && !column_->multi_valued()) return count(docs);
     if (has_places()) return collect_single(docs, owners);
     if (source_.is_string()) return collect_ranges(docs, owners);
-    matched_.clear();
-    matched_buckets_.clear();
-    size_t last = SIZE_MAX;
-    int64_t last_key = 0;
-    auto add = [&](size_t i, int64_t value) {
-      int64_t key;
-      if (!rounding_.key_of(value, key) || (last == i && last_key == key)) return;  // a document counts once per bucket
-      last = i;
-      last_key = key;
-      uint32_t owner = owner_at(owners, i);
-      if (sub_aggregators_.empty()) return add_documents(owner, key, 1);
-      uint32_t bucket = buckets_.find_or_add(owner, key);
-      ++buckets_.counts[bucket];
-      matched_.push_back(docs[i]);
-      matched_buckets_.push_back(bucket);
-    };
-    each_value_or(column_, docs, source_.missing(), add);
-    sub_aggregators_.collect(matched_, matched_buckets_.data());
+    collect_each(column_, docs, owners);
+  }
+  void collect_results(const ScriptResults& results, std::span<const uint32_t> docs, const uint32_t* owners) override {
+    collect_each(&results, docs, owners);
   }
 
   bool try_collect_window(const DocWindow& window) override {
@@ -125,6 +114,7 @@ class HistogramAggregator final : public Aggregator {
   double metric(uint32_t, std::string_view) const override { reject_order_by("a histogram"); }
 
  private:
+  static constexpr bool kHasRealIntervals = requires(Rounding& rounding) { rounding.real_intervals(); };
   // Up to this many buckets are always counted in an array.
   static constexpr uint64_t kAlwaysDense = 1 << 12;
 
@@ -132,6 +122,27 @@ class HistogramAggregator final : public Aggregator {
   static constexpr uint64_t kDocsPerSearch = 64;
   // If buckets have this many neighbours, their zones are counted without their values.
   static constexpr uint32_t kLongRun = 4 * ZoneMap::kDocs;
+
+  void collect_each(const auto* values, std::span<const uint32_t> docs, const uint32_t* owners) {
+    matched_.clear();
+    matched_buckets_.clear();
+    size_t last = SIZE_MAX;
+    int64_t last_key = 0;
+    auto add = [&](size_t i, int64_t value) {
+      int64_t key;
+      if (!rounding_.key_of(value, key) || (last == i && last_key == key)) return;  // a document counts once per bucket
+      last = i;
+      last_key = key;
+      uint32_t owner = owner_at(owners, i);
+      if (sub_aggregators_.empty()) return add_documents(owner, key, 1);
+      uint32_t bucket = buckets_.find_or_add(owner, key);
+      ++buckets_.counts[bucket];
+      matched_.push_back(docs[i]);
+      matched_buckets_.push_back(bucket);
+    };
+    each_value_or(values, docs, source_.missing(), add);
+    sub_aggregators_.collect(matched_, matched_buckets_.data());
+  }
 
   bool counting_is_faster() const {
     if (column_ == nullptr || !fixed_intervals_ || counts_.empty()) return false;
@@ -159,6 +170,22 @@ class HistogramAggregator final : public Aggregator {
       if (calendar_intervals_ == nullptr) return;
       size = calendar_intervals_->size();
     }
+    use_range(size);
+  }
+  void find_real_range() {
+    const auto bounds = source_.bounds(Column::Kind::kDouble);
+    const auto intervals = rounding_.real_intervals();
+    if (!bounds || !intervals) return;
+    const double min = from_sortable(bounds->min), max = from_sortable(bounds->max);
+    if (!intervals->has_number(min) || !intervals->has_number(max)) return;
+    const uint64_t size =
+        static_cast<uint64_t>(intervals->number_of(max)) - static_cast<uint64_t>(intervals->number_of(min)) + 1;
+    if (size > std::max(kAlwaysDense, std::min(bounds->docs_with_value, context_.max_matches) / 16)) return;
+    real_intervals_ = intervals;
+    first_ = intervals->number_of(min);
+    use_range(size);
+  }
+  void use_range(uint64_t size) {
     if (sub_aggregators_.empty()) {
       reserve_memory(context_, SlotCounts::bytes(size));
       counts_.resize(size);
@@ -191,6 +218,14 @@ class HistogramAggregator final : public Aggregator {
   // Calls f with a function that maps a column code to the index of its bucket, counted from the first one.
   template <typename F>
   auto with_places(F&& f) const {
+    if constexpr (kHasRealIntervals) {
+      if (real_intervals_) {
+        return f([intervals = *real_intervals_, first = first_,
+                  base = static_cast<uint64_t>(column_->base)](uint64_t code) {
+          return static_cast<uint64_t>(intervals.number_of(from_sortable(static_cast<int64_t>(base + code))) - first);
+        });
+      }
+    }
     if (calendar_intervals_ != nullptr) {
       uint64_t shift = static_cast<uint64_t>(column_->base) - static_cast<uint64_t>(calendar_intervals_->start(0));
       return f(
@@ -203,8 +238,8 @@ class HistogramAggregator final : public Aggregator {
   }
   // Whether buckets have indexes, each document has at most one value, and documents without a value are not counted.
   bool has_places() const {
-    return (fixed_intervals_ || calendar_intervals_ != nullptr) && column_ != nullptr && !column_->multi_valued() &&
-           (column_->is_dense() || !source_.missing());
+    return (fixed_intervals_ || real_intervals_ || calendar_intervals_ != nullptr) && column_ != nullptr &&
+           !column_->multi_valued() && (column_->is_dense() || !source_.missing());
   }
   // Sets places_ for the documents that have a value, and returns these.
   OwnedDocs find_places(OwnedDocs all) {
@@ -271,7 +306,7 @@ class HistogramAggregator final : public Aggregator {
       with_places([&](auto place_of) {
         for (uint32_t i = 0; i < window.count; ++i) slots[i] = static_cast<uint32_t>(place_of(slots[i]));
       });
-    } else if (calendar_intervals_ == nullptr && divisor().narrow()) {
+    } else if (fixed_intervals_ && divisor().narrow()) {
       alignas(64) std::array<uint64_t, kBatch> codes;
       column_->codes.read(window.from, window.size, codes.data());
       code_kernels().divide_64(codes.data(), window.words, window.size, divisor().narrow_division(above_first()),
@@ -363,6 +398,7 @@ class HistogramAggregator final : public Aggregator {
   BucketOrds buckets_;
   SubAggregators sub_aggregators_;
   std::optional<FixedIntervals> fixed_intervals_;
+  std::optional<RealIntervals> real_intervals_;
   const CalendarIntervals* calendar_intervals_ = nullptr;
   int64_t first_ = 0;
   SlotCounts counts_;  // of owner 0, by key - first_; empty if buckets_ has them

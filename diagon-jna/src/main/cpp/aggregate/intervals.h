@@ -1,6 +1,7 @@
 #pragma once
 
 #include <bit>
+#include <cmath>
 #include <cstdint>
 #include <optional>
 #include <utility>
@@ -25,6 +26,19 @@ class FixedIntervals {
  private:
   int64_t step_;
   int64_t offset_;
+};
+
+// The same for doubles.
+struct RealIntervals {
+  double step, offset;
+
+  // Whether the number of the interval fits into 64 bits.
+  bool has_number(double value) const noexcept { return std::abs((value - offset) / step) < 9e18; }
+  int64_t number_of(double value) const noexcept {
+    const double steps = (value - offset) / step;
+    const auto whole = static_cast<int64_t>(steps);
+    return whole - (steps < static_cast<double>(whole) ? 1 : 0);
+  }
 };
 
 // Divides by a constant that is known at run time, by multiplication with its reciprocal (Granlund and Montgomery,

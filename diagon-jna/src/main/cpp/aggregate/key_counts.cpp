@@ -27,7 +27,7 @@ BucketKeys::BucketKeys(const ValuesSource& source, const QueryContext& context, 
   for (size_t segment = 0; segment < context.snapshot.segment_count(); ++segment) {
     if (const Column* column = source.column(segment)) terms += column->terms.size();
   }
-  if (source.reads_texts() || max_docs < terms / kTermsPerLookup) {
+  if (source.reads_texts() || source.is_streamed() || max_docs < terms / kTermsPerLookup) {
     seen_.emplace();
     if (source.missing_term()) missing_ = number(*source.missing_term());
     return;

@@ -4,12 +4,14 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <ranges>
 
 #include "aggregate/date_rounding.h"
 #include "aggregate/geo_cell.h"
 #include "base/error.h"
 #include "columns/global_ordinals.h"
 #include "columns/zone_map.h"
+#include "postings/kernels.h"
 #include "values/geo_point.h"
 #include "values/number.h"
 
@@ -353,6 +355,26 @@ class CodeReader final : public KeySource {
     values_.code_of(column_->value_of(bounds.least), codes.first);
     values_.code_of(column_->value_of(bounds.greatest), codes.second);
     return codes;
+  }
+
+  bool mark_between(CodeBounds range, uint32_t from, uint32_t size, uint64_t* words) override {
+    if (!values_.ascends || missing_ || column_ == nullptr || column_->multi_valued() || !column_->is_narrow())
+      return false;
+    auto code_of = [this](uint64_t stored) {
+      uint64_t code = 0;
+      values_.code_of(column_->value_of(stored), code);
+      return code;
+    };
+    const auto all = std::views::iota(uint64_t{0}, column_->max_code + 1);
+    const auto begin = static_cast<uint64_t>(std::ranges::lower_bound(all, range.least, {}, code_of) - all.begin());
+    const auto end = static_cast<uint64_t>(std::ranges::upper_bound(all, range.greatest, {}, code_of) - all.begin());
+    if (begin >= end) return true;
+    if (end - begin > column_->max_code) return false;
+    alignas(64) std::array<uint32_t, kBatch> stored;
+    column_->codes.read(from, size, stored.data());
+    kernels().in_range_32(stored.data(), static_cast<uint32_t>(begin), static_cast<uint32_t>(end - begin - 1), size,
+                          words);
+    return true;
   }
 
   Place place_of(const v1::Value& value) const override { return values_.place_of(value); }

@@ -46,6 +46,10 @@ class KeySource {
   // document may have no code.
   virtual std::optional<std::pair<uint64_t, uint64_t>> bounds(uint32_t first, uint32_t last) = 0;
 
+  // Sets at least the bits of those of `size` documents that have a code in the range. Returns false instead if that
+  // would be slow, or exclude nothing.
+  virtual bool mark_between(CodeBounds range, uint32_t from, uint32_t size, uint64_t* words) = 0;
+
   virtual Place place_of(const v1::Value& value) const = 0;
   virtual void write(uint64_t code, v1::CompositeValue& out) const = 0;
 

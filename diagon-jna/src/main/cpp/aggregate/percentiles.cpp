@@ -3,7 +3,7 @@
 #include <charconv>
 #include <limits>
 
-#include "aggregate/aggregator.h"
+#include "aggregate/streaming_aggregator.h"
 #include "aggregate/tdigest.h"
 #include "aggregate/values_source.h"
 #include "base/error.h"
@@ -13,7 +13,7 @@
 namespace diagon {
 namespace {
 
-class PercentilesAggregator final : public Aggregator {
+class PercentilesAggregator final : public StreamingAggregator {
  public:
   PercentilesAggregator(const v1::PercentilesAggregation& aggregation, std::string_view name,
                         const AggregationContext& context)
@@ -49,7 +49,7 @@ class PercentilesAggregator final : public Aggregator {
     }
   }
   bool try_collect_window(const DocWindow& window) override {
-    if (!has_codes() || !column_->is_narrow()) return false;
+    if (!has_codes()) return false;
     std::array<uint32_t, kBatch + kCodePadding> codes;
     ValueWindow with(*column_, window);
     select_codes(*column_, with.docs(), codes.data());
@@ -64,8 +64,10 @@ class PercentilesAggregator final : public Aggregator {
       if (codes_.size() >= kRun) take_codes();
       return;
     }
-    auto add = [&](size_t i, int64_t value) { digest_of(owner_at(owners, i)).add(source_.to_finite(value)); };
-    each_value_or(column_, docs, source_.missing(), add);
+    collect_each(column_, docs, owners);
+  }
+  void collect_results(const ScriptResults& results, std::span<const uint32_t> docs, const uint32_t* owners) override {
+    collect_each(&results, docs, owners);
   }
   void result(uint32_t owner, v1::PartialAggregation& out) override {
     take_codes();
@@ -95,12 +97,19 @@ class PercentilesAggregator final : public Aggregator {
   // The number of values that are added to a digest at once.
   static constexpr uint64_t kRun = 64 * 1024;
 
+  void collect_each(const auto* values, std::span<const uint32_t> docs, const uint32_t* owners) {
+    auto add = [&](size_t i, int64_t value) { digest_of(owner_at(owners, i)).add(source_.to_finite(value)); };
+    each_value_or(values, docs, source_.missing(), add);
+  }
+
   bool is_finite() const {
     return std::isfinite(source_.to_double(column_->min)) && std::isfinite(source_.to_double(column_->max));
   }
-  // Whether each document has at most one value and documents without one are ignored. Values of owner 0 are then
+  // Whether each document has at most one narrow code and documents without one are ignored. Values of owner 0 are then
   // buffered as column codes, which sort faster than doubles.
-  bool has_codes() const { return column_ != nullptr && is_finite() && !column_->multi_valued() && !source_.missing(); }
+  bool has_codes() const {
+    return column_ != nullptr && column_->is_narrow() && is_finite() && !column_->multi_valued() && !source_.missing();
+  }
   void take_codes() {
     if (codes_.empty()) return;
     sort_codes(codes_);

@@ -1,12 +1,80 @@
 #include <algorithm>
-#include "aggregate/aggregator.h"
+#include "aggregate/streaming_aggregator.h"
+#include "aggregate/values_source.h"
+#include "query/hit_scores.h"
 #include "query/script/scripted_snapshot.h"
 
 namespace diagon {
 namespace {
 
-// An aggregation over the results of scripts. It records its documents, runs the scripts for exactly these, and replays
-// them to an ordinary aggregator. This takes 12 bytes for each document, but no aggregator has to run scripts.
+// Whether the aggregation has one script, and its aggregator is a StreamingAggregator.
+bool can_stream_results(const v1::Aggregation& a) {
+  if (a.script_fields_size() != 1 || !a.script_fields(0).has_script()) return false;
+  const std::string& name = a.script_fields(0).name();
+  if (a.has_terms()) {
+    const v1::TermsAggregation& terms = a.terms();
+    return terms.source().field() == name && !terms.has_grid() && terms.key_sources().empty() &&
+           !terms.has_adjacency_matrix() && !terms.has_significance() && terms.min_doc_count() != 0;
+  }
+  const std::array sources{&a.avg(),
+                           &a.min(),
+                           &a.max(),
+                           &a.sum(),
+                           &a.stats(),
+                           &a.extended_stats().source(),
+                           &a.value_count(),
+                           &a.cardinality().source(),
+                           &a.histogram().source(),
+                           &a.date_histogram().source()};
+  return std::ranges::any_of(sources, [&](const auto* source) { return !name.empty() && source->field() == name; }) ||
+         (a.has_percentiles() && !a.percentiles().has_hdr_digits() && a.percentiles().source().field() == name);
+}
+
+// Passes the results of a script to an aggregator as soon as a block has them, and keeps none.
+class StreamedScriptAggregator final : public Aggregator {
+ public:
+  StreamedScriptAggregator(const v1::Aggregation& aggregation, const AggregationContext& context)
+      : context_(context), plain_(aggregation), script_(aggregation.script_fields(0), context) {
+    if (script_.needs_scores()) scores_ = std::make_unique<HitScores>(context, context.scored_hits(true));
+    auto field = std::make_shared<FieldDef>(field_of_results(aggregation.script_fields(0), context));
+    kind_ = field->column_kind();
+    context_.request_fields[std::exchange(field->name, ValuesSource::kStreamedField)] = field;
+    context_.profiler = nullptr;  // it measures this aggregator
+    plain_.clear_script_fields();
+    aggregator_ = make_aggregator(plain_, context_);
+  }
+
+  void begin_segment(size_t segment) override {
+    segment_ = segment;
+    if (scores_ != nullptr) scores_->begin_segment(segment);
+    aggregator_->begin_segment(segment);
+  }
+  void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
+    auto& streaming = dynamic_cast<StreamingAggregator&>(*aggregator_);
+    for (size_t from = 0; from < docs.size(); from += DIAGON_SCRIPT_BLOCK) {
+      const auto block = docs.subspan(from, std::min<size_t>(DIAGON_SCRIPT_BLOCK, docs.size() - from));
+      const ScriptResults results(script_.values(segment_, block, scores_ == nullptr ? nullptr : scores_->of(block)),
+                                  kind_, block.size());
+      streaming.collect_results(results, block, owners == nullptr ? nullptr : owners + from);
+    }
+  }
+  void result(uint32_t owner, v1::PartialAggregation& out) override { aggregator_->result(owner, out); }
+  double metric(uint32_t owner, std::string_view property) const override {
+    return aggregator_->metric(owner, property);
+  }
+
+ private:
+  AggregationContext context_;
+  v1::Aggregation plain_;
+  Script script_;
+  std::unique_ptr<HitScores> scores_;
+  Column::Kind kind_;
+  std::unique_ptr<Aggregator> aggregator_;
+  size_t segment_ = 0;
+};
+
+// For all other aggregations of scripts and derived fields. It records its documents, computes columns for exactly
+// these, and replays them to an ordinary aggregator. The record takes 12 bytes for each document.
 class ScriptFieldsAggregator final : public Aggregator {
  public:
   ScriptFieldsAggregator(const v1::Aggregation& aggregation, const AggregationContext& context)
@@ -87,6 +155,7 @@ class ScriptFieldsAggregator final : public Aggregator {
 
 std::unique_ptr<Aggregator> make_with_script_fields(const v1::Aggregation& aggregation,
                                                     const AggregationContext& context) {
+  if (can_stream_results(aggregation)) return std::make_unique<StreamedScriptAggregator>(aggregation, context);
   return std::make_unique<ScriptFieldsAggregator>(aggregation, context);
 }
 

@@ -3,7 +3,7 @@
 #include <cmath>
 #include <limits>
 
-#include "aggregate/aggregator.h"
+#include "aggregate/streaming_aggregator.h"
 #include "aggregate/values_source.h"
 #include "base/also_avx2.h"
 #include "base/error.h"
@@ -38,7 +38,7 @@ DIAGON_ALSO_AVX2 uint64_t sum_of_squares(std::span<const uint32_t> codes, uint32
   return sum;
 }
 
-class StatsAggregator final : public Aggregator {
+class StatsAggregator final : public StreamingAggregator {
  public:
   StatsAggregator(const v1::ValueSource& source, const char* name, bool extended, double sigma,
                   const AggregationContext& context)
@@ -59,21 +59,18 @@ class StatsAggregator final : public Aggregator {
       if (extended_) add_squares(docs);
       return;
     }
-    if (owners != nullptr && !extended_ && column_ != nullptr && column_->kind == Column::Kind::kLong &&
-        !column_->multi_valued() && (column_->is_dense() || !source_.missing()))
+    if (owners != nullptr && !extended_ && column_ != nullptr && is_finite() && !column_->multi_valued() &&
+        (column_->is_dense() || !source_.missing()))
       return column_->is_narrow() ? add_owned({docs, owners}, narrow_) : add_owned({docs, owners}, wide_);
-    auto add = [&](size_t i, int64_t encoded) {
-      double value = source_.to_double(encoded);
-      uint32_t owner = owner_at(owners, i);
-      if (owner >= stats_.size()) grow(owner);
-      Stats& stats = stats_[owner];
-      ++stats.count;
-      stats.sum.add(value);
-      if (value < stats.min) stats.min = value;
-      if (value > stats.max) stats.max = value;
-      if (extended_) squares_[owner].add(value * value);
-    };
-    each_value_or(column_, docs, source_.missing(), add);
+    collect_each(column_, docs, owners);
+  }
+  void collect_results(const ScriptResults& results, std::span<const uint32_t> docs, const uint32_t* owners) override {
+    if (owners == nullptr && results.is_dense() && is_double() && !extended_) {
+      const auto values = results.values();
+      return add_values(0, values.size(), std::ranges::min(values), std::ranges::max(values),
+                        sum_of_doubles(values, 0));
+    }
+    collect_each(&results, docs, owners);
   }
 
   bool try_collect_window(const DocWindow& window) override {
@@ -149,6 +146,21 @@ class StatsAggregator final : public Aggregator {
     uint32_t min = UINT32_MAX, max = 0;
   };
 
+  void collect_each(const auto* values, std::span<const uint32_t> docs, const uint32_t* owners) {
+    auto add = [&](size_t i, int64_t encoded) {
+      double value = source_.to_double(encoded);
+      uint32_t owner = owner_at(owners, i);
+      if (owner >= stats_.size()) grow(owner);
+      Stats& stats = stats_[owner];
+      ++stats.count;
+      stats.sum.add(value);
+      if (value < stats.min) stats.min = value;
+      if (value > stats.max) stats.max = value;
+      if (extended_) squares_[owner].add(value * value);
+    };
+    each_value_or(values, docs, source_.missing(), add);
+  }
+
   void add_values(uint32_t owner, uint64_t count, int64_t min, int64_t max, double sum) {
     if (count == 0) return;
     if (owner >= stats_.size()) grow(owner);
@@ -177,12 +189,15 @@ class StatsAggregator final : public Aggregator {
     return window.count;
   }
   bool is_double() const noexcept { return source_.kind() == Column::Kind::kDouble; }
+  bool is_finite() const { return std::isfinite(source_.to_double(column_->max) - source_.to_double(column_->min)); }
   void add_all(std::span<const uint32_t> docs) {
     if (column_ == nullptr) return add_missing(docs.size());
     const uint64_t count = wide_.read(*column_, {docs, nullptr}).docs.size();
     CodeTotals sum;
     for (uint64_t code : wide_.codes) sum.add(code);
-    add_codes(sum, count, is_double() ? sum_of_doubles(wide_.codes) : sum_of(sum, *column_, count));
+    add_codes(
+        sum, count,
+        is_double() ? sum_of_doubles(wide_.codes, static_cast<uint64_t>(column_->base)) : sum_of(sum, *column_, count));
     add_missing(docs.size() - count);
   }
   // The squares of integers below 2^25 are exact doubles, and those of a window have an exact sum of 64 bits.
@@ -211,15 +226,16 @@ class StatsAggregator final : public Aggregator {
     };
     each_value_or(column_, docs, source_.missing(), add);
   }
-  double sum_of_doubles(std::span<const uint64_t> codes) const {
+  static double sum_of_doubles(const auto& codes, uint64_t base) {
     // Four sums in parallel, because each addition has to wait for the one before.
     std::array<CompensatedSum, 4> sums;
-    for (size_t i = 0; i < codes.size(); ++i) sums[i % 4].add(from_sortable(column_->value_of(codes[i])));
+    for (size_t i = 0; i < codes.size(); ++i)
+      sums[i % 4].add(from_sortable(static_cast<int64_t>(base + static_cast<uint64_t>(codes[i]))));
     for (size_t i = 1; i < sums.size(); ++i) sums[0].add(sums[i].value);
     return sums[0].value;
   }
 
-  // Adds integers, one per document, by owner.
+  // Adds finite numbers, one per document, by owner.
   template <typename T>
   void add_owned(OwnedDocs all, BatchCodes<T>& batch) {
     all = batch.read(*column_, all);
@@ -227,9 +243,12 @@ class StatsAggregator final : public Aggregator {
     uint32_t last = 0;
     for (size_t i = 0; i < all.docs.size(); ++i) last = std::max(last, all.owners[i]);
     if (last >= stats_.size()) grow(last);
-    if (column_->is_narrow() && last < all.docs.size() / 8) return add_totals(batch.codes.data(), all, last + 1);
+    if (column_->kind == Column::Kind::kLong && column_->is_narrow() && last < all.docs.size() / 8)
+      return add_totals(batch.codes.data(), all, last + 1);
+    const Column::Kind kind = column_->kind;
+    const auto base = static_cast<uint64_t>(column_->base);
     for (size_t i = 0; i < all.docs.size(); ++i) {
-      const auto value = static_cast<double>(column_->value_of(batch.codes[i]));
+      const double value = as_double(kind, static_cast<int64_t>(base + batch.codes[i]));
       Stats& stats = stats_[all.owners[i]];
       ++stats.count;
       stats.sum.add_finite(value);

@@ -1,13 +1,13 @@
 #include "aggregate/tdigest.h"
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <limits>
 #include <numbers>
+#include <numeric>
 
-#include "columns/column.h"
 #include "columns/compensated_sum.h"
-#include "columns/sorted_values.h"
 
 namespace diagon {
 namespace {
@@ -15,6 +15,7 @@ namespace {
 // Values are buffered and then sorted together. The buffer grows with the number of values so far, within these bounds.
 // A larger buffer means fewer passes over the centroids, which saves time and keeps errors small.
 constexpr size_t kLeastBuffer = 1024, kMostBuffer = 64 * 1024;
+constexpr double kBufferGrowth = 8;
 // While values are added, centroids are this many times finer than the compression asks for. They are merged to the
 // final size once, at the end, because every pass adds to the error.
 constexpr double kFiner = 4;
@@ -27,7 +28,39 @@ double next_limit(double q, double compression) {
   return angle >= std::numbers::pi / 2 ? 1 : (std::sin(angle) + 1) / 2;
 }
 
-// values: ascending.
+// Moves the values of some ascending ranks, which count from `first`, to their places, with no greater value before
+// and no lesser one behind each. It is a radix sort from the highest digit on that leaves out the buckets without a
+// rank. Each level takes at least three of the 64 bits.
+void sort_around(std::span<double> values, std::span<const size_t> ranks, size_t first = 0) {
+  constexpr size_t kFewValues = 32;
+  if (values.size() < kFewValues) return std::sort(values.begin(), values.end());
+  auto key_of = [](double value) {
+    const auto bits = std::bit_cast<int64_t>(value);
+    return static_cast<uint64_t>(bits ^ (bits >> 63 | INT64_MIN));
+  };
+  uint64_t least = UINT64_MAX, greatest = 0;
+  for (double value : values) {
+    least = std::min(least, key_of(value));
+    greatest = std::max(greatest, key_of(value));
+  }
+  if (least == greatest) return;
+  const auto shift = std::bit_width((greatest - least) / (values.size() / 2));
+  auto bucket_of = [=](double value) { return (key_of(value) - least) >> shift; };
+  std::vector<uint32_t> ends(((greatest - least) >> shift) + 1);
+  for (double value : values) ++ends[bucket_of(value)];
+  std::exclusive_scan(ends.begin(), ends.end(), ends.begin(), 0u);
+  for (double value : std::vector(values.begin(), values.end())) values[ends[bucket_of(value)]++] = value;
+  while (!ranks.empty()) {
+    const uint64_t bucket = bucket_of(values[ranks[0] - first]);
+    const size_t begin = bucket == 0 ? 0 : ends[bucket - 1];
+    size_t within = 1;
+    while (within < ranks.size() && ranks[within] < first + ends[bucket]) ++within;
+    sort_around(values.first(ends[bucket]).subspan(begin), ranks.first(within), first + begin);
+    ranks = ranks.subspan(within);
+  }
+}
+
+// values: the least is the first, and the greatest the last.
 double mean_of(std::span<const double> values) {
   auto count = static_cast<double>(values.size());
   // The sum of very large numbers could overflow to infinity, so their parts are summed up instead.
@@ -46,42 +79,42 @@ TDigest::TDigest(double compression)
 void TDigest::add(double value) {
   buffer_.push_back(value);
   if (buffer_.size() >= kLeastBuffer &&
-      (buffer_.size() >= kMostBuffer || static_cast<double>(buffer_.size()) >= total_))
+      (buffer_.size() >= kMostBuffer || static_cast<double>(buffer_.size()) >= kBufferGrowth * total_))
     take_buffer();
 }
 
 void TDigest::take_buffer() {
-  if (buffer_.size() < kLeastBuffer) {
-    std::sort(buffer_.begin(), buffer_.end());
-  } else {
-    constexpr uint64_t kSign = uint64_t{1} << 63;  // maps signed order to unsigned order
-    codes_.clear();
-    for (double value : buffer_) codes_.push_back(static_cast<uint64_t>(to_sortable(value)) ^ kSign);
-    sort_codes(codes_);
-    for (size_t i = 0; i < codes_.size(); ++i) buffer_[i] = from_sortable(static_cast<int64_t>(codes_[i] ^ kSign));
-  }
-  add_ascending(buffer_);
+  const std::vector<size_t> ranks = centroid_ranks(buffer_.size());
+  sort_around(buffer_, ranks);
+  add_centroids(buffer_, ranks);
   buffer_.clear();
 }
 
-void TDigest::add_ascending(std::span<const double> values) {
+void TDigest::add_ascending(std::span<const double> values) { add_centroids(values, centroid_ranks(values.size())); }
+
+// Many values are cut into centroids directly. compress then sorts centroids instead of all values.
+std::vector<size_t> TDigest::centroid_ranks(size_t count) const {
+  std::vector<size_t> ranks;
+  const auto total = static_cast<double>(count);
+  for (size_t from = 0; from < count; from = ranks.back() + 1) {
+    const double limit =
+        count < kLeastBuffer ? 0 : total * next_limit(static_cast<double>(from) / total, kFiner * compression_);
+    ranks.push_back(from);
+    ranks.push_back(std::clamp(static_cast<size_t>(limit), from + 1, count) - 1);
+  }
+  return ranks;
+}
+
+void TDigest::add_centroids(std::span<const double> values, std::span<const size_t> ranks) {
   if (values.empty()) return;
   min_ = std::min(min_, values.front());
   max_ = std::max(max_, values.back());
-  auto total = static_cast<double>(values.size());
-  total_ += total;
-  if (values.size() < kLeastBuffer) {
-    for (double value : values) centroids_.push_back({value, 1});
-    return;
+  total_ += static_cast<double>(values.size());
+  for (size_t i = 0; i < ranks.size(); i += 2) {
+    const auto own = values.first(ranks[i + 1] + 1).subspan(ranks[i]);
+    centroids_.push_back({own.size() == 1 ? own[0] : mean_of(own), static_cast<double>(own.size())});
   }
-  // The values ascend, so they are cut into centroids directly. compress then sorts centroids instead of all values.
-  for (size_t from = 0; from < values.size();) {
-    double limit = total * next_limit(static_cast<double>(from) / total, kFiner * compression_);
-    size_t end = std::clamp(static_cast<size_t>(limit), from + 1, values.size());
-    centroids_.push_back({mean_of(values.subspan(from, end - from)), static_cast<double>(end - from)});
-    from = end;
-  }
-  compress(kFiner * compression_);
+  if (values.size() >= kLeastBuffer) compress(kFiner * compression_);
 }
 
 void TDigest::compress(double compression) {

@@ -32,6 +32,10 @@ class TDigest {
     double weight;
   };
   void take_buffer();
+  // The first and the last rank of each centroid that so many values are cut into.
+  std::vector<size_t> centroid_ranks(size_t count) const;
+  // The values are sorted at least around these ranks.
+  void add_centroids(std::span<const double> values, std::span<const size_t> ranks);
   void compress(double compression);
   void finish();
 
@@ -42,7 +46,6 @@ class TDigest {
   size_t passes_ = 0;
   std::vector<Centroid> centroids_;
   std::vector<double> buffer_;
-  std::vector<uint64_t> codes_;  // sort buffer
 };
 
 }  // namespace diagon

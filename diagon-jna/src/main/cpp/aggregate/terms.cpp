@@ -5,7 +5,6 @@
 #include <optional>
 #include <string>
 
-#include "aggregate/aggregator.h"
 #include "aggregate/alias_docs.h"
 #include "aggregate/background.h"
 #include "aggregate/bucket_order.h"
@@ -15,7 +14,9 @@
 #include "aggregate/hyperloglog.h"
 #include "aggregate/include_exclude.h"
 #include "aggregate/key_counts.h"
+#include "aggregate/order_metric.h"
 #include "aggregate/significance.h"
+#include "aggregate/streaming_aggregator.h"
 #include "aggregate/values_source.h"
 #include "base/hash.h"
 #include "query/script/script.h"
@@ -29,7 +30,7 @@ const char* aggregation_type(const v1::TermsAggregation& spec) {
   return spec.has_significance() ? "significant_terms" : spec.max_doc_count() != 0 ? "rare_terms" : "terms";
 }
 
-class TermsAggregator final : public Aggregator {
+class TermsAggregator final : public StreamingAggregator {
  public:
   TermsAggregator(const v1::Aggregation& aggregation, const AggregationContext& context)
       : context_(context),
@@ -46,7 +47,12 @@ class TermsAggregator final : public Aggregator {
     if (spec_.significance().has_script()) heuristic_.emplace(spec_.significance().script(), context);
     if (keys_.size() == 0) return;
     buckets_.use_range(keys_.first(), keys_.size());
-    if (context.is_top_level(aggregation) && pays_to_defer()) deferred_.emplace(context);
+    if (context.is_top_level(aggregation) && pays_to_defer(aggregation)) {
+      order_metric_ = OrderMetric::of(aggregation, source_, keys_, context);
+      // Any other order by a sub-aggregation needs its results for all buckets.
+      auto is_known = [](const auto& order) { return order.path() == "_count" || order.path() == "_key"; };
+      if (order_metric_ || std::ranges::all_of(spec_.order(), is_known)) deferred_.emplace(context);
+    }
     if (!filter_.active()) return;
     reserve_memory(context, keys_.size());
     verdicts_.resize(keys_.size());
@@ -63,45 +69,38 @@ class TermsAggregator final : public Aggregator {
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
     for (size_t i = 0; deferred_ && i < docs.size(); ++i) deferred_->add(segment_, docs[i]);
+    if (order_metric_) order_metric_->collect(segment_, column_, docs);
     if (owners == nullptr && counts_only()) return key_counts().count(column_, docs);
     if (spec_.has_significance()) count_owners(docs, owners);
     if (has_single_keys()) return collect_single(docs, owners);
-    matched_.clear();
-    matched_buckets_.clear();
-    bool gather = !sub_aggregators_.empty();
-    size_t last = SIZE_MAX;
-    int64_t last_key = 0;
-    auto add = [&](size_t i, int64_t key) {
-      if ((last == i && last_key == key) || !accepts(key)) return;  // a document counts once per key
-      last = i;
-      last_key = key;
-      uint32_t bucket = buckets_.find_or_add(owner_at(owners, i), key);
-      ++buckets_.counts[bucket];
-      if (!gather) return;
-      matched_.push_back(docs[i]);
-      matched_buckets_.push_back(bucket);
-    };
+    if (texts_) {
+      return collect_keys(docs, owners, [&](auto& add) {
+        for (size_t i = 0; i < docs.size() && !context_.deadline->expired(); ++i) {
+          for (int64_t key : keys_of_texts(docs[i], owner_at(owners, i))) add(i, key);
+        }
+      });
+    }
     size_t read = SIZE_MAX;                                  // the document that has these terms
     const std::unordered_set<std::string>* terms = nullptr;  // those outside of repeated text
-    auto add_value = [&](size_t i, int64_t value) {
+    collect_each(column_, docs, owners, [&](size_t i, int64_t value) -> std::optional<int64_t> {
       if (duplicates_) {
         if (read != i) terms = &duplicates_->terms_of(segment_, docs[i], owner_at(owners, i));
         read = i;
-        if (!terms->contains(column_->term(value))) return;
+        if (!terms->contains(column_->term(value))) return std::nullopt;
       }
-      add(i, keys_.key_of(value));
-    };
-    auto add_missing = [&](size_t i) {
-      if (keys_.missing()) add(i, *keys_.missing());
-    };
-    if (!texts_) each_value(column_, docs, add_value, add_missing);
-    for (size_t i = 0; texts_ && i < docs.size() && !context_.deadline->expired(); ++i) {
-      for (int64_t key : keys_of_texts(docs[i], owner_at(owners, i))) add(i, key);
-    }
-    sub_aggregators_.collect(matched_, matched_buckets_.data());
+      return keys_.key_of(value);
+    });
+  }
+  void collect_results(const ScriptResults& results, std::span<const uint32_t> docs, const uint32_t* owners) override {
+    std::vector<int64_t> keys;
+    for (const std::string& text : results.texts()) keys.push_back(keys_.number(text));
+    collect_each(&results, docs, owners, [&](size_t, int64_t value) {
+      return std::optional(source_.is_string() ? keys[static_cast<size_t>(value)] : value);
+    });
   }
 
   bool try_collect_window(const DocWindow& window) override {
+    if (order_metric_) return false;
     if (deferred_) deferred_->add(segment_, window);
     return counts_only() && key_counts().count_window(column_, window);
   }
@@ -112,11 +111,14 @@ class TermsAggregator final : public Aggregator {
   void precompute_segment() override { key_counts().count_segment(column_, max_doc_); }
 
   bool can_merge() const override {
+    constexpr uint64_t kMatchesPerKey = 4;  // for fewer, the array of a helper costs more than its work saves
+    if (order_metric_ && context_.max_matches / kMatchesPerKey < keys_.size()) return false;
     return keys_.are_global() && !duplicates_ && (deferred_ || sub_aggregators_.can_merge());
   }
   void merge(Aggregator& aggregator, std::span<const uint32_t> owners) override {
     auto& other = static_cast<TermsAggregator&>(aggregator);
     if (other.key_counts_) key_counts().merge(*other.key_counts_);  // only a top-level aggregation has them
+    if (order_metric_) order_metric_->merge(*other.order_metric_);
     if (deferred_) return deferred_->merge(*other.deferred_);
     merge_by_owner(owner_counts_, other.owner_counts_, owners, context_, [](uint64_t& a, uint64_t b) { a += b; });
     sub_aggregators_.merge(other.sub_aggregators_, buckets_.merge(other.buckets_, owners));
@@ -128,6 +130,7 @@ class TermsAggregator final : public Aggregator {
     uint64_t documents = 0;
     std::vector<Candidate> best = candidates(owner, documents);
     if (spec_.max_doc_count() != 0) drop_frequent(best, partial);
+    if (order_metric_ && owner == 0) collect_deferred(best);
     size_t wanted = std::min<size_t>(spec_.shard_size(), best.size());
     if (spec_.has_significance()) {
       order_by_significance(best, wanted, owner, partial);
@@ -135,7 +138,7 @@ class TermsAggregator final : public Aggregator {
       order_buckets(best, wanted, spec_, sub_aggregators_,
                     [this](int64_t a, int64_t b) { return keys_.compare(a, b); });
     }
-    if (deferred_ && owner == 0) collect_deferred(std::span(best).first(wanted));
+    if (deferred_ && !order_metric_ && owner == 0) collect_deferred(std::span(best).first(wanted));
     for (size_t i = 0; i < wanted; ++i) documents -= best[i].count;
     partial.set_sum_other_doc_count(documents);
     consume_buckets(context_, wanted);
@@ -162,13 +165,11 @@ class TermsAggregator final : public Aggregator {
 
   // Whether sub-aggregations should run only for the returned buckets, in a second pass, as in OpenSearch's
   // breadth_first mode. That pass reads the keys again, so it pays only if most buckets are dropped.
-  bool pays_to_defer() const {
-    constexpr uint64_t kKeysPerBucket = 16;
-    // An order by a sub-aggregation needs its results for all buckets, so it cannot be deferred.
-    auto is_known = [](const auto& order) { return order.path() == "_count" || order.path() == "_key"; };
+  bool pays_to_defer(const v1::Aggregation& aggregation) const {
+    auto is_slow = [](const v1::Aggregation& sub) { return sub.has_top_hits() || sub.has_percentiles(); };
+    const uint64_t keys_per_bucket = std::ranges::any_of(aggregation.sub_aggregations(), is_slow) ? 2 : 16;
     return !sub_aggregators_.empty() && !sub_aggregators_.has_doc_counts() && !wants_empty_buckets() &&
-           !spec_.has_significance() && std::ranges::all_of(spec_.order(), is_known) &&
-           keys_.size() / kKeysPerBucket > spec_.shard_size();
+           !spec_.has_significance() && keys_.size() / keys_per_bucket > spec_.shard_size();
   }
   // Numbers the buckets, and passes their documents to the sub-aggregations.
   void collect_deferred(std::span<Candidate> buckets) {
@@ -198,6 +199,38 @@ class TermsAggregator final : public Aggregator {
                             });
                         sub_aggregators_.collect(matched_, matched_buckets_.data());
                       });
+  }
+
+  // key_of(i, value) is empty if this value of docs[i] does not count.
+  void collect_each(const auto* values, std::span<const uint32_t> docs, const uint32_t* owners, auto&& key_of) {
+    collect_keys(docs, owners, [&](auto& add) {
+      auto add_value = [&](size_t i, int64_t value) {
+        if (const auto key = key_of(i, value)) add(i, *key);
+      };
+      each_value(values, docs, add_value, [&](size_t i) {
+        if (keys_.missing()) add(i, *keys_.missing());
+      });
+    });
+  }
+  // each_key(add) calls add(i, key) for the keys of each docs[i]. Equal keys follow each other.
+  void collect_keys(std::span<const uint32_t> docs, const uint32_t* owners, auto&& each_key) {
+    matched_.clear();
+    matched_buckets_.clear();
+    bool gather = !sub_aggregators_.empty();
+    size_t last = SIZE_MAX;
+    int64_t last_key = 0;
+    auto add = [&](size_t i, int64_t key) {
+      if ((last == i && last_key == key) || !accepts(key)) return;  // a document counts once per key
+      last = i;
+      last_key = key;
+      uint32_t bucket = buckets_.find_or_add(owner_at(owners, i), key);
+      ++buckets_.counts[bucket];
+      if (!gather) return;
+      matched_.push_back(docs[i]);
+      matched_buckets_.push_back(bucket);
+    };
+    each_key(add);
+    sub_aggregators_.collect(matched_, matched_buckets_.data());
   }
 
   // Whether each document has at most one key, keys fit into an array, and no document or key is left out.
@@ -271,10 +304,20 @@ class TermsAggregator final : public Aggregator {
         documents = top.documents;
         return all;
       }
+      if (order_metric_) {
+        key_counts_->each(min_count, [&](int64_t key) {
+          if (filter_.active() && !accepts(key)) return;
+          documents += key_counts_->of(key);
+          order_metric_->offer({key, key_counts_->of(key), kNoBucket}, spec_.shard_size(), all);
+        });
+        order_metric_->drop_displaced(all);
+        return all;
+      }
       key_counts_->each(min_count, [&](int64_t key) {
         if (accepts(key)) all.push_back({key, key_counts_->of(key), kNoBucket});
       });
     }
+    all.reserve(buckets_.ords_of_owner(owner).size());
     for (uint32_t bucket : buckets_.ords_of_owner(owner)) {
       uint64_t count = sub_aggregators_.doc_count(bucket, buckets_.counts[bucket]);
       if (count >= spec_.shard_min_doc_count()) all.push_back({buckets_.key(bucket), count, bucket});
@@ -394,6 +437,7 @@ class TermsAggregator final : public Aggregator {
   std::vector<uint32_t> matched_, matched_buckets_;
   BatchCodes<uint32_t> batch_;
   std::optional<DeferredDocs> deferred_;
+  std::unique_ptr<OrderMetric> order_metric_;  // only with deferred_
 };
 
 }  // namespace

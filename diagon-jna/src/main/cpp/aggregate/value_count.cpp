@@ -1,12 +1,12 @@
 #include <limits>
 
-#include "aggregate/aggregator.h"
+#include "aggregate/streaming_aggregator.h"
 #include "aggregate/values_source.h"
 
 namespace diagon {
 namespace {
 
-class ValueCountAggregator final : public Aggregator {
+class ValueCountAggregator final : public StreamingAggregator {
  public:
   ValueCountAggregator(const v1::ValueSource& source, const AggregationContext& context)
       : context_(context),
@@ -40,17 +40,9 @@ class ValueCountAggregator final : public Aggregator {
     counts_[owner] += values;
     return true;
   }
-  void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
-    size_t last = SIZE_MAX;
-    auto add = [&](size_t i, int64_t) {
-      if (counts_docs_ && std::exchange(last, i) == i) return;
-      make_room(counts_, owner_at(owners, i), context_);
-      ++counts_[owner_at(owners, i)];
-    };
-    bool missing = source_.missing() || source_.missing_term();
-    each_value(column_, docs, add, [&](size_t i) {
-      if (missing) add(i, 0);
-    });
+  void collect(std::span<const uint32_t> docs, const uint32_t* owners) override { collect_each(column_, docs, owners); }
+  void collect_results(const ScriptResults& results, std::span<const uint32_t> docs, const uint32_t* owners) override {
+    collect_each(&results, docs, owners);
   }
   void result(uint32_t owner, v1::PartialAggregation& out) override {
     out.mutable_stats()->set_count(owner < counts_.size() ? counts_[owner] : 0);
@@ -62,6 +54,19 @@ class ValueCountAggregator final : public Aggregator {
   }
 
  private:
+  void collect_each(const auto* values, std::span<const uint32_t> docs, const uint32_t* owners) {
+    size_t last = SIZE_MAX;
+    auto add = [&](size_t i, int64_t) {
+      if (counts_docs_ && std::exchange(last, i) == i) return;
+      make_room(counts_, owner_at(owners, i), context_);
+      ++counts_[owner_at(owners, i)];
+    };
+    bool missing = source_.missing() || source_.missing_term();
+    each_value(values, docs, add, [&](size_t i) {
+      if (missing) add(i, 0);
+    });
+  }
+
   const AggregationContext& context_;
   ValuesSource source_;
   const bool counts_docs_;  // all ranges of a document are one value

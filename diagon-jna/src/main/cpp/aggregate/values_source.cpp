@@ -114,8 +114,8 @@ const Column* ValuesSource::column(size_t segment) const {
   return column != nullptr && column->kind == kind_ ? column : nullptr;
 }
 
-std::optional<ValuesSource::Bounds> ValuesSource::bounds() const {
-  if (kind_ != Column::Kind::kLong) return std::nullopt;
+std::optional<ValuesSource::Bounds> ValuesSource::bounds(Column::Kind kind) const {
+  if (kind_ != kind || is_streamed()) return std::nullopt;
   Bounds all{missing_.value_or(INT64_MAX), missing_.value_or(INT64_MIN), 0};
   bool any = missing_.has_value();
   for (size_t segment = 0; segment < context_.snapshot.segment_count(); ++segment) {

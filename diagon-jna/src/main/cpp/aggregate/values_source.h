@@ -41,6 +41,10 @@ class ValuesSource {
   ValuesSource(const v1::ValueSource& source, const QueryContext& context, const char* aggregation, Accepts accepts,
                const ZoneRules& zone = ZoneRules());
 
+  // The name of a field without columns. A StreamingAggregator gets its values from a script.
+  static constexpr const char* kStreamedField = "..streamed";
+  bool is_streamed() const noexcept { return field_ != nullptr && field_->name == kStreamedField; }
+
   // Null if the field is not mapped.
   const FieldDef* field() const noexcept { return field_; }
   Column::Kind kind() const noexcept { return kind_; }
@@ -56,8 +60,8 @@ class ValuesSource {
     int64_t min, max;  // column values, including the missing value
     uint64_t docs_with_value;
   };
-  // Covers all segments. Empty if there is no value, or if the kind is not kLong.
-  std::optional<Bounds> bounds() const;
+  // Covers all segments. Empty if there is no value, or if the values are streamed or have another kind.
+  std::optional<Bounds> bounds(Column::Kind kind = Column::Kind::kLong) const;
 
   double to_double(int64_t value) const noexcept { return as_double(kind_, value); }
   // For aggregations that sort or interpolate values. Only scripts return values that are not finite.
@@ -80,8 +84,8 @@ class ValuesSource {
 };
 
 // Calls f(i, v) for every value v of docs[i], and f(i, *missing) if docs[i] has no value and `missing` is set.
-template <typename F>
-void each_value_or(const Column* column, std::span<const uint32_t> docs, std::optional<int64_t> missing, F&& f) {
+template <typename Values, typename F>
+void each_value_or(const Values* column, std::span<const uint32_t> docs, std::optional<int64_t> missing, F&& f) {
   each_value(column, docs, f, [&](size_t i) {
     if (missing) f(i, *missing);
   });

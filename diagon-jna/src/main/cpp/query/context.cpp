@@ -126,8 +126,16 @@ NestedParents::NestedParents(const Snapshot& snapshot, size_t segment, const Nes
 
 uint32_t NestedParents::first_of(uint32_t parent, uint32_t from) const {
   if (levels_.empty()) return parent;
-  // Searches ascend, so the next one is mostly near: doubles the step until it is passed, then bisects.
   auto size = static_cast<uint32_t>(levels_.front().size());
+  // Searches ascend, so the next one is mostly near. Counting in a cache line has no branches to mispredict.
+  constexpr uint32_t kLine = 16, kNearLines = 32;
+  for (uint32_t i = 0; i < kNearLines && levels_.size() == 1 && uint64_t{from} + kLine <= size; ++i, from += kLine) {
+    const uint32_t* line = &levels_.front()[from];
+    if (line[kLine - 1] < parent) continue;
+    for (uint32_t k = 0; k < kLine; ++k) from += line[k] < parent ? 1 : 0;
+    return from;
+  }
+  // Doubles the step until the parent is passed, then bisects.
   uint32_t low = from, step = 1;
   while (low < size && step < size - low && parent_of(low + step) < parent) {
     low += step;

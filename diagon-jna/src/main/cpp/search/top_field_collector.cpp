@@ -188,12 +188,13 @@ void TopFieldCollector::keep_first(Hits& hits, size_t count) {
 }
 
 void TopFieldCollector::collect(std::span<const uint32_t> docs, const double* scores, const uint32_t* owners) {
-  constexpr size_t kStep = 256;  // small, so that keys that are slow to compute soon have a bound
-  for (size_t begin = 0; begin < docs.size(); begin += kStep) {
+  for (size_t begin = 0, size; begin < docs.size(); begin += size) {
+    // The first step is small, so that keys that are slow to compute soon have a bound. Scripts need large ones.
+    size = collected_end_ == 0 ? 256 : 1024;
     const int64_t max_key = owners == nullptr ? competitive_keys().greatest : INT64_MAX;
     if (owners == nullptr) segment_keys_[0]->set_max_key(max_key);
     DIAGON_ASSERT(owners == nullptr || after_.empty());  // so all documents stay, in the places of their owners
-    auto step = docs.subspan(begin, std::min(kStep, docs.size() - begin));
+    auto step = docs.subspan(begin, std::min(size, docs.size() - begin));
     const double* step_scores = scores == nullptr ? nullptr : scores + begin;
     read_candidates(step, step_scores, max_key);
     collect_step(step, step_scores, owners == nullptr ? nullptr : owners + begin);

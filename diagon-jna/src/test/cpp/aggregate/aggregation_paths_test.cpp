@@ -5,11 +5,34 @@
 
 #include "aggregate/alias_docs.h"
 #include "base/error.h"
+#include "query/script/script.h"
+#include "query/script/script_call.h"
 #include "search/search_fixture.h"
 #include "suite.h"
 
 namespace diagon {
 namespace {
+
+// A script host whose scripts name a field, and return its values in descending order.
+int32_t return_field(diagon_script_call* raw) {
+  static v1::ScriptField field;
+  auto& call = static_cast<ScriptCall&>(*raw);
+  if (call.operation == DIAGON_SCRIPT_OPEN)
+    return !field.ParseFromArray(call.script, static_cast<int>(call.script_length));
+  const auto column = call.read(field.script().source(), 0, static_cast<uint32_t>(call.count), nullptr);
+  auto first = [&](uint32_t doc) { return column.offsets == nullptr ? doc : column.offsets[doc]; };
+  const bool has_texts = column.kind == v1::ValueFormat::STRING;
+  for (uint32_t doc = 0; doc < call.count; ++doc) {
+    if (column.offsets != nullptr) call.returned.add_counts(first(doc + 1) - first(doc));
+    for (uint32_t i = first(doc + 1); i-- > first(doc);) {
+      call.returned.add_numbers(has_texts ? call.returned.texts_size() : column.values[i]);
+      if (has_texts)
+        call.returned.add_texts(reinterpret_cast<const char*>(column.values[2 * i]),
+                                static_cast<size_t>(column.values[2 * i + 1]));
+    }
+  }
+  return DIAGON_OK;
+}
 
 // An aggregation returns the same result whether it reads whole segments, batches of documents, or the documents of a
 // parent's bucket.
@@ -52,6 +75,14 @@ class AggregationPathsTest : public ::testing::Test {
     if (deletions) {
       for (int n = 10; n > 0; --n) fixture_.remove("d" + std::to_string(pick(id)));
       fixture_.shard().refresh();
+    }
+  }
+  void fill_single_values() {
+    auto value = [&](int bound) { return pick(9) == 0 ? "null" : std::to_string(pick(bound)); };
+    for (int i = 0; i < 1800; ++i) {
+      fixture_.index(std::to_string(i % 1700), R"({"number":)" + std::to_string(pick(900)) + R"(,"tag":)" + value(900) +
+                                                   R"(,"price":)" + value(200) + "}");
+      if (i % 600 == 599) fixture_.shard().refresh();
     }
   }
   v1::Aggregation aggregation() {
@@ -282,6 +313,90 @@ TEST(LiveBatches, ListLiveDocumentsUntilTheDeadline) {
   EXPECT_EQ(list(&live, unlimited), (std::vector<uint32_t>{1, kBatch + 2}));
   EXPECT_EQ(list(nullptr, unlimited).size(), kBatch + 3);
   EXPECT_TRUE(list(nullptr, passed).empty());
+}
+
+TEST_F(AggregationPathsTest, TheResultsOfAScriptAggregateLikeAField) {
+  fill(true);
+  using Format = v1::ValueFormat;
+  const std::map<std::string, Format::Kind> kinds{{"tag", Format::STRING},
+                                                  {"number", Format::LONG},
+                                                  {"price", Format::DOUBLE},
+                                                  {"when", Format::DATE},
+                                                  {"flag", Format::BOOLEAN}};
+  set_script_host(return_field);
+  for (int round = 0; round < 150; ++round) {
+    SCOPED_TRACE(round);
+    v1::ShardSearchRequest request;
+    v1::Aggregation* a = request.add_aggregations();
+    if (round % 2 == 0) {  // each document is in two buckets
+      for (int i = 0; i < 2; ++i) a->mutable_filters()->add_filters()->mutable_match_all();
+      a = a->add_sub_aggregations();
+    }
+    *a = aggregation();
+    auto result = [&] { return round % 2 == 0 ? answer(request).filters().sub_aggregations(1) : answer(request); };
+    const v1::PartialAggregation expected = result();
+    for (const auto* source :
+         {&a->terms().source(), &a->histogram().source(), &a->date_histogram().source(), &a->range().source(),
+          &a->stats(), &a->sum(), &a->cardinality().source(), &a->value_count()}) {
+      if (source->field().empty()) continue;
+      v1::ScriptField& field = *a->add_script_fields();
+      field.set_name("..script");
+      field.mutable_script()->set_source(source->field());
+      field.mutable_script()->set_value_type(kinds.at(source->field()));
+      const_cast<v1::ValueSource*>(source)->set_field(field.name());
+    }
+    expect_same(result(), expected);
+  }
+  set_script_host(nullptr);
+}
+
+TEST_F(AggregationPathsTest, TopLevelTermsFindTheBestMetricsLikeThoseInABucket) {
+  fill_single_values();
+  for (int round = 0; round < 100; ++round) {
+    SCOPED_TRACE(round);
+    v1::ShardSearchRequest top, within;
+    v1::Aggregation& a = *top.add_aggregations();
+    auto& terms = *a.mutable_terms();
+    terms.mutable_source()->set_field(pick(2) == 0 ? "tag" : "number");
+    if (pick(3) == 0) terms.mutable_source()->mutable_missing()->set_long_value(-7);
+    terms.set_shard_size(1 + static_cast<uint32_t>(pick(20)));
+    terms.set_min_doc_count(1);
+    terms.set_shard_min_doc_count(static_cast<uint64_t>(pick(3)));
+    terms.add_order()->set_path("m");
+    terms.mutable_order(0)->set_ascending(pick(2) == 0);
+    if (pick(2) == 0) terms.add_order()->set_path("_count");
+    v1::Aggregation& m = *a.add_sub_aggregations();
+    m.set_name("m");
+    const int kind = pick(4);
+    (kind == 0   ? m.mutable_sum()
+     : kind == 1 ? m.mutable_min()
+     : kind == 2 ? m.mutable_max()
+                 : m.mutable_avg())
+        ->set_field("price");
+    within.add_aggregations()->mutable_filters()->add_filters()->mutable_match_all();
+    *within.mutable_aggregations(0)->add_sub_aggregations() = a;
+    expect_same(answer(top), answer(within).filters().sub_aggregations(0));
+  }
+}
+
+TEST_F(AggregationPathsTest, WindowsFindThePageOfACompositeThatListsFind) {
+  fill_single_values();
+  for (int round = 0; round < 100; ++round) {
+    SCOPED_TRACE(round);
+    v1::ShardSearchRequest request;
+    auto& composite = *request.add_aggregations()->mutable_composite();
+    composite.set_size(1 + static_cast<uint32_t>(pick(30)));
+    for (int sources = 1 + pick(2); sources > 0; --sources) {
+      v1::KeySource& source = *composite.add_sources();
+      source.mutable_terms()->set_field(pick(2) == 0 ? "tag" : "number");
+      source.set_descending(pick(2) == 0);
+      source.set_missing_bucket(pick(5) == 0);
+      if (round % 4 != 0) composite.add_after()->set_string_value(std::to_string(pick(1100) - 100));
+    }
+    const v1::PartialAggregation of_windows = answer(request);
+    request.set_min_score(0);
+    expect_same(of_windows, answer(request));
+  }
 }
 
 }  // namespace

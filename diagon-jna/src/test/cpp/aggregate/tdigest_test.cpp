@@ -6,6 +6,8 @@
 #include <cmath>
 #include <random>
 
+#include "suite.h"
+
 namespace diagon {
 namespace {
 
@@ -65,6 +67,22 @@ TEST(TDigestTest, SupportsARangeThatOverflowsADouble) {
   v1::PercentilesPartial partial;
   digest.write(partial);
   for (double mean : partial.means()) EXPECT_TRUE(std::isfinite(mean));
+}
+
+TEST(TDigestTest, ValuesInAnyOrderMakeTheCentroidsOfSortedOnes) {
+  std::mt19937 random(test_seed());
+  for (int round = 0; round < 50; ++round) {
+    std::vector<double> values(1024);  // one buffer
+    for (double& value : values)
+      value = std::ldexp(static_cast<int>(random() % 999) - round % 2 * 500,
+                         static_cast<int>(random() % 99) % (round / 2 + 1));
+    TDigest unsorted(10), sorted(10);
+    for (double value : values) unsorted.add(value);
+    std::ranges::sort(values);
+    sorted.add_ascending(values);
+    for (int percent = 0; percent <= 100; ++percent)
+      ASSERT_EQ(unsorted.quantile(percent / 100.0), sorted.quantile(percent / 100.0)) << round;
+  }
 }
 
 }  // namespace

@@ -1,14 +1,9 @@
-#include <algorithm>
 #include <cmath>
-#include <limits>
-#include <optional>
-#include "query/clauses/clauses.h"
-#include "query/clauses/score_function.h"
+#include <functional>
+#include "query/clauses/combined_functions.h"
 #include "query/explain.h"
 #include "query/scorers/batch.h"
 #include "query/scorers/two_phase_scorer.h"
-#include "query/script/script.h"
-#include "values/number.h"
 
 namespace diagon {
 namespace {
@@ -25,179 +20,101 @@ std::string function_name(const v1::ScoreFunction& function) {
   }
 }
 
-using Spec = v1::FunctionScoreQuery;
-
-struct Function {
-  WeightPtr filter;  // null: applies to all documents
-  std::unique_ptr<ScoreFunction> score;
-  std::unique_ptr<Script> script;  // replaces score
-  double weight = 1;
-  std::string name;
-
-  void values(size_t segment, std::span<const uint32_t> docs, const double* query_scores, double* out) const {
-    if (script != nullptr) script->numbers(segment, docs, query_scores, out);
-    for (size_t i = 0; i < docs.size(); ++i) {
-      if (script == nullptr)
-        out[i] = score == nullptr ? 1.0 : score->value(segment, docs[i]);
-      else if (out[i] < 0)
-        throw Error(ErrorCode::kIllegalArgument,
-                    "script score function must not produce negative scores, but got: [" + double_text(out[i]) + "]");
-      out[i] *= weight;
-    }
-  }
-};
-
-// The combined values of the functions that apply to a document.
-struct Factor {
-  double value = 1, weights = 0;
-  bool any = false;
-};
-
-struct Functions {
-  std::vector<Function> functions;
-  Spec::ScoreMode score_mode;
-  Spec::BoostMode boost_mode;
-  float max_boost = std::numeric_limits<float>::max();
-  std::optional<float> min_score;
-  bool is_script_score = false;
-  bool has_udf = false;  // a document without a result does not match
-
-  bool is_complete(const Factor& factor) const noexcept { return factor.any && score_mode == Spec::SCORE_FIRST; }
-
-  void add(const Function& function, double value, Factor& factor) const noexcept {
-    switch (factor.any ? score_mode : Spec::SCORE_FIRST) {
-      case Spec::SCORE_FIRST: factor.value = value; break;
-      case Spec::SCORE_MAX: factor.value = std::max(factor.value, value); break;
-      case Spec::SCORE_MIN: factor.value = std::min(factor.value, value); break;
-      case Spec::SCORE_MULTIPLY: factor.value *= value; break;
-      default: factor.value += value;
-    }
-    factor.weights += function.weight;
-    factor.any = true;
-  }
-
-  double result(const Factor& factor) const noexcept {
-    bool averages = score_mode == Spec::SCORE_AVG && factor.weights != 0;
-    return std::min(averages ? factor.value / factor.weights : factor.value, static_cast<double>(max_boost));
-  }
-
-  float score(uint32_t doc, double query_score, const Factor& factor) const {
-    double value = result(factor);
-    switch (boost_mode) {
-      case Spec::BOOST_REPLACE: break;
-      case Spec::BOOST_SUM: value += query_score; break;
-      case Spec::BOOST_AVG: value = (query_score + value) / 2; break;
-      case Spec::BOOST_MAX: value = std::max(query_score, value); break;
-      case Spec::BOOST_MIN: value = std::min(query_score, value); break;
-      default: value *= query_score;
-    }
-    auto score = static_cast<float>(value);
-    if (score < 0 || std::isnan(score)) {
-      throw Error(ErrorCode::kIllegalArgument, "function score query returned an invalid score: " +
-                                                   std::to_string(score) + " for doc: " + std::to_string(doc));
-    }
-    return score;
-  }
-};
-
-// The functions that may apply to documents of a segment. Documents ascend over all calls.
-class SegmentFunctions {
- public:
-  SegmentFunctions(const Functions& all, size_t segment) : all_(all), segment_(segment) {
-    for (const Function& function : all.functions) {
-      auto filter = function.filter == nullptr ? nullptr : function.filter->scorer(segment);
-      if (function.filter == nullptr || filter != nullptr) functions_.emplace_back(&function, std::move(filter));
-    }
-  }
-
-  bool runs_scripts() const {
-    return std::any_of(functions_.begin(), functions_.end(), [](const auto& each) {
-      return each.first->script != nullptr || (each.second != nullptr && each.second->runs_scripts());
-    });
-  }
-
-  float score(uint32_t doc, double query_score) {
-    Factor factor;
-    for (auto& [function, filter] : functions_) {
-      if (all_.is_complete(factor) || (filter != nullptr && filter->seek(doc) != doc)) continue;
-      double value;
-      function->values(segment_, {&doc, 1}, &query_score, &value);
-      all_.add(*function, value, factor);
-    }
-    return all_.score(doc, query_score, factor);
-  }
-
-  // Replaces the scores of the query, and keeps the documents that reach min_score.
-  uint32_t score_batch(uint32_t* docs, double* scores, uint32_t count) {
-    if (scores == nullptr) return count;
-    round_to_float(scores, count);
-    std::vector<Factor> factors(count);
-    std::vector<uint32_t> selected(count);
-    std::vector<double> query_scores(count), values(count);
-    for (auto& each : functions_) {
-      std::copy_n(docs, count, selected.begin());
-      uint32_t size =
-          keep_if(selected.data(), nullptr, count, [&](uint32_t i) { return !all_.is_complete(factors[i]); });
-      if (each.second != nullptr) size = each.second->apply(Occur::kMust, selected.data(), nullptr, size);
-      for_each_kept(docs, selected.data(), size, [&](uint32_t k, uint32_t i) { query_scores[k] = scores[i]; });
-      each.first->values(segment_, {selected.data(), size}, query_scores.data(), values.data());
-      for_each_kept(docs, selected.data(), size,
-                    [&](uint32_t k, uint32_t i) { all_.add(*each.first, values[k], factors[i]); });
-    }
-    return keep_if(docs, scores, count, [&](uint32_t i) {
-      if (all_.has_udf && std::isnan(factors[i].value)) return false;
-      scores[i] = all_.score(docs[i], scores[i], factors[i]);
-      return !all_.min_score || scores[i] >= *all_.min_score;
-    });
-  }
-
- private:
-  const Functions& all_;
-  size_t segment_;
-  std::vector<std::pair<const Function*, std::unique_ptr<Scorer>>> functions_;  // with their filters
-};
-
-// Scores one document at a time, and only those whose score is asked for.
+// Runs functions without scripts, and only for the documents whose score is asked for.
 class FunctionScorer final : public Scorer {
  public:
-  FunctionScorer(const BitSet* live, std::unique_ptr<Scorer> query, SegmentFunctions functions,
-                 std::optional<float> min_score)
-      : live_(live), query_(std::move(query)), functions_(std::move(functions)), min_score_(min_score) {}
+  FunctionScorer(const BitSet* live, std::unique_ptr<Scorer> query, const CombinedFunctions& all,
+                 SegmentFunctions functions)
+      : live_(live), query_(std::move(query)), all_(all), functions_(std::move(functions)) {}
 
   uint32_t advance(uint32_t target) override {
     DIAGON_ASSERT(before(target));
     for (doc_ = query_->seek(target); doc_ != kNoMoreDocs; doc_ = query_->advance(doc_ + 1)) {
       if (live_ != nullptr && !live_->get(doc_)) continue;
-      if (!min_score_) break;
+      if (!all_.min_score) break;
       current_ = functions_.score(doc_, query_->score());
-      if (current_ >= *min_score_) break;
+      if (current_ >= *all_.min_score) break;
     }
     return doc_;
   }
-  float score() override { return min_score_ ? current_ : functions_.score(doc_, query_->score()); }
+  float score() override {
+    if (all_.min_score) return current_;
+    query_->seek(doc_);  // it may have read a batch of earlier documents since
+    return functions_.score(doc_, query_->score());
+  }
   uint64_t cost() const override { return query_->cost(); }
+  Work work() const override {
+    const Work query = query_->work();
+    const double each = 2 * kLookupWork * static_cast<double>(all_.functions.size());
+    return {query.setup, query.list + static_cast<double>(cost()) * each, query.test + each};
+  }
+
+  uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
+    if (has_read_ahead()) return Scorer::next_batch(from, limit, docs, scores);
+    if (scores == nullptr && all_.min_score) scores = zeros(kBatch);
+    uint32_t count = query_->next_batch(from, limit, docs, scores);
+    if (scores != nullptr && competitive_ >= 0) count = functions_.keep_competitive(competitive_, docs, scores, count);
+    return score_live(docs, scores, count);
+  }
+  uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
+    if (has_read_ahead()) return Scorer::apply(occur, docs, scores, count);
+    if (!all_.min_score && (scores == nullptr || occur == Occur::kMustNot))
+      return query_->apply(occur, docs, scores, count);
+    matches_.assign(docs, docs + count);
+    double* own = zeros(count);
+    const uint32_t kept = score_live(matches_.data(), own, query_->apply(Occur::kMust, matches_.data(), own, count));
+    return apply_matches(occur, docs, scores, count, matches_.data(), own, kept);
+  }
+  void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override {
+    all_.min_score ? Scorer::into_bit_set(from, to, words) : query_->into_bit_set(from, to, words);
+  }
+
+  void set_min_competitive_score(float score) override {
+    if (!all_.max_factor) return;
+    competitive_ = score;
+    query_->set_min_competitive_score(all_.min_query_score(score));
+  }
+  uint32_t advance_shallow(uint32_t target) override {
+    return all_.max_factor ? query_->advance_shallow(target) : kNoMoreDocs;
+  }
+  float max_score(uint32_t to) override {
+    return all_.max_factor ? all_.score(query_->max_score(to) * kRoundingMargin, *all_.max_factor) : INFINITY;
+  }
 
  private:
+  // With min_score, `advance` moves the filters beyond its target, and they can not go back.
+  bool has_read_ahead() const noexcept { return all_.min_score && doc_ != kBeforeFirst; }
+  double* zeros(uint32_t count) {
+    scores_.assign(count, 0);
+    return scores_.data();
+  }
+  uint32_t score_live(uint32_t* docs, double* scores, uint32_t count) {
+    if (live_ != nullptr) count = keep_if(docs, scores, count, [&](uint32_t i) { return live_->get(docs[i]); });
+    return functions_.score_batch(docs, scores, count);
+  }
+
   const BitSet* live_;  // the error of a function would show the value of a deleted or hidden document
   std::unique_ptr<Scorer> query_;
+  const CombinedFunctions& all_;
   SegmentFunctions functions_;
-  std::optional<float> min_score_;
-  float current_ = 0;
+  float current_ = 0, competitive_ = -1;
+  std::vector<uint32_t> matches_;
+  std::vector<double> scores_;
 };
 
 class FunctionScoreWeight final : public Weight {
  public:
-  FunctionScoreWeight(const Snapshot& snapshot, WeightPtr query, Functions functions)
+  FunctionScoreWeight(const Snapshot& snapshot, WeightPtr query, CombinedFunctions functions)
       : snapshot_(snapshot), query_(std::move(query)), functions_(std::move(functions)) {}
 
   std::unique_ptr<Scorer> scorer(size_t segment) const override {
     auto query = query_->scorer(segment);
     if (query == nullptr) return nullptr;
     SegmentFunctions functions(functions_, segment);
-    // Scripts run on batches, and only on documents that the other clauses accept. Other functions need neither.
+    // Scripts run only on documents that all other clauses accept.
     if (!query->runs_scripts() && !functions.runs_scripts())
-      return std::make_unique<FunctionScorer>(snapshot_.segment(segment).live_docs(), std::move(query),
-                                              std::move(functions), functions_.min_score);
+      return std::make_unique<FunctionScorer>(snapshot_.segment(segment).live_docs(), std::move(query), functions_,
+                                              std::move(functions));
     return std::make_unique<TwoPhaseScorer>(
         snapshot_.segment(segment), std::move(query),
         functions_.min_score ? TwoPhaseScorer::Scores::kAlways : TwoPhaseScorer::Scores::kOnRequest,
@@ -206,6 +123,12 @@ class FunctionScoreWeight final : public Weight {
   std::optional<uint64_t> count(size_t segment) const override {
     return functions_.min_score ? std::nullopt : query_->count(segment);
   }
+  uint64_t min_count(size_t segment) const override {
+    return functions_.min_score || functions_.has_udf ? 0 : query_->min_count(segment);
+  }
+  uint64_t max_count(size_t segment) const override { return query_->max_count(segment); }
+  bool can_prune() const override { return functions_.max_factor.has_value(); }
+  bool cheap_to_count() const override { return !functions_.min_score && query_->cheap_to_count(); }
   void explain(size_t segment, uint32_t doc, v1::Explanation& out) const override {
     constexpr const char* kBoostModes[] = {"product", "second", "sum", "avg", "max", "min"};
     constexpr const char* kScoreModes[] = {"multiply", "sum", "avg", "first", "max", "min"};
@@ -217,10 +140,10 @@ class FunctionScoreWeight final : public Weight {
     }
     const double query_score = out.details(0).value();
     if (explain_by_script(segment, doc, query_score, out)) return;
-    Factor factor;
+    CombinedFunctions::Factor factor;
     v1::Explanation& combined =
         add_detail(out, 0, std::string("functions, score mode ") + kScoreModes[functions_.score_mode]);
-    for (const Function& function : functions_.functions) {
+    for (const auto& function : functions_.functions) {
       auto filter = function.filter == nullptr ? nullptr : function.filter->scorer(segment);
       if (function.filter != nullptr && (filter == nullptr || !score_of(*filter, doc, false))) continue;
       double value;
@@ -238,7 +161,7 @@ class FunctionScoreWeight final : public Weight {
   // Returns false unless the script of a script_score query calls explanation.set. `out` explains the inner query.
   bool explain_by_script(size_t segment, uint32_t doc, double query_score, v1::Explanation& out) const {
     if (!functions_.is_script_score || functions_.has_udf || functions_.functions.empty()) return false;
-    const Function& function = functions_.functions.front();
+    const auto& function = functions_.functions.front();
     if (function.script == nullptr) return false;
     const v1::ScriptValues described = function.script->values(segment, {&doc, 1}, &query_score);
     if (described.texts().empty()) return false;
@@ -258,7 +181,7 @@ class FunctionScoreWeight final : public Weight {
 
   const Snapshot& snapshot_;
   WeightPtr query_;
-  Functions functions_;
+  CombinedFunctions functions_;
 };
 
 }  // namespace
@@ -271,15 +194,15 @@ WeightPtr compile_function_score(Compiler& compiler, const v1::FunctionScoreQuer
   all.mutable_match_all();
   // The boost applies to the inner query only. With boost_mode replace it has no effect.
   WeightPtr inner = compiler.compile(query.has_query() ? query.query() : all, query.script_score() ? 1 : boost, scores);
-  Functions functions;
+  CombinedFunctions functions;
   functions.is_script_score = query.script_score();
   functions.score_mode = query.score_mode();
   functions.boost_mode = query.boost_mode();
   if (query.has_max_boost() && query.functions_size() > 0) functions.max_boost = query.max_boost();
   if (query.has_min_score()) functions.min_score = query.min_score();
-  if (query.functions_size() == 0) functions.boost_mode = Spec::BOOST_MULTIPLY;
+  if (query.functions_size() == 0) functions.boost_mode = v1::FunctionScoreQuery::BOOST_MULTIPLY;
   for (const auto& spec : query.functions()) {
-    Function function;
+    CombinedFunctions::Function function;
     if (spec.has_filter()) function.filter = compiler.compile_filter(spec.filter(), Compiler::Boosts::kKeep);
     function.score = make_score_function(compiler, spec);
     if (spec.has_script()) function.script = std::make_unique<Script>(spec.script(), compiler.context());
@@ -291,6 +214,7 @@ WeightPtr compile_function_score(Compiler& compiler, const v1::FunctionScoreQuer
   }
   // Only now, so that invalid functions fail in every context.
   if (!scores || inner->matches_nothing()) return inner;
+  if (inner->can_prune()) functions.find_max_factor();
   return std::make_unique<FunctionScoreWeight>(compiler.snapshot(), std::move(inner), std::move(functions));
 }
 

@@ -56,9 +56,11 @@ class KnnScoreFunction final : public ScoreFunction {
     for (size_t i = 0; i < snapshot.segment_count(); ++i) vectors_.push_back(vectors_of(snapshot.segment(i), field));
   }
 
-  double value(size_t segment, uint32_t doc) const override {
-    const auto ordinal = vectors_[segment] == nullptr ? std::nullopt : vectors_[segment]->ordinal(doc);
-    return ordinal ? scorer_.score(vectors_[segment]->values(*ordinal)) : 0;
+  void values(size_t segment, std::span<const uint32_t> docs, double* out) const override {
+    for (uint32_t doc : docs) {
+      const auto ordinal = vectors_[segment] == nullptr ? std::nullopt : vectors_[segment]->ordinal(doc);
+      *out++ = ordinal ? scorer_.score(vectors_[segment]->values(*ordinal)) : 0;
+    }
   }
 
  private:

@@ -55,10 +55,11 @@ class RandomScore final : public ScoreFunction {
     columns_ = columns_of(snapshot_, field->name);
   }
 
-  double value(size_t segment, uint32_t doc) const override {
+  void values(size_t segment, std::span<const uint32_t> docs, double* out) const override {
     // A float holds 24 bits exactly, so the score never rounds up to 1.
-    return static_cast<double>(hash(segment, doc) & 0xFFFFFF) / (1 << 24);
+    for (uint32_t doc : docs) *out++ = static_cast<double>(hash(segment, doc) & 0xFFFFFF) / (1 << 24);
   }
+  double max_value() const override { return 1; }
 
  private:
   enum class Source { kDocument, kId, kSeqNo, kColumn };

@@ -12,6 +12,7 @@
 #include "columns/column.h"
 #include "diagon/v1/query.pb.h"
 #include "query/compiler.h"
+#include "query/scorers/batch.h"
 #include "query/scorers/column_scorer.h"
 #include "values/geo_point.h"
 #include "values/number.h"
@@ -19,7 +20,70 @@
 namespace diagon {
 namespace {
 
-double number_at(const Column& column, uint64_t index) { return as_double(column.kind, column.value_at(index)); }
+// A function that has only a weight.
+class ConstantFunction final : public ScoreFunction {
+ public:
+  void values(size_t, std::span<const uint32_t> docs, double* out) const override {
+    std::fill_n(out, docs.size(), 1.0);
+  }
+  double max_value() const override { return 1; }
+};
+
+// A function of one field. It divides the values of the shard into equal ranges, and computes one bound for each range.
+// So the bound of a document needs no logarithm, power or distance.
+class ColumnFunction : public ScoreFunction {
+ public:
+  explicit ColumnFunction(std::vector<const Column*> columns) : columns_(std::move(columns)) {
+    for (const Column* column : columns_) {
+      has_gaps_ |= column == nullptr || column->docs_with_value < column->max_doc;
+      if (column == nullptr) continue;
+      kind_ = column->kind;
+      least_ = std::min(least_, in_unsigned_order(kind_, column->min));
+      greatest_ = std::max(greatest_, in_unsigned_order(kind_, column->max));
+    }
+  }
+
+  double max_value() const final {
+    const bool has_one_kind =
+        std::ranges::all_of(columns_, [&](const Column* each) { return each == nullptr || each->kind == kind_; });
+    if (!has_one_kind) return INFINITY;
+    return std::max(has_gaps_ ? max_without_value() : 0, least_ <= greatest_ ? bound(0, greatest_ - least_) : 0);
+  }
+  void max_values(size_t segment, std::span<const uint32_t> docs, double* out) const final {
+    bounds_.resize(1 << kRangeBits, -1);
+    const uint64_t spread = greatest_ - least_, first = in_unsigned_order(kind_, static_cast<int64_t>(least_));
+    const auto shift = std::bit_width(spread >> kRangeBits);
+    std::fill_n(out, docs.size(), 0.0);
+    auto add = [=, this, bounds = bounds_.data()](size_t i, int64_t value) {
+      const uint64_t range = (static_cast<uint64_t>(value) - first) >> shift;
+      if (bounds[range] < 0) [[unlikely]]
+        bounds[range] = bound(range << shift, std::min(((range + 1) << shift) - 1, spread));
+      out[i] = std::max(out[i], bounds[range]);
+    };
+    each_value(columns_[segment], docs, add, [out, missing = max_without_value()](size_t i) { out[i] = missing; });
+  }
+
+ protected:
+  // Both are infinite if the function may fail. The bound of one of a document's values must hold for the document.
+  virtual double max_between(Column::Kind kind, int64_t low, int64_t high) const = 0;
+  virtual double max_without_value() const = 0;
+
+  const std::vector<const Column*> columns_;
+
+ private:
+  static constexpr int kRangeBits = 9;
+
+  // The arguments count from the least value.
+  double bound(uint64_t from, uint64_t to) const {
+    const uint64_t first = in_unsigned_order(kind_, static_cast<int64_t>(least_));
+    return max_between(kind_, static_cast<int64_t>(first + from), static_cast<int64_t>(first + to));
+  }
+
+  Column::Kind kind_ = Column::Kind::kLong;
+  uint64_t least_ = UINT64_MAX, greatest_ = 0;  // in unsigned order
+  bool has_gaps_ = false;
+  mutable std::vector<double> bounds_;  // by range; negative until it is needed
+};
 
 using Modifier = v1::FieldValueFactor;
 
@@ -38,21 +102,37 @@ double modify(Modifier::Modifier modifier, double value) {
   }
 }
 
-class FieldValueFactor final : public ScoreFunction {
+class FieldValueFactor final : public ColumnFunction {
  public:
   FieldValueFactor(std::vector<const Column*> columns, const v1::FieldValueFactor& spec)
-      : columns_(std::move(columns)), spec_(spec) {}
+      : ColumnFunction(std::move(columns)), spec_(spec) {}
 
-  double value(size_t segment, uint32_t doc) const override {
+  void values(size_t segment, std::span<const uint32_t> docs, double* out) const override {
     const Column* column = columns_[segment];
-    double value;
-    if (column != nullptr && column->has_value(doc))
-      value = as_double(column->kind, column->first_value(doc));
-    else if (spec_.has_missing())
-      value = spec_.missing();
-    else
-      throw Error(ErrorCode::kIllegalArgument, "Missing value for field [" + spec_.field() + "]");
-    double result = modify(spec_.modifier(), value * static_cast<double>(spec_.factor()));
+    size_t last = SIZE_MAX;
+    auto add = [&](size_t i, int64_t value) {
+      if (std::exchange(last, i) != i) out[i] = checked(as_double(column->kind, value));
+    };
+    each_value(column, docs, add, [&](size_t i) {
+      if (!spec_.has_missing()) reject_argument("Missing value for field [" + spec_.field() + "]");
+      out[i] = checked(spec_.missing());
+    });
+  }
+
+ private:
+  // Each modifier has its maximum at an end of a range, and is valid within it if it is valid at both ends.
+  double max_between(Column::Kind kind, int64_t low, int64_t high) const override {
+    return std::max(or_infinite(as_double(kind, low)), or_infinite(as_double(kind, high)));
+  }
+  double max_without_value() const override { return spec_.has_missing() ? or_infinite(spec_.missing()) : INFINITY; }
+
+  double modified(double value) const { return modify(spec_.modifier(), value * static_cast<double>(spec_.factor())); }
+  double or_infinite(double value) const {
+    const double result = modified(value);
+    return result >= 0 ? result : INFINITY;
+  }
+  double checked(double value) const {
+    const double result = modified(value);
     if (result < 0 || std::isnan(result)) {
       throw Error(ErrorCode::kIllegalArgument,
                   "field value function must not produce negative scores or NaN, but got: [" + std::to_string(result) +
@@ -61,8 +141,6 @@ class FieldValueFactor final : public ScoreFunction {
     return result;
   }
 
- private:
-  std::vector<const Column*> columns_;
   v1::FieldValueFactor spec_;
 };
 
@@ -126,12 +204,12 @@ double milliseconds(const std::string& text) {
                                                "] as a time value: unit is missing or unrecognized");
 }
 
-class DecayFunction final : public ScoreFunction {
+class DecayFunction final : public ColumnFunction {
  public:
   // center: the origin for points
   DecayFunction(std::vector<const Column*> columns, const v1::Decay& spec, double origin, double scale, double offset,
                 std::optional<GeoPoint> center)
-      : columns_(std::move(columns)),
+      : ColumnFunction(std::move(columns)),
         shape_(spec.shape()),
         mode_(spec.multi_value_mode()),
         origin_(origin),
@@ -144,30 +222,43 @@ class DecayFunction final : public ScoreFunction {
     }
   }
 
-  double value(size_t segment, uint32_t doc) const override {
+  void values(size_t segment, std::span<const uint32_t> docs, double* out) const override {
     const Column* column = columns_[segment];
+    size_t last = SIZE_MAX;
+    double sum = 0, count = 0;
+    auto add = [&](size_t i, int64_t value) {
+      const double distance = std::max(0.0, distance_of(column->kind, value) - offset_);
+      if (std::exchange(last, i) != i) {
+        out[i] = sum = distance;
+        count = 1;
+        return;
+      }
+      switch (mode_) {
+        case v1::Decay::MAX: out[i] = std::max(out[i], distance); break;
+        case v1::Decay::AVG: out[i] = (sum += distance) / ++count; break;
+        case v1::Decay::SUM: out[i] += distance; break;
+        default: out[i] = std::min(out[i], distance);
+      }
+    };
     // A document without a value is not decayed.
-    if (column == nullptr || !column->has_value(doc)) return shape(0);
-    const auto [begin, end] = column->indexes_of(doc);
-    double min = std::numeric_limits<double>::infinity(), max = 0, sum = 0;
-    for (uint64_t i = begin; i < end; ++i) {
-      double distance = std::max(0.0, distance_of(*column, i) - offset_);
-      min = std::min(min, distance);
-      max = std::max(max, distance);
-      sum += distance;
-    }
-    switch (mode_) {
-      case v1::Decay::MAX: return shape(max);
-      case v1::Decay::AVG: return shape(sum / static_cast<double>(end - begin));
-      case v1::Decay::SUM: return shape(sum);
-      default: return shape(min);
-    }
+    each_value(column, docs, add, [&](size_t i) { out[i] = 0; });
+    for (size_t i = 0; i < docs.size(); ++i) out[i] = shape(out[i]);
   }
 
  private:
-  double distance_of(const Column& column, uint64_t index) const {
-    return center_ ? distance_meters(*center_, decode_point(column.value_at(index)))
-                   : std::abs(number_at(column, index) - origin_);
+  // Points are ordered by latitude, and none is nearer than the point at its latitude on the meridian of the center.
+  double max_between(Column::Kind kind, int64_t low, int64_t high) const override {
+    const double distance =
+        center_ ? kEarthRadiusMeters * to_radians(std::max(decode_point(low).latitude - center_->latitude,
+                                                           center_->latitude - decode_point(high).latitude))
+                : std::max(as_double(kind, low) - origin_, origin_ - as_double(kind, high));
+    const bool is_known = std::isnormal(factor_) && (!center_ || std::abs(center_->latitude) <= 90);
+    return is_known ? shape(std::max(0.0, distance / kRoundingMargin - offset_)) : INFINITY;
+  }
+  double max_without_value() const override { return std::isnormal(factor_) ? 1 : INFINITY; }
+
+  double distance_of(Column::Kind kind, int64_t value) const {
+    return center_ ? distance_meters(*center_, decode_point(value)) : std::abs(as_double(kind, value) - origin_);
   }
 
   double shape(double distance) const {
@@ -178,7 +269,6 @@ class DecayFunction final : public ScoreFunction {
     }
   }
 
-  std::vector<const Column*> columns_;
   v1::Decay::Shape shape_;
   v1::Decay::Mode mode_;
   double origin_;
@@ -230,8 +320,8 @@ std::unique_ptr<ScoreFunction> make_score_function(const Compiler& compiler, con
     case v1::ScoreFunction::kDecay: return make_decay(compiler, function.decay());
     case v1::ScoreFunction::kRandomScore: return make_random_score(compiler, function.random_score());
     case v1::ScoreFunction::kKnnScore: return make_knn_score(compiler, function.knn_score());
-    case v1::ScoreFunction::kScript:
-    case v1::ScoreFunction::KIND_NOT_SET: break;
+    case v1::ScoreFunction::KIND_NOT_SET: return std::make_unique<ConstantFunction>();
+    case v1::ScoreFunction::kScript: break;
   }
   return nullptr;
 }

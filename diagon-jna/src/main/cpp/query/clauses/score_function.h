@@ -1,5 +1,7 @@
 #pragma once
 
+#include <algorithm>
+#include <cmath>
 #include <memory>
 #include <string>
 #include <vector>
@@ -9,15 +11,21 @@
 
 namespace diagon {
 
-// Computes a score from the doc values of a document.
+// Computes a score from the doc values of a document. Not thread-safe.
 class ScoreFunction {
  public:
   virtual ~ScoreFunction() = default;
-  // doc: a document of the segment.
-  virtual double value(size_t segment, uint32_t doc) const = 0;
+  // Writes the value of each document of the segment.
+  virtual void values(size_t segment, std::span<const uint32_t> docs, double* out) const = 0;
+  // An upper bound of all values in the shard. It is finite only if no value is negative, and no document fails.
+  virtual double max_value() const { return INFINITY; }
+  // Writes an upper bound for each document, much faster than its value. Needs a finite max_value.
+  virtual void max_values(size_t /*segment*/, std::span<const uint32_t> docs, double* out) const {
+    std::fill_n(out, docs.size(), max_value());
+  }
 };
 
-// Null if the function is a script or only a weight.
+// Null if the function is a script.
 std::unique_ptr<ScoreFunction> make_score_function(const Compiler& compiler, const v1::ScoreFunction& function);
 std::unique_ptr<ScoreFunction> make_random_score(const Compiler& compiler, const v1::RandomScore& spec);
 std::unique_ptr<ScoreFunction> make_knn_score(const Compiler& compiler, const v1::KnnScore& spec);

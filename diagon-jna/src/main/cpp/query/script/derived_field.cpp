@@ -130,7 +130,7 @@ std::unique_ptr<const DerivedField::Index> DerivedField::index(size_t segment, s
   for (int i = 0, next = 0; i < static_cast<int>(docs.size()); ++i) {
     std::string& source = sources[static_cast<size_t>(i)];
     const int end =
-        std::min(next + static_cast<int>(i < emitted.counts_size() ? emitted.counts(i) : 0), emitted.texts_size());
+        std::min(next + static_cast<int>(i < emitted.counts_size() ? emitted.counts(i) : 1), emitted.texts_size());
     for (; next < end; ++next) source += (source.size() == start.size() ? "" : ",") + emitted.texts(next);
     source += "]}";
     v1::IndexMapping missing;

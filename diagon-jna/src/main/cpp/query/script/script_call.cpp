@@ -1,7 +1,6 @@
 #include "query/script/script_call.h"
 #include <bit>
 #include <numeric>
-#include <unordered_map>
 #include "columns/column.h"
 #include "query/nested_objects.h"
 #include "query/scorers/term_scorer.h"
@@ -150,15 +149,18 @@ void ScriptCall::read_column(const Column* column, std::span<const uint32_t> doc
   context_.memory->reserve(total * 2 * sizeof(int64_t), "script");
   reserved_ += total * 2 * sizeof(int64_t);
   if (column->kind == Column::Kind::kOrdinal) {
-    std::unordered_map<int64_t, std::string_view> terms;
+    // The last term of each remainder of ordinals. The host decodes the texts at one address once.
+    std::vector<std::pair<int64_t, std::string_view>> terms(
+        std::bit_ceil(std::min<size_t>(column->terms.size(), docs.size())), {-1, {}});
+    out.values.reserve(2 * total);
     auto add = [&](size_t, int64_t ordinal) {
-      const auto [known, is_new] = terms.try_emplace(ordinal);
-      if (is_new) {
-        known->second = out.texts.emplace_back(column->term(ordinal));
-        context_.memory->reserve(known->second.size(), "script");
-        reserved_ += known->second.size();
+      auto& known = terms[static_cast<size_t>(ordinal) & (terms.size() - 1)];
+      if (known.first != ordinal) {
+        known = {ordinal, out.texts.emplace_back(column->term(ordinal))};
+        context_.memory->reserve(known.second.size(), "script");
+        reserved_ += known.second.size();
       }
-      out.add(known->second);
+      out.add(known.second);
     };
     each_value(column, docs, add, [](size_t) {});
     return;

@@ -1,31 +1,16 @@
 #include "query/script/scripted_snapshot.h"
-#include <bit>
 #include <map>
 #include <numeric>
 #include "columns/column_writer.h"
 #include "mapping/schema.h"
 #include "query/hit_scores.h"
+#include "query/script/script_results.h"
+#include "segment/term_table.h"
 
 namespace diagon {
 namespace {
 
 constexpr uint64_t kValueBytes = 32, kTermBytes = 96;  // while a column is built
-
-FieldDef definition_of(const v1::ScriptField& script) {
-  FieldDef field;
-  field.name = script.name();
-  switch (script.script().value_type()) {
-    case v1::ValueFormat::STRING: field.type = v1::KEYWORD; break;
-    case v1::ValueFormat::LONG: field.type = v1::LONG; break;
-    case v1::ValueFormat::BOOLEAN: field.type = v1::BOOLEAN; break;
-    case v1::ValueFormat::DATE:
-      field.type = v1::DATE;
-      field.format = std::make_shared<DateFormat>(kDefaultDateFormat);
-      break;
-    default: field.type = v1::DOUBLE;
-  }
-  return field;
-}
 
 // Collects the results of a script for one segment.
 class ColumnBuilder {
@@ -33,19 +18,15 @@ class ColumnBuilder {
   ColumnBuilder(const FieldDef& field, MemoryBudget& memory) : field_(field), memory_(memory) {}
   ~ColumnBuilder() { memory_.release(reserved_); }
 
-  void add(std::span<const uint32_t> docs, const v1::ScriptValues& values) {
-    const int size = field_.is_keyword() ? values.texts_size() : values.numbers_size();
-    reserve(static_cast<uint64_t>(size) * kValueBytes);
-    for (int i = 0, next = 0; i < values.counts_size() && static_cast<size_t>(i) < docs.size(); ++i) {
-      for (uint32_t left = values.counts(i); left > 0 && next < size; --left, ++next) {
-        if (field_.is_keyword())
-          add(docs[i], values.texts(next));
-        else
-          numbers_.push_back({docs[i], field_.type == v1::DOUBLE
-                                           ? to_sortable(std::bit_cast<double>(values.numbers(next)))
-                                           : values.numbers(next)});
-      }
-    }
+  void add(std::span<const uint32_t> docs, v1::ScriptValues values) {
+    const ScriptResults results(std::move(values), field_.column_kind(), docs.size());
+    reserve(results.values().size() * kValueBytes);
+    std::vector<int64_t> terms;
+    for (const std::string& text : results.texts()) terms.push_back(number_of(text));
+    auto add_value = [&](size_t i, int64_t value) {
+      values_.push_back({docs[i], field_.is_keyword() ? terms[static_cast<size_t>(value)] : value});
+    };
+    each_value(&results, docs, add_value, [](size_t) {});
   }
 
   // block: has the values of docs[i] under the number i; null: they have none.
@@ -55,10 +36,7 @@ class ColumnBuilder {
     std::vector<uint32_t> all(docs.size());
     std::iota(all.begin(), all.end(), 0u);
     auto add_value = [&](size_t i, int64_t value) {
-      if (block->kind == Column::Kind::kOrdinal)
-        add(docs[i], block->term(value));
-      else
-        numbers_.push_back({docs[i], value});
+      values_.push_back({docs[i], block->kind == Column::Kind::kOrdinal ? number_of(block->term(value)) : value});
     };
     each_value(block, all, add_value, [](size_t) {});
   }
@@ -66,19 +44,23 @@ class ColumnBuilder {
   ColumnInMemory finish(uint32_t max_doc) {
     memory_.reserve(reserved_ / 2 + uint64_t{max_doc} * sizeof(uint32_t), "script");
     std::vector<std::string_view> dictionary;
-    for (auto& [term, ordinal] : terms_) {
-      ordinal = static_cast<int64_t>(dictionary.size());
-      dictionary.push_back(term);
+    std::vector<int64_t> ordinals(terms_.size());
+    for (uint32_t number : terms_.sorted()) {
+      ordinals[number] = static_cast<int64_t>(dictionary.size());
+      dictionary.push_back(terms_.term(number));
     }
-    for (auto [doc, ordinal] : ordinals_) numbers_.push_back({doc, *ordinal});
-    return {field_.column_kind(), std::move(numbers_), dictionary, max_doc, ColumnWriter::Sorts::kNo};
+    if (!ordinals.empty()) {
+      for (DocValue& each : values_) each.value = ordinals[static_cast<size_t>(each.value)];
+    }
+    return {field_.column_kind(), std::move(values_), dictionary, max_doc, ColumnWriter::Sorts::kNo};
   }
 
  private:
-  void add(uint32_t doc, const std::string& term) {
-    auto [at, added] = terms_.try_emplace(term);
-    if (added) reserve(kTermBytes + term.size());
-    ordinals_.emplace_back(doc, &at->second);
+  int64_t number_of(const std::string& term) {
+    const size_t known = terms_.size();
+    const uint32_t number = terms_.intern(term);
+    if (number == known) reserve(kTermBytes + term.size());
+    return number;
   }
   void reserve(uint64_t bytes) {
     memory_.reserve(bytes, "script");
@@ -87,9 +69,8 @@ class ColumnBuilder {
 
   const FieldDef& field_;
   MemoryBudget& memory_;
-  std::vector<DocValue> numbers_;
-  std::map<std::string, int64_t> terms_;  // with their ordinals, which are known at the end
-  std::vector<std::pair<uint32_t, const int64_t*>> ordinals_;
+  std::vector<DocValue> values_;  // a text has its number in terms_
+  TermTable terms_;
   uint64_t reserved_ = 0;
 };
 
@@ -158,14 +139,14 @@ const FieldDef& ScriptedSnapshot::add(const v1::ScriptField& spec, const Script&
   const QueryContext& read = script.context();
   HitScores scores(read, script.needs_scores() ? hits : nullptr);
   size_t current = SIZE_MAX;
-  return compute(definition_of(spec), docs, [&](size_t segment, auto block, ColumnBuilder& column) {
+  return compute(field_of_results(spec, context_), docs, [&](size_t segment, auto block, ColumnBuilder& column) {
     if (std::exchange(current, segment) != segment) scores.begin_segment(segment);
-    const v1::ScriptValues values = script.values(segment, block, scores.of(block));
-    if (read.nested == context_.nested) return column.add(block, values);
+    v1::ScriptValues values = script.values(segment, block, scores.of(block));
+    if (read.nested == context_.nested) return column.add(block, std::move(values));
     const NestedParents parents(read.snapshot, segment, *read.nested, context_.nested);
     std::vector<uint32_t> owners;
     for (uint32_t doc : block) owners.push_back(parents.parent_of(doc));
-    column.add(owners, values);
+    column.add(owners, std::move(values));
   });
 }
 

@@ -21,7 +21,13 @@ int32_t less_than(diagon_script_call* call) {
   }
   documents_seen += call->count;
   auto column = static_cast<ScriptCall*>(call)->read("number", 0, static_cast<uint32_t>(call->count), nullptr);
-  for (int64_t i = 0; i < call->count; ++i) call->numbers[i] = column.values[i] < call->handle;
+  for (int64_t i = 0; i < call->count; ++i) {
+    const bool is_less = column.values[i] < call->handle;
+    if (call->numbers != nullptr)
+      call->numbers[i] = is_less;
+    else
+      static_cast<ScriptCall*>(call)->returned.add_numbers(is_less);
+  }
   return DIAGON_OK;
 }
 
@@ -102,6 +108,18 @@ TEST_F(ScriptTest, AScriptOnlyGetsTheLiveMatchesOfTheOtherClauses) {
 
   set_script_host(nullptr);
   EXPECT_THROW(fixture_.search(request), Error);
+}
+
+TEST_F(ScriptTest, ASumKeepsNoResultsOfItsScript) {
+  v1::ShardSearchRequest request;
+  v1::Aggregation& sum = *request.add_aggregations();
+  sum.mutable_sum()->set_field("..script");
+  v1::ScriptField& field = *sum.add_script_fields();
+  field.set_name("..script");
+  field.mutable_script()->set_source("100");
+  field.mutable_script()->set_value_type(v1::ValueFormat::LONG);
+  request.set_memory_limit_bytes(40'000);
+  EXPECT_EQ(fixture_.search(request).aggregations(0).stats().sum(), 10'000);
 }
 
 }  // namespace

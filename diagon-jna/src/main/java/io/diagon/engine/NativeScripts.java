@@ -104,7 +104,8 @@ public final class NativeScripts {
         } else if (call.get(OPERATION) == COMBINE) {
             call.answer(ScriptValues.newBuilder()
                     .addTexts(host.combine(handle, call.bucket(0)))
-                    .build());
+                    .build()
+                    .toByteString());
         } else if (call.get(NUMBERS) == 0) {
             call.answer(host.values(handle, call));
         } else {
@@ -140,10 +141,12 @@ public final class NativeScripts {
             return MemorySegment.ofAddress(get(member)).reinterpret(bytes);
         }
 
-        void answer(ScriptValues values) {
-            NativeCall.send(
-                    values,
-                    (address, length) -> DiagonLibrary.diagon_script_return(members.address(), address, length));
+        void answer(ByteString values) {
+            try (NativeCall call = new NativeCall()) {
+                NativeCall.Argument encoded = call.argument(values);
+                NativeCall.check(
+                        DiagonLibrary.diagon_script_return(members.address(), encoded.address(), encoded.length()));
+            }
         }
 
         @Override

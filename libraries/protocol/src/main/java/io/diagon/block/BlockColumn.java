@@ -56,12 +56,27 @@ public final class BlockColumn {
 
     /** The number of the document's values; 0 if it lacks the field. */
     public int count(int document) {
-        return first(document + 1) - first(document);
+        return offsets == null ? 1 : offsets[document + 1] - offsets[document];
     }
 
     /** An integer, or the bits of a double. */
     public long bits(int index) {
         return values[index];
+    }
+
+    /** The {@link #bits} of each document's first value, which must not be changed; null if a document has none. */
+    public long @Nullable [] firstBits() {
+        if (offsets == null) {
+            return values;
+        }
+        long[] first = new long[offsets.length - 1];
+        for (int i = 0; i < first.length; i++) {
+            if (count(i) == 0) {
+                return null;
+            }
+            first[i] = values[offsets[i]];
+        }
+        return first;
     }
 
     /** Appends the {@link #bits} of all values of the block. The buffer must have room for them. */
@@ -76,6 +91,11 @@ public final class BlockColumn {
             return Double.longBitsToDouble(bits);
         }
         return kind == ValueFormat.Kind.UNSIGNED_LONG && bits < 0 ? (double) bits + 0x1p64 : (double) bits;
+    }
+
+    /** STRING values with the same id are equal. Equal values mostly have the same id. */
+    public long textId(int index) {
+        return values[2 * index];
     }
 
     /** Copies a STRING or IP value from the memory of the engine, which must still hold the block. */

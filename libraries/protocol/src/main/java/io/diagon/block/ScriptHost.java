@@ -17,8 +17,11 @@ public interface ScriptHost {
     /** Writes one number for each document. */
     void numbers(int handle, DocumentBlock block, double[] results);
 
-    /** The values of a score script without a name are the texts that it passes to {@code explanation.set}. */
-    ScriptValues values(int handle, DocumentBlock block);
+    /**
+     * Returns encoded {@link ScriptValues}. Those of a score script without a name are the texts that it passes to
+     * {@code explanation.set}.
+     */
+    ByteString values(int handle, DocumentBlock block);
 
     /** Returns the encoded state of a bucket of {@code scripted_metric}. */
     ByteString combine(int handle, int bucket);

@@ -3,6 +3,8 @@ package io.diagon.script;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.runtime.CompiledScript;
+import io.diagon.script.runtime.DocumentLookup;
+import io.diagon.script.runtime.FieldValues;
 import io.diagon.script.runtime.ScriptErrors;
 import io.diagon.script.runtime.Variables;
 import io.diagon.script.sandbox.Sandbox;
@@ -66,7 +68,7 @@ public final class ExpressionScript implements CompiledScript {
     @Override
     public Supplier<@Nullable Object> bind(Variables variables) {
         DoubleValues[] arguments = Arrays.stream(expression.variables)
-                .map(name -> new Argument(variable(name, variables)))
+                .map(name -> new Argument(variable(name.intern(), variables)))
                 .toArray(DoubleValues[]::new);
         return () -> {
             Sandbox.beginRun();
@@ -97,9 +99,30 @@ public final class ExpressionScript implements CompiledScript {
         if (!parts[0].text.equals("doc") || parts.length < 2 || parts[1].type != VariableContext.Type.STR_INDEX) {
             throw unknown("Unknown variable [" + parts[0].text + "]");
         }
-        ToDoubleFunction<List<?>> member =
-                member(parts.length == 2 ? "value" : parts[parts.length - 1].text, parts.length > 3);
-        return () -> member.applyAsDouble(Objects.requireNonNull(variables.doc.get(parts[1].text)));
+        String field = parts[1].text.intern();
+        String last = parts.length == 2 ? "value" : parts[parts.length - 1].text;
+        ToDoubleFunction<List<?>> member = member(last, parts.length > 3);
+        DoubleSupplier ofList = () -> member.applyAsDouble(Objects.requireNonNull(variables.doc.get(field)));
+        return switch (last) {
+            case "value" ->
+                () -> {
+                    Object values = DocumentLookup.forValue(variables.doc, field);
+                    if (values instanceof FieldValues.Longs longs && !longs.isEmpty()) {
+                        return (double) longs.getValue();
+                    }
+                    return values instanceof FieldValues.Doubles doubles && !doubles.isEmpty()
+                            ? doubles.getValue()
+                            : ofList.getAsDouble();
+                };
+            case "lat", "lon" -> {
+                boolean isLatitude = last.equals("lat");
+                yield () -> DocumentLookup.forValue(variables.doc, field) instanceof FieldValues.Points points
+                                && !points.isEmpty()
+                        ? (isLatitude ? points.getLat() : points.getLon())
+                        : ofList.getAsDouble();
+            }
+            default -> ofList;
+        };
     }
 
     /** A document without a value has 0. */

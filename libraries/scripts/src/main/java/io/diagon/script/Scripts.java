@@ -89,6 +89,11 @@ public final class Scripts {
                 .build();
     }
 
+    /** The same, with the state of this node. */
+    public Script inlined(Script script) {
+        return script.hasId() ? inlined(state.apply(script.getStateVersion()), script) : script;
+    }
+
     /** Returns a new map each time, because scripts may change it. */
     public static Map<String, @Nullable Object> params(Script script) {
         return script.getParams().isEmpty()
@@ -101,7 +106,7 @@ public final class Scripts {
         if (!script.hasId()) {
             checkSize(script.getSource(), state.apply(0));
         }
-        Script inline = script.hasId() ? inlined(state.apply(script.getStateVersion()), script) : script;
+        Script inline = inlined(script);
         return scripts.get(new Source(inline.getContext(), inline.getLang(), inline.getSource()), Scripts::compile);
     }
 

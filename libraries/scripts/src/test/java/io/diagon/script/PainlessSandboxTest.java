@@ -68,6 +68,7 @@ class PainlessSandboxTest {
                 DOUBLED + "l.hashCode()",
                 DOUBLED + "'' + l",
                 DOUBLED + "[l: 1]",
+                DOUBLED + "Map m = [1: 1]; m[l.size() > 0 ? l : 'a'].value",
                 DOUBLED + "new HashSet().add(l)",
                 DOUBLED + "l.collect(Object::toString)"
             })

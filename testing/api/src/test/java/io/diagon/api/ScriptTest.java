@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,16 +19,16 @@ class ScriptTest extends SharedClusterTest {
         call("PUT", "/parts", """
             {'mappings': {'properties': {'tag': {'type': 'keyword', 'store': true}, 'item': {'type': 'nested'},
              'day': {'type': 'date', 'format': 'yyyy/MM', 'store': true}, 'count': {'type': 'integer', 'store': true},
-             'v': {'type': 'knn_vector', 'dimension': 2},
+             'v': {'type': 'knn_vector', 'dimension': 2}, 'at': {'type': 'geo_point'},
              'b': {'type': 'knn_vector', 'dimension': 2, 'data_type': 'byte'}}}}""");
         call("POST", "/parts/_bulk?refresh=true", """
             {'index': {'_id': '0'}}
             {'tag': ['b', 'A'], 'day': '2020/03', 'count': '7', 'v': [3, 1], 'b': [1, -2], \
             'item': [{'n': 2}, {'n': 2}]}
             {'index': {'_id': '1'}}
-            {'tag': 'a', 'item': {'n': 3}}
+            {'tag': 'a', 'item': {'n': 3}, 'price': [2.5, -1], 'at': [7, -8], 'time': '1969-12-31T23:59:58.123Z'}
             {'index': {'_id': '2'}}
-            {'tag': 'a'}
+            {'tag': 'a', 'sold': true}
             """);
     }
 
@@ -70,6 +72,29 @@ class ScriptTest extends SharedClusterTest {
     void scriptsReadStoredFieldsAndVectors(String script, String values) throws Exception {
         assertThat(call("POST", "/parts/_search?q=_id:0", "{'script_fields': {'f': {'script': '" + script + "'}}}"))
                 .contains("'f':" + values);
+    }
+
+    /** A variable between the lookup and the member gives the script OpenSearch's list of the values. */
+    @Test
+    void theMembersOfAFieldEqualThoseOfItsList() throws Exception {
+        String script = Stream.of("value", "getValue()", "size()", "empty", "lat", "lon")
+                .map(member -> """
+            try { a.add(doc[f].%1$s) } catch (Exception e) { a.add(e.message) } \
+            try { def list = doc[f]; b.add(list.%1$s) } catch (Exception e) { b.add(e.message) }\
+            """.formatted(member))
+                .collect(Collectors.joining(" ", "def a = [], b = []; for (f in params.fields) { ", "} a == b"));
+        assertThat(ids("/parts/_search?", """
+            {'query': {'script': {'script': {'source': '%s',
+             'params': {'fields': ['tag', 'day', 'count', 'price', 'at', 'time', 'sold', 'none']}}}}}
+            """.formatted(script))).hasSize(3);
+    }
+
+    @Test
+    void aScriptReturnsAnyNumberOfTerms() throws Exception {
+        assertThat(call("POST", "/books/_search?filter_path=**.buckets", """
+            {'aggs': {'t': {'terms': {'missing': 'm',
+             'script': 'if (doc.n.empty) { return null } def n = doc.n.value; n == 1 ? [n, 2, n] : n'}}}}"""))
+                .contains("[{'key':'2','doc_count':2},{'key':'1','doc_count':1},{'key':'3','doc_count':1},{'key':'m',");
     }
 
     @Test

@@ -31,6 +31,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -242,25 +243,50 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
             results[from] = DynamicMappingWriter.failed(tooLarge.toFailure());
             return from + 1;
         }
-        int end = from;
-        for (; end < to; end++) {
-            WriteOperation operation = operations.get(end);
+        List<GetResponse.Document> current = new ArrayList<>(to - from);
+        for (WriteOperation operation : operations.subList(from, to)) {
             if (readsDocument(operation) && !documents.hasNext()) {
                 break;
             }
-            GetResponse.Document current =
-                    readsDocument(operation) ? documents.next() : GetResponse.Document.getDefaultInstance();
-            WriteOperation translated = isUpdate(operation) ? translate(end, current) : operation;
-            if (translated != null) {
-                addDiff(end, current, translated);
-                positions.add(end);
-                batch.add(translated);
+            current.add(readsDocument(operation) ? documents.next() : GetResponse.Document.getDefaultInstance());
+        }
+        List<@Nullable WriteOperation> translated = translateAll(from, current);
+        for (int i = 0; i < current.size(); i++) {
+            WriteOperation write = translated.get(i);
+            if (write != null) {
+                addDiff(from + i, current.get(i), write);
+                positions.add(from + i);
+                batch.add(write);
             }
         }
         if (!batch.isEmpty()) {
             write(positions, batch);
         }
-        return end;
+        return from + current.size();
+    }
+
+    /** Returns the write of each operation from a position on; null if the operation has its result already. */
+    private List<@Nullable WriteOperation> translateAll(int from, List<GetResponse.Document> current) {
+        List<@Nullable WriteOperation> done = new ArrayList<>(current.size());
+        BooleanSupplier nextHasScript = () -> done.size() < current.size()
+                && operations.get(from + done.size()).getUpdate().hasScript();
+        Runnable translateNext = () -> done.add(translate(from + done.size(), current.get(done.size())));
+        while (done.size() < current.size()) {
+            if (!nextHasScript.getAsBoolean()) {
+                translateNext.run();
+                continue;
+            }
+            try {
+                updates.onScriptThread(() -> {
+                    translateNext.run();
+                    return nextHasScript.getAsBoolean();
+                });
+            } catch (SearchException failure) {
+                results[from + done.size()] = DynamicMappingWriter.failed(failure.toFailure());
+                done.add(null);
+            }
+        }
+        return done;
     }
 
     private static boolean isUpdate(WriteOperation operation) {
@@ -305,6 +331,9 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     }
 
     private @Nullable WriteOperation translate(int position, GetResponse.Document current) {
+        if (!isUpdate(operations.get(position))) {
+            return operations.get(position);
+        }
         Update update = operations.get(position).getUpdate();
         try (RequestMemory tree = breaker.open()) {
             return switch (updates.translate(operations.get(position), current, tree)) {

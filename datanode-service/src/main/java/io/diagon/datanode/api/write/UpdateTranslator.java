@@ -26,6 +26,8 @@ final class UpdateTranslator {
     /** Other writes to the shard wait for the scripts of a request. */
     private static final Duration MAX_SCRIPT_TIME = Duration.ofSeconds(30);
 
+    private static final Duration TURN = Duration.ofMillis(10);
+
     private final WorkerPool scriptThreads;
     private final UpdateScript scripts;
     private final BooleanSupplier isOverdue = Sandbox.after(MAX_SCRIPT_TIME);
@@ -45,7 +47,25 @@ final class UpdateTranslator {
     /** There is nothing to write. */
     record Finished(WriteResult result) implements Translation {}
 
-    /** @param memory pays for the trees of a merge; a script has the limits of its sandbox */
+    /**
+     * Calls the step on a thread for scripts until it returns false, or until the scripts of other shards get their
+     * turn. A change of threads takes longer than most scripts.
+     *
+     * @throws SearchException REJECTED_EXECUTION before the first step
+     */
+    void onScriptThread(BooleanSupplier step) {
+        scriptThreads.run(() -> {
+            BooleanSupplier isTurnOver = Sandbox.after(TURN);
+            boolean hasMore;
+            do {
+                hasMore = step.getAsBoolean();
+            } while (hasMore && !isTurnOver.getAsBoolean());
+        });
+    }
+
+    /** An update with a script needs {@link #onScriptThread}.
+     *
+     * @param memory pays for the trees of a merge; a script has the limits of its sandbox */
     Translation translate(WriteOperation operation, GetResponse.Document current, MemoryAccount memory) {
         return current.getFound() ? change(operation, current, memory) : insert(operation);
     }
@@ -117,14 +137,12 @@ final class UpdateTranslator {
     }
 
     private UpdateScript.Result run(WriteOperation operation, Map<String, @Nullable Object> ctx, ByteString source) {
-        return scriptThreads.call(() -> {
-            try {
-                return Sandbox.until(
-                        isOverdue, () -> scripts.run(operation.getUpdate().getScript(), ctx, source));
-            } catch (SearchException failure) {
-                throw SearchException.causedBy(failure, ErrorCode.ILLEGAL_ARGUMENT, "failed to execute script");
-            }
-        });
+        try {
+            return Sandbox.until(
+                    isOverdue, () -> scripts.run(operation.getUpdate().getScript(), ctx, source));
+        } catch (SearchException failure) {
+            throw SearchException.causedBy(failure, ErrorCode.ILLEGAL_ARGUMENT, "failed to execute script");
+        }
     }
 
     private static void requireExpected(WriteOperation operation, GetResponse.Document current) {

@@ -1,5 +1,6 @@
 package io.diagon.script.painless;
 
+import io.diagon.script.sandbox.Sandbox;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -11,6 +12,9 @@ import org.objectweb.asm.commons.GeneratorAdapter;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.InsnNode;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
+import org.objectweb.asm.tree.LabelNode;
+import org.objectweb.asm.tree.LdcInsnNode;
+import org.objectweb.asm.tree.LineNumberNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.MultiANewArrayInsnNode;
@@ -44,6 +48,8 @@ final class CallGuards {
     /** These only hash or compare their first argument. */
     private static final Set<String> LOOKUPS =
             Set.of("get", "getOrDefault", "containsKey", "put", "arrayLoad", "arrayStore");
+
+    private static final int MAX_UNCHECKED_NAME = 64;
 
     private final MethodNode method;
 
@@ -93,8 +99,8 @@ final class CallGuards {
     private void guardDynamic(InvokeDynamicInsnNode call) {
         List<Type> operands = List.of(Type.getArgumentTypes(call.desc));
         if (call.bsm.equals(WriterConstants.INDY_STRING_CONCAT_BOOTSTRAP_HANDLE)) {
-            guardCall(call, "+", operands, false, Type.VOID_TYPE);
-        } else if (call.bsm.getOwner().equals(WriterConstants.CLASS_TYPE.getInternalName())) { // a call on a def
+            guardConcatenation(call, operands);
+        } else if (isOnDef(call)) {
             switch ((Integer) call.bsmArgs[1]) {
                 case DefBootstrap.METHOD_CALL, DefBootstrap.ARRAY_LOAD, DefBootstrap.ARRAY_STORE ->
                     guardCall(call, call.name, operands, true, Type.getReturnType(call.desc));
@@ -114,12 +120,34 @@ final class CallGuards {
         }
     }
 
+    /** Whether Painless links the call by the classes of its operands. */
+    static boolean isOnDef(InvokeDynamicInsnNode call) {
+        return call.bsm.getOwner().equals(WriterConstants.CLASS_TYPE.getInternalName());
+    }
+
+    /** Expects the sum of the sizes of all parts. */
+    private void guardConcatenation(AbstractInsnNode call, List<Type> parts) {
+        insertBefore(call, parts, code -> {
+            code.push((long) Long.BYTES * parts.size());
+            for (int i = 0; i < parts.size(); i++) {
+                if (isReference(parts.get(i))) {
+                    load(code, parts, i);
+                    code.visitMethodInsn(Opcodes.INVOKESTATIC, CHECKS, "size", "(Ljava/lang/Object;)J", false);
+                    code.visitInsn(Opcodes.LADD);
+                }
+            }
+            code.visitMethodInsn(Opcodes.INVOKESTATIC, Type.getInternalName(Sandbox.class), "expect", "(J)V", false);
+        });
+    }
+
     private void guardCall(AbstractInsnNode call, String name, List<Type> operands, boolean hasReceiver, Type result) {
         if (CHEAP_METHODS.contains(name)) {
             return;
         }
         if (hasReceiver && operands.size() > 1 && LOOKUPS.contains(name)) {
-            guardOperands(call, operands, 1);
+            if (!followsShortConstant(call) || operands.size() > 2) {
+                guardOperands(call, operands, 1);
+            }
             return;
         }
         int first = hasReceiver ? 1 : 0;
@@ -153,6 +181,17 @@ final class CallGuards {
                     new MethodInsnNode(
                             Opcodes.INVOKESTATIC, CHECKS, "metered", "(Ljava/lang/Object;)Ljava/lang/Object;"));
         }
+    }
+
+    /** Whether the last operand is a short text. A frame between them would show that a jump may bring another one. */
+    private static boolean followsShortConstant(AbstractInsnNode call) {
+        AbstractInsnNode before = call.getPrevious();
+        while (before instanceof LabelNode || before instanceof LineNumberNode) {
+            before = before.getPrevious();
+        }
+        return before instanceof LdcInsnNode constant
+                && constant.cst instanceof String text
+                && text.length() <= MAX_UNCHECKED_NAME;
     }
 
     /** The check of the most frequent calls, which needs no array. */

@@ -6,6 +6,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Instant;
+import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Arrays;
@@ -100,6 +102,23 @@ public final class LibraryCalls {
 
     /** @param receiver null for constructors and static methods */
     public static void before(String name, @Nullable Object receiver, @Nullable Object[] arguments) {
+        if (arguments.length == 0 && isSmall(receiver)) {
+            Sandbox.expect(CALL_COST);
+        } else {
+            estimate(name, receiver, arguments);
+        }
+    }
+
+    /** The usual values of fields, whose size is fixed. */
+    private static boolean isSmall(@Nullable Object value) {
+        return value instanceof ZonedDateTime
+                || value instanceof Instant
+                || value instanceof Long
+                || value instanceof Double
+                || value instanceof Integer;
+    }
+
+    private static void estimate(String name, @Nullable Object receiver, @Nullable Object[] arguments) {
         long bytes = 0;
         boolean areScalars = true;
         for (Object argument : arguments) {
@@ -236,7 +255,8 @@ public final class LibraryCalls {
         return true;
     }
 
-    private static long size(@Nullable Object value) {
+    /** The estimated bytes of a value as text. */
+    public static long size(@Nullable Object value) {
         if (value instanceof Number number) {
             checkDigits((double) ValueSize.digits(number));
             return ELEMENT_BYTES;

@@ -43,7 +43,7 @@ final class PainlessApi {
                 "org.opensearch.score.txt",
                 "org.opensearch.aggs.movfn.txt"));
         lists.add(AllowlistLoader.loadFromResourceFiles(
-                PainlessApi.class, "score.txt", "analysis.txt", "vectors.txt", "emit.txt", "stored.txt"));
+                PainlessApi.class, "score.txt", "analysis.txt", "vectors.txt", "emit.txt", "stored.txt", "fields.txt"));
         return lists.stream().map(PainlessApi::restricted).toList();
     }
 

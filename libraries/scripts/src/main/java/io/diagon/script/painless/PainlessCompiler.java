@@ -61,7 +61,10 @@ public final class PainlessCompiler {
             SClass tree = Walker.buildPainlessTree("script", source, settings);
             ScriptScope scope = new ScriptScope(
                     PainlessApi.LOOKUP, settings, signature, "script", source, tree.getIdentifier() + 1);
-            byte[] code = Metering.add(bytecode(tree, scope), PainlessCompiler::isUserCode, CallGuards::add);
+            byte[] code = Metering.add(bytecode(tree, scope), PainlessCompiler::isUserCode, method -> {
+                CallGuards.add(method);
+                FieldReads.rewrite(method);
+            });
             Class<? extends ScriptBase> type = define(base, code);
             for (Map.Entry<String, Object> constant : scope.getStaticConstants().entrySet()) {
                 type.getField(constant.getKey()).set(null, constant.getValue());

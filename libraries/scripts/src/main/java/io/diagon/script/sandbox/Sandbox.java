@@ -46,6 +46,7 @@ public final class Sandbox {
 
     private BooleanSupplier isOverdue = () -> false;
     private int runs;
+    private int checkpoints;
     private long instructions;
     private long nextCheckpoint;
     private int depth;
@@ -88,14 +89,18 @@ public final class Sandbox {
     /** Resets the limits of a run on this thread. Every 256th call also checks the deadline of the request. */
     public static void beginRun() {
         Sandbox sandbox = current();
-        sandbox.instructions = 0;
-        sandbox.nextCheckpoint = CHECKPOINT;
-        sandbox.depth = 0;
-        sandbox.startBytes = -1;
-        sandbox.reservedBytes = 0;
+        sandbox.reset();
         if (++sandbox.runs % RUNS_PER_DEADLINE_CHECK == 0) {
             checkDeadline();
         }
+    }
+
+    private void reset() {
+        instructions = 0;
+        nextCheckpoint = CHECKPOINT;
+        depth = 0;
+        startBytes = -1;
+        reservedBytes = 0;
     }
 
     /** Fails with SCRIPT if the request is overdue. Does nothing outside of {@link #until}. */
@@ -155,7 +160,13 @@ public final class Sandbox {
         }
     }
 
+    /** Changes at each checkpoint of this thread. A run that reaches none has allocated little. */
+    public static int checkpoints() {
+        return current().checkpoints;
+    }
+
     private void checkpoint(long expectedBytes) {
+        checkpoints++;
         if (startBytes < 0) {
             startBytes = allocatedBytes();
             nextClockNanos = System.nanoTime() + CLOCK_NANOS;

@@ -6,6 +6,7 @@ import io.diagon.block.DocumentBlock;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
 import io.diagon.script.runtime.CompiledScript;
+import io.diagon.script.runtime.DocumentLookup;
 import io.diagon.script.runtime.JsonMaps;
 import io.diagon.script.runtime.PlainValues;
 import io.diagon.script.runtime.Variables;
@@ -29,24 +30,47 @@ final class DocumentScript {
     private static final Set<Script.Context> WITH_ARGUMENTS =
             EnumSet.of(Script.Context.SIMILARITY, Script.Context.SCRIPT_HEURISTIC, Script.Context.INTERVAL);
 
+    /** Fewer documents do not repay the compilation of a {@link Formula}. */
+    private static final int MIN_FORMULA_DOCUMENTS = 256;
+
     final Variables variables = new Variables();
 
     private final Script script;
     private final CompiledScript compiled;
     private final DocumentLookup doc = new DocumentLookup();
     private final Supplier<@Nullable Object> instance;
+    private final boolean hasField;
+    private @Nullable Formula formula;
+    private long documents;
 
     DocumentScript(Scripts scripts, Script script, int salt) {
         this.script = script;
         this.compiled = scripts.compile(script);
         variables.doc = doc;
-        variables.params = doc.params(Scripts.params(script));
+        Map<String, @Nullable Object> params = Scripts.params(script);
+        variables.params = doc.params(params);
+        if (!WITH_ARGUMENTS.contains(script.getContext())) {
+            formula = Formula.of(scripts, scripts.inlined(script), params);
+        }
         variables.salt = salt;
+        this.hasField = !script.getField().isEmpty();
         this.instance = compiled.bind(variables);
     }
 
     boolean needsScores() {
         return compiled.needsScores();
+    }
+
+    /** Writes one number for each document, or returns false. After a failure, it does not try the formula again. */
+    boolean tryFormula(DocumentBlock block, double[] results) {
+        documents += block.size();
+        if (formula == null || documents < MIN_FORMULA_DOCUMENTS) {
+            return false;
+        }
+        if (!formula.tryRun(block, results)) {
+            formula = null;
+        }
+        return formula != null;
     }
 
     /** Calls the action with each document as the current one. */
@@ -70,24 +94,34 @@ final class DocumentScript {
         }
     }
 
-    /** Runs the script for the current document. With a field, it runs for each value and returns a list. */
+    /** Runs the script for the current document. With a field, it runs for each value and may return many. */
     @Nullable
     Object run() {
-        if (script.getField().isEmpty()) {
-            return instance.get();
-        }
+        return hasField ? runForField() : instance.get();
+    }
+
+    private Object runForField() {
         if (script.getContext() == Script.Context.DERIVED_FIELD) {
             return atPath((List<?>) Objects.requireNonNull(instance.get()));
         }
+        List<?> values = doc.containsKey(script.getField()) ? doc.get(script.getField()) : List.of();
+        if (values.size() == 1) {
+            Object result = runForValue(values.getFirst());
+            return result instanceof Number || result instanceof String ? result : Collections.singleton(result);
+        }
         List<@Nullable Object> results = new ArrayList<>();
         long bytes = 0;
-        for (Object value : doc.containsKey(script.getField()) ? doc.get(script.getField()) : List.of()) {
-            variables.value = value instanceof String ? value : (Object) ResultValues.number(value);
-            results.add(instance.get());
+        for (Object value : values) {
+            results.add(runForValue(value));
             bytes += PlainValues.checkSize(results.getLast());
             Sandbox.checkKept(bytes);
         }
         return results;
+    }
+
+    private @Nullable Object runForValue(Object value) {
+        variables.value = value instanceof String ? value : (Object) ResultValues.number(value);
+        return instance.get();
     }
 
     /** Runs a score script for the current document. Returns the text that it has set as its explanation, if any. */

@@ -34,13 +34,21 @@ public final class MetricStates {
     }
 
     Map<String, @Nullable Object> of(int bucket) {
-        return states.computeIfAbsent(bucket, _ -> {
-            Map<String, @Nullable Object> state = new HashMap<>();
-            if (script.hasInit()) {
-                var _ = scripts.run(script.getInit(), variables -> variables.state = state);
-            }
-            return state;
-        });
+        Map<String, @Nullable Object> state = states.get(bucket);
+        return state != null ? state : add(bucket);
+    }
+
+    private Map<String, @Nullable Object> add(int bucket) {
+        Map<String, @Nullable Object> state = new HashMap<>();
+        if (script.hasInit()) {
+            var _ = scripts.run(script.getInit(), variables -> variables.state = state);
+        }
+        states.put(bucket, state);
+        return state;
+    }
+
+    int size() {
+        return states.size();
     }
 
     /** Fails if a state has an object whose size is unknown, such as a lambda. */

@@ -8,7 +8,6 @@ import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.script.ScriptField;
-import io.diagon.protocol.script.ScriptValues;
 import io.diagon.script.Scripts;
 import io.diagon.script.runtime.JsonMaps;
 import io.diagon.script.sandbox.Sandbox;
@@ -28,9 +27,13 @@ public final class ShardScripts implements ScriptHost {
 
     private record OfFunction(Script script, WasmCall call) implements Opened {}
 
+    /** Asking for the allocated bytes takes longer than a short run. */
+    private static final int SHORT_RUNS_PER_CHECK = 16;
+
     private final Scripts scripts;
     private final int salt;
     private final List<Opened> opened = new ArrayList<>();
+    private double[] numbers = {};
     private long paramsBytes;
     /** Measuring states is slow. It is repeated when this thread has allocated so many bytes. */
     private long nextMeasurement = Sandbox.allocatedBytes() + Sandbox.MAX_BYTES / 2;
@@ -72,39 +75,56 @@ public final class ShardScripts implements ScriptHost {
             checkMemory();
         } else {
             DocumentScript script = ((OfScript) opened.get(handle)).script;
-            script.forEach(block, i -> results[i] = ResultValues.number(script.run()));
+            if (!script.tryFormula(block, results)) {
+                script.forEach(block, i -> results[i] = ResultValues.number(script.run()));
+            }
         }
     }
 
     @Override
-    public ScriptValues values(int handle, DocumentBlock block) {
+    public ByteString values(int handle, DocumentBlock block) {
         return switch (opened.get(handle)) {
             case OfScript(ScriptField field, DocumentScript script)
             when field.getScript().getContext() == Script.Context.SCORE
                     && field.getName().isEmpty() -> {
-                ResultValues texts = new ResultValues(Script.newBuilder()
-                        .setValueType(ValueFormat.Kind.STRING)
-                        .build());
+                ResultValues texts = new ResultValues(
+                        Script.newBuilder()
+                                .setValueType(ValueFormat.Kind.STRING)
+                                .build(),
+                        block.size());
                 script.forEach(block, _ -> texts.add(script.explain()));
                 yield texts.build();
             }
             case OfScript(ScriptField field, DocumentScript script) -> {
-                ResultValues values = new ResultValues(field.getScript());
+                if (field.getScript().getContext() == Script.Context.AGGS
+                        && field.getScript().getValueType() == ValueFormat.Kind.DOUBLE) {
+                    numbers = numbers.length < block.size() ? new double[block.size()] : numbers;
+                    if (script.tryFormula(block, numbers)) {
+                        yield ResultValues.ofDoubles(numbers, block.size());
+                    }
+                }
+                ResultValues values = new ResultValues(field.getScript(), block.size());
                 script.forEach(block, _ -> values.add(field.getIgnoreFailure() ? runOrSkip(script) : script.run()));
                 yield values.build();
             }
             case OfMetric(DocumentScript map, MetricStates states) -> {
                 map.forEach(block, i -> {
+                    int buckets = states.size();
+                    int checkpoints = Sandbox.checkpoints();
                     map.variables.state = states.of(block.bucket(i));
                     var _ = map.run();
-                    checkMemory();
+                    if (i % SHORT_RUNS_PER_CHECK == 0
+                            || Sandbox.checkpoints() != checkpoints
+                            || states.size() != buckets) {
+                        checkMemory();
+                    }
                 });
-                yield ScriptValues.getDefaultInstance();
+                yield ByteString.EMPTY;
             }
             case OfFunction(Script script, WasmCall call) -> {
                 double[] results = new double[block.size()];
                 numbers(handle, block, results);
-                ResultValues values = new ResultValues(script);
+                ResultValues values = new ResultValues(script, block.size());
                 for (double result : results) {
                     values.add(Objects.requireNonNullElse(call.typed(result), List.of()));
                 }

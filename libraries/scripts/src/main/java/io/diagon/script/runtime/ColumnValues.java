@@ -1,4 +1,4 @@
-package io.diagon.script.shard;
+package io.diagon.script.runtime;
 
 import io.diagon.block.BlockColumn;
 import io.diagon.protocol.common.ValueFormat;
@@ -18,7 +18,7 @@ import org.opensearch.index.fielddata.SortedNumericDoubleValues;
  * Presents a column of the engine as the doc values that the classes of OpenSearch's script API read. Documents are
  * positions in the block.
  */
-final class ColumnValues extends AbstractSortedNumericDocValues {
+public final class ColumnValues extends AbstractSortedNumericDocValues {
     private final BlockColumn column;
     private int next;
     private int count;
@@ -38,6 +38,16 @@ final class ColumnValues extends AbstractSortedNumericDocValues {
             case GEO_POINT -> new ScriptDocValues.GeoPoints(values.new Points());
             case STRING, IP -> new ScriptDocValues.Strings(values.new Texts());
         };
+    }
+
+    /** Of an encoded point, in degrees. */
+    public static double latitude(long point) {
+        return GeoEncodingUtils.decodeLatitude((int) (point >> Integer.SIZE));
+    }
+
+    /** Of an encoded point, in degrees. */
+    public static double longitude(long point) {
+        return GeoEncodingUtils.decodeLongitude((int) point);
     }
 
     @Override
@@ -88,9 +98,7 @@ final class ColumnValues extends AbstractSortedNumericDocValues {
         @Override
         public GeoPoint nextValue() {
             long bits = column.bits(next++);
-            return new GeoPoint(
-                    GeoEncodingUtils.decodeLatitude((int) (bits >> Integer.SIZE)),
-                    GeoEncodingUtils.decodeLongitude((int) bits));
+            return new GeoPoint(latitude(bits), longitude(bits));
         }
     }
 

@@ -1,4 +1,4 @@
-package io.diagon.script.shard;
+package io.diagon.script.runtime;
 
 import com.google.protobuf.ByteString;
 import io.diagon.block.BlockColumn;
@@ -6,10 +6,6 @@ import io.diagon.block.DocumentBlock;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.search.FetchedDocument;
-import io.diagon.script.runtime.JsonMaps;
-import io.diagon.script.runtime.PlainValues;
-import io.diagon.script.runtime.StoredValues;
-import io.diagon.script.runtime.VectorValues;
 import io.diagon.script.sandbox.Sandbox;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,35 +22,60 @@ import org.opensearch.index.fielddata.ScriptDocValues;
  * The variable {@code doc}. It reads a column when a script first asks for it in a block, so the name of a field may be
  * computed.
  */
-final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
-    private static final class Field {
-        private final ScriptDocValues<?> values;
-        private int document = -1;
-
-        Field(ScriptDocValues<?> values) {
-            this.values = values;
-        }
-    }
-
-    private final Map<Object, Field> fields = new HashMap<>();
+public final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
+    private final Map<Object, FieldValues> fields = new HashMap<>();
+    private final NameCache<FieldValues> recent = new NameCache<>();
     private final Map<String, String> types = new HashMap<>();
     private final StoredFields stored = new StoredFields();
     private @Nullable DocumentBlock block;
     private int document;
     private @Nullable Map<String, @Nullable Object> source;
+    /** Whether the current document has a source or stored fields here. */
+    private boolean hasFetched;
 
     /**
      * @param next null after a block, because the engine then frees its columns, while a script may have kept this map
      */
-    void setBlock(@Nullable DocumentBlock next) {
+    public void setBlock(@Nullable DocumentBlock next) {
         block = next;
         fields.clear();
+        recent.clear();
     }
 
-    void setDocument(int next) {
+    /** Moves to a position in the block. */
+    public void setDocument(int next) {
         document = next;
+        if (hasFetched) {
+            forgetFetched();
+        }
+    }
+
+    private void forgetFetched() {
+        hasFetched = false;
         source = null;
         stored.read.clear();
+    }
+
+    int document() {
+        return document;
+    }
+
+    /** Replaces {@code map.get(name)} if the caller only takes the first value of the result, or its size. */
+    public static @Nullable Object forValue(Map<?, ?> map, Object name) {
+        return map instanceof DocumentLookup doc && doc.recent.get(name) instanceof FieldValues.WithValue field
+                ? field
+                : firstForValue(map, name);
+    }
+
+    private static @Nullable Object firstForValue(Map<?, ?> map, Object name) {
+        return map instanceof DocumentLookup doc && doc.field(name) instanceof FieldValues.WithValue field
+                ? field
+                : map.get(name);
+    }
+
+    /** Replaces {@code map.get(name)} if the caller only takes the latitude or the longitude of the result. */
+    public static @Nullable Object forCoordinate(Map<?, ?> map, Object name) {
+        return forValue(map, name) instanceof FieldValues.Points points ? points : map.get(name);
     }
 
     private DocumentBlock block() {
@@ -63,35 +84,35 @@ final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
 
     @Override
     public ScriptDocValues<?> get(Object name) {
-        Field field = field(name);
+        FieldValues field = field(name);
         if (field == null) {
             throw unmapped(name);
         }
-        if (field.document != document) {
-            try {
-                field.values.setNextDocId(document);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            field.document = document;
-        }
-        return field.values;
+        return field.list();
     }
 
-    private @Nullable Field field(Object name) {
-        Field field = fields.get(name);
+    private @Nullable FieldValues field(Object name) {
+        FieldValues field = recent.get(name);
+        return field != null ? field : read(name);
+    }
+
+    private @Nullable FieldValues read(Object name) {
+        FieldValues field = fields.get(name);
         BlockColumn column = field == null && name instanceof String text ? block().column(text) : null;
         if (column != null) {
-            field = new Field(values((String) name, column));
+            String text = (String) name;
+            boolean isVector =
+                    column.kind() == ValueFormat.Kind.DOUBLE && type(text).endsWith("[]");
+            field = isVector
+                    ? new FieldValues(
+                            this, column, new VectorValues(column, type(text).equals("byte[]")))
+                    : FieldValues.of(this, column);
             fields.put(name, field);
         }
+        if (field != null) {
+            recent.put(name, field);
+        }
         return field;
-    }
-
-    private ScriptDocValues<?> values(String name, BlockColumn column) {
-        boolean isVector =
-                column.kind() == ValueFormat.Kind.DOUBLE && type(name).endsWith("[]");
-        return isVector ? new VectorValues(column, type(name).equals("byte[]")) : ColumnValues.of(column);
     }
 
     private String type(String field) {
@@ -121,13 +142,19 @@ final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
      * Returns the variable {@code params}, which also has {@code _source} and {@code _fields}. It is read-only, so that
      * a script keeps nothing from one document to the next.
      */
-    Map<String, @Nullable Object> params(Map<String, @Nullable Object> given) {
+    public Map<String, @Nullable Object> params(Map<String, @Nullable Object> given) {
         Map<String, @Nullable Object> params = new HashMap<>();
-        // The names in a script are interned too, so lookups compare no characters.
-        PlainValues.readOnly(given).forEach((name, value) -> params.put(name.intern(), value));
+        PlainValues.readOnly(given).forEach(params::put);
+        NameCache<Object> byConstant = new NameCache<>();
+        params.forEach((name, value) -> byConstant.put(name.intern(), value));
         return new AbstractMap<String, @Nullable Object>() {
             @Override
             public @Nullable Object get(Object name) {
+                Object value = byConstant.get(name);
+                return value != null ? value : find(name);
+            }
+
+            private @Nullable Object find(Object name) {
                 Object value = params.get(name);
                 if (value != null) {
                     return value;
@@ -172,6 +199,7 @@ final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
 
         private @Nullable StoredValues fetch(String field) {
             Sandbox.checkDeadline();
+            hasFetched = true;
             byte[] fetched = block().stored(field, document);
             if (fetched == null) {
                 return null;
@@ -192,6 +220,7 @@ final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
 
     private Map<String, @Nullable Object> source() {
         if (source == null) {
+            hasFetched = true;
             ByteString json = block().source(document);
             Sandbox.expect((long) json.size() * JsonMaps.HEAP_BYTES);
             source = json.isEmpty() ? Map.of() : JsonMaps.readObject(json, Sandbox.account());

@@ -1,0 +1,146 @@
+package io.diagon.script.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.diagon.block.BlockColumn;
+import io.diagon.block.DocumentBlock;
+import io.diagon.cluster.ClusterState;
+import io.diagon.protocol.common.ValueFormat.Kind;
+import io.diagon.protocol.script.Script;
+import io.diagon.script.Scripts;
+import java.lang.foreign.Arena;
+import java.lang.foreign.ValueLayout;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FormulaTest {
+    private static final Scripts SCRIPTS = new Scripts(_ -> ClusterState.UNKNOWN);
+    private static final DocumentBlock BLOCK = new ThreeDocuments();
+
+    private final Random random = new Random(1);
+
+    private static final class ThreeDocuments implements DocumentBlock {
+        @Override
+        public int size() {
+            return 3;
+        }
+
+        @Override
+        public double score(int document) {
+            return document / 4.0;
+        }
+
+        @Override
+        public int bucket(int document) {
+            return 0;
+        }
+
+        @Override
+        public @Nullable BlockColumn column(String field) {
+            Kind kind =
+                    switch (field) {
+                        case "price", "vector" -> Kind.DOUBLE;
+                        case "at" -> Kind.GEO_POINT;
+                        case "day" -> Kind.DATE;
+                        default -> Kind.LONG;
+                    };
+            try (Arena arena = Arena.ofConfined()) {
+                long values = arena.allocateFrom(ValueLayout.JAVA_LONG, 7, Double.doubleToLongBits(2.5), -3, 9)
+                        .address();
+                long offsets = arena.allocateFrom(ValueLayout.JAVA_INT, 0, 2, field.equals("sparse") ? 2 : 3, 4)
+                        .address();
+                return field.equals("none")
+                        ? null
+                        : new BlockColumn(kind, field.matches("many|sparse|vector") ? offsets : 0, values, 3);
+            }
+        }
+
+        @Override
+        public String type(String field) {
+            return field.equals("vector") ? "float[]" : "double";
+        }
+
+        @Override
+        public byte @Nullable [] stored(String field, int document) {
+            return null;
+        }
+
+        @Override
+        public ByteString source(int document) {
+            return ByteString.EMPTY;
+        }
+    }
+
+    /** Returns whether the script runs as a formula, and then checks the results. */
+    private static boolean runsAsFormula(Script.Context context, String source) {
+        Script script = Script.newBuilder()
+                .setLang("painless")
+                .setContext(context)
+                .setSource(source)
+                .setParams(ByteString.copyFromUtf8("{\"i\": 2000000000, \"l\": 5000000000, \"d\": 0.3, \"s\": \"1\"}"))
+                .build();
+        Formula formula = Formula.of(SCRIPTS, script, Scripts.params(script));
+        double[] results = new double[BLOCK.size()];
+        if (formula == null || !formula.tryRun(BLOCK, results)) {
+            return false;
+        }
+        DocumentScript plain = new DocumentScript(SCRIPTS, script, 0);
+        double[] expected = new double[BLOCK.size()];
+        plain.forEach(BLOCK, i -> expected[i] = ResultValues.number(plain.run()));
+        assertThat(results).as(source).isEqualTo(expected);
+        return true;
+    }
+
+    private String any(String words) {
+        String[] all = words.split(" ", -1);
+        return all[random.nextInt(all.length)];
+    }
+
+    private String expression(int depth) {
+        return depth == 0
+                ? any("doc['n'].value doc.many.value doc.price.value doc.at.lat params.i params.l params.d 3 4L 1.5")
+                : any("( ( ( -( Math.abs( Math.round(") + expression(depth - 1) + " " + any("+ - * / %") + " "
+                        + expression(random.nextInt(depth)) + ")";
+    }
+
+    @Test
+    void randomFormulasHaveTheResultsOfTheirScripts() {
+        int formulas = 0;
+        for (int round = 0; round < 12; round++) {
+            formulas += runsAsFormula(Script.Context.SCORE, expression(1 + round % 3)) ? 1 : 0;
+            formulas += runsAsFormula(
+                            Script.Context.FILTER,
+                            any("( !(") + expression(1) + any("< <= == != >") + expression(0) + ")")
+                    ? 1
+                    : 0;
+        }
+        assertThat(formulas).isGreaterThan(12);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"return _score * doc[\"at\"].lon;", "doc.n.value / 2", "params.i * 2"})
+    void formulasKeepTheTypesOfTheirInputs(String source) {
+        assertThat(runsAsFormula(Script.Context.SCORE, source)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "doc.sparse.value",
+                "doc.none.value",
+                "doc.day.value",
+                "doc.vector.value",
+                "doc.n.lat",
+                "params.s + 1",
+                "params.i++",
+                "1 / (doc.n.value - 7)",
+                "(_score > 0 ? doc.n.value : 0.5) / 2"
+            })
+    void allElseIsLeftToTheScript(String source) {
+        assertThat(runsAsFormula(Script.Context.SCORE, source)).isFalse();
+    }
+}
