@@ -90,8 +90,6 @@ void WindowScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
   for (; from < to; from += kBatch, words += kBatch / 64) evaluate(from, std::min(from + kBatch, to), words);
 }
 
-void BitSetScorer::evaluate(uint32_t from, uint32_t to, uint64_t* words) { copy_bits(bits_, from, to, words); }
-
 void MatchAllScorer::evaluate(uint32_t from, uint32_t to, uint64_t* words) { set_first_bits(words, to - from); }
 
 void copy_bits(const BitSet& bits, uint32_t from, uint32_t to, uint64_t* words) noexcept {

@@ -50,22 +50,6 @@ class WindowScorer : public Scorer {
   std::array<uint64_t, kBatch / 64> words_{};
 };
 
-// The documents of a bit set.
-class BitSetScorer final : public WindowScorer {
- public:
-  BitSetScorer(BitSet bits, uint64_t cost) : WindowScorer(bits.size(), cost), bits_(std::move(bits)) {}
-  uint32_t advance(uint32_t target) override {
-    doc_ = bits_.next_set(target);
-    return doc_ = doc_ == bits_.size() ? kNoMoreDocs : doc_;
-  }
-
- protected:
-  void evaluate(uint32_t from, uint32_t to, uint64_t* words) override;
-
- private:
-  BitSet bits_;
-};
-
 // All documents.
 class MatchAllScorer final : public WindowScorer {
  public:
