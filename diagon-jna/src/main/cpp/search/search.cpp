@@ -94,6 +94,7 @@ class MessageSpace {
     google::protobuf::ArenaOptions options;
     options.initial_block = block;
     options.initial_block_size = size;
+    options.max_block_size = 64 << 10;  // for pages with many hits
     return options;
   }
 

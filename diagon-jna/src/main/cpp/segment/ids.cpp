@@ -104,7 +104,8 @@ void IdReader::locate(std::span<const uint32_t> docs, Place* out) const {
 
 std::string IdReader::id(const Place& place) const {
   const uint64_t counter = place.counter;
-  std::string id;
+  thread_local std::string id;  // so that the result is allocated once
+  id.clear();
   dictionary_.append_term(place.stem, id);
   for (size_t digit = kCounterDigits; counter != 0 && digit-- > 0;) id += kBase64Url[(counter - 1) >> 6 * digit & 63];
   return id;

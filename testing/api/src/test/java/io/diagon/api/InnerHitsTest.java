@@ -158,6 +158,24 @@ class InnerHitsTest extends SharedClusterTest {
         }
     }
 
+    /** With {@code human}, each hit is decoded and written value by value. */
+    @Test
+    void copiedHitsHaveTheBytesOfDecodedHits() throws Exception {
+        List<String> ids = List.of("a", "b", "%22", "c", "%C3%A9", "d".repeat(200), "e", "f", "g");
+        for (int i = 0; i < ids.size(); i++) {
+            send(
+                    "PUT",
+                    "/plain/_doc/" + ids.get(i),
+                    "{\"n\": %d, \"t\": \"a\"%s}".formatted(i - 3, " ".repeat(1 << 2 * i)));
+        }
+        send("POST", "/plain/_refresh", "");
+        for (String options : List.of("q=t:a", "sort=n:desc,_doc", "sort=n,_id", "_source=n")) {
+            String decoded = send("GET", "/plain/_search?human=true&" + options, "{}");
+            assertThat(send("GET", "/plain/_search?" + options, "{}"))
+                    .endsWith(decoded.substring(decoded.indexOf("\"hits\"")));
+        }
+    }
+
     @Test
     void laterPagesOfAScrollHaveTheTotalAndTheSortOfTheFirst() throws Exception {
         String id = json("GET", "/h/_search?scroll=1m&size=3&sort=n&_source=n", "{}")

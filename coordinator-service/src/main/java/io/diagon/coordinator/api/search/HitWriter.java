@@ -80,6 +80,18 @@ final class HitWriter {
                 .toList();
     }
 
+    /** Writes the member {@code hits} with the hits of a search. */
+    void writePage(List<SearchHit> hits) {
+        json.writeArrayPropertyStart("hits");
+        boolean needsFilter = filtering != null && !fetch.hasSourceFilter();
+        if (hits.isEmpty() || needsFilter || !PlainHits.canWrite(fetch, sortValues.fields, json)) {
+            hits.forEach(this::write);
+        } else {
+            new PlainHits(sortValues.fields.size(), json).write(hits, this::write);
+        }
+        json.writeEndArray();
+    }
+
     void write(SearchHit hit) {
         write(
                 hit.document(),

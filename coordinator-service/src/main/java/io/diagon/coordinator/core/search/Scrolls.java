@@ -36,8 +36,14 @@ final class Scrolls {
     ScrollPage start(SearchRequest request, long keepAliveMillis) {
         SearchBody body = request.body();
         int sortFields = body.getShard().getSortCount();
-        SearchBody paged = withTieBreaker(body);
-        SearchContext context = pointsInTime.open(request, keepAliveMillis, ByteString.EMPTY).context().toBuilder()
+        SearchBody.Builder paged = withTieBreaker(body);
+        SearchContext opened =
+                pointsInTime.open(request, keepAliveMillis, ByteString.EMPTY).context();
+        if (opened.getReadersCount() == 1
+                && body.getShard().getSortList().stream().anyMatch(SortField::getDoc)) {
+            paged.getShardBuilder().removeSort(sortFields); // _doc has no ties in one shard
+        }
+        SearchContext context = opened.toBuilder()
                 .setBody(paged)
                 .setSortFields(sortFields)
                 .setScoresWanted(sortFields == 0 || body.getShard().getTrackScores())
@@ -69,7 +75,7 @@ final class Scrolls {
 
     /** For a caller that keeps the position itself: the sort key of the last hit. Only the first page has a total. */
     SearchResponse pageAfter(SearchRequest request, SearchContext readers, long keepAliveMillis, SortKey after) {
-        SearchBody.Builder body = withTieBreaker(request.body()).toBuilder();
+        SearchBody.Builder body = withTieBreaker(request.body());
         if (after.getValuesCount() > 0) {
             body.getShardBuilder().clearTrackTotalHitsUpTo();
         }
@@ -101,7 +107,7 @@ final class Scrolls {
         return asRequested(response, context);
     }
 
-    private static SearchBody withTieBreaker(SearchBody body) {
+    private static SearchBody.Builder withTieBreaker(SearchBody body) {
         if (body.hasFusion()) {
             throw SearchException.invalid("Scroll operation is not supported in hybrid query");
         }
@@ -113,7 +119,7 @@ final class Scrolls {
         }
         shard.addSort(SortField.newBuilder().setShardDoc(true));
         shard.setTrackTotalHitsUpTo(-1);
-        return changed.build();
+        return changed;
     }
 
     /** Restores the sort of the user, so the response shows no other sort values, and the total of the first page. */

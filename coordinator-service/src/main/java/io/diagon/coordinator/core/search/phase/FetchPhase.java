@@ -1,8 +1,6 @@
 package io.diagon.coordinator.core.search.phase;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.cluster.TrackedRequest;
@@ -11,6 +9,7 @@ import io.diagon.coordinator.core.search.fanout.PlannedShard;
 import io.diagon.coordinator.core.search.fanout.PlannedShard.NodeGroup;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.core.search.fanout.ShardFanOut;
+import io.diagon.coordinator.core.search.model.EncodedDocument;
 import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
@@ -20,9 +19,7 @@ import io.diagon.memory.CurrentUser;
 import io.diagon.memory.HeapArrays;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.NodeFetchRequest;
-import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.search.ProfiledPart;
-import io.diagon.protocol.search.ShardFetchResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,7 +64,7 @@ final class FetchPhase {
      * @param profiles of the responses so far
      */
     private record ShardFetch(
-            ShardQueryResult found, List<Integer> docs, List<ByteString> fetched, List<ProfiledPart> profiles) {
+            ShardQueryResult found, List<Integer> docs, List<EncodedDocument> fetched, List<ProfiledPart> profiles) {
         List<Integer> missing() {
             return docs.subList(fetched.size(), docs.size());
         }
@@ -77,25 +74,18 @@ final class FetchPhase {
             return shard.withCopies(List.of(found.node()), false);
         }
 
-        /**
-         * Copies each document out of the response, because a large response array wastes memory while its documents
-         * are kept.
-         */
         ShardFetch add(ByteString response, RequestMemory memory) throws IOException {
-            CodedInputStream input = response.newCodedInput();
-            for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
-                if (WireFormat.getTagFieldNumber(tag) == ShardFetchResponse.PROFILE_FIELD_NUMBER) {
-                    profiles.add(ProfiledPart.parseFrom(input.readBytes()));
-                } else if (WireFormat.getTagFieldNumber(tag) != ShardFetchResponse.DOCUMENTS_FIELD_NUMBER) {
-                    input.skipField(tag);
-                } else if (fetched.size() < docs.size()) {
-                    ByteString document = input.readBytes();
-                    memory.add(HeapArrays.bytes(document.size()) + OVERHEAD_BYTES, "<fetch_results>");
-                    fetched.add(document);
-                } else {
-                    throw new IOException("response has more documents than were requested");
-                }
+            List<EncodedDocument> documents = new ArrayList<>();
+            EncodedDocument.readAll(response.newCodedInput(), documents, profiles);
+            if (documents.size() > missing().size()) {
+                throw new IOException("response has more documents than were requested");
             }
+            long bytes = 0;
+            for (EncodedDocument document : documents) {
+                bytes += HeapArrays.bytes(document.bytes().length) + OVERHEAD_BYTES;
+            }
+            memory.add(bytes, "<fetch_results>");
+            fetched.addAll(documents);
             return this;
         }
     }
@@ -194,9 +184,8 @@ final class FetchPhase {
     }
 
     /** The document that the shard has sent with the hit; null if it has not. */
-    private @Nullable FetchedDocument fetchedByQuery(SearchHit hit) {
-        List<FetchedDocument> documents =
-                hit.shardResult().response().getFetched().getDocumentsList();
+    private @Nullable EncodedDocument fetchedByQuery(SearchHit hit) {
+        List<EncodedDocument> documents = hit.shardResult().documents();
         int index = hit.position() - plan.requests().getFirst().getFetchFrom();
         return index >= 0 && index < documents.size() ? documents.get(index) : null;
     }
@@ -205,13 +194,13 @@ final class FetchPhase {
         List<SearchHit> fetched = new ArrayList<>(hits.size());
         Map<Integer, Integer> positions = new HashMap<>();
         for (SearchHit hit : hits) {
-            FetchedDocument known = fetchedByQuery(hit);
+            EncodedDocument known = fetchedByQuery(hit);
             int ordinal = hit.shardResult().shard().ordinal();
             if (known != null) {
-                fetched.add(hit.with(() -> known));
+                fetched.add(hit.with(known));
             } else if (get(ordinal).missing().isEmpty()) {
-                ByteString document = get(ordinal).fetched().get(positions.merge(ordinal, 1, Integer::sum) - 1);
-                fetched.add(hit.with(() -> decode(document)));
+                EncodedDocument document = get(ordinal).fetched().get(positions.merge(ordinal, 1, Integer::sum) - 1);
+                fetched.add(hit.with(document));
             }
         }
         Map<Integer, List<ProfiledPart>> profiles = new HashMap<>();
@@ -221,15 +210,5 @@ final class FetchPhase {
 
     private static int countFetched(List<ShardFetch> shards) {
         return shards.stream().mapToInt(shard -> shard.fetched().size()).sum();
-    }
-
-    private static FetchedDocument decode(ByteString document) {
-        try {
-            CodedInputStream input = document.newCodedInput();
-            input.enableAliasing(true);
-            return FetchedDocument.parseFrom(input);
-        } catch (IOException malformed) {
-            throw new SearchException(ErrorCode.INTERNAL, "document of the shard is malformed", malformed);
-        }
     }
 }

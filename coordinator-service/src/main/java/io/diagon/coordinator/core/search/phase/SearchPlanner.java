@@ -207,24 +207,16 @@ public final class SearchPlanner {
             shard.setHybridDepth(hybridDepth).setSkip(0);
         } else if (shards > 1) {
             fetchWithQuery(search, shards, shard);
-        } else if (size > 0 && (size <= MAX_INLINE_FETCH || exportsSources(body.getFetch(), planned))) {
+        } else if (size > 0 && (size <= MAX_INLINE_FETCH || hasReaders(planned))) {
             shard.setFetch(search.fetchSpec(shard));
         }
         ShardSearchRequest request = shard.build();
         return isCacheable(request) ? shard.clearNowMillis().build() : request;
     }
 
-    /**
-     * Whether this is a page of a scroll or a point in time with only sources. No second copy reads them in vain, and
-     * unlike fields they take little more memory when they are decoded.
-     */
-    private static boolean exportsSources(FetchSpec spec, List<PlannedShard> shards) {
-        return shards.stream().noneMatch(shard -> shard.readerId().isEmpty())
-                && spec.getFieldsCount()
-                                + spec.getDocvalueFieldsCount()
-                                + spec.getStoredFieldsCount()
-                                + spec.getInnerHitsCount()
-                        == 0;
+    /** Whether this is a page of a scroll or a point in time. No second copy would read its documents in vain. */
+    private static boolean hasReaders(List<PlannedShard> shards) {
+        return shards.stream().noneMatch(shard -> shard.readerId().isEmpty());
     }
 
     /**

@@ -96,6 +96,13 @@ public final class TopHitsReducer {
         if (!collapses) {
             skip(cursors, from - skipped, order);
         }
+        if (cursors.size() == 1 && !collapses) {
+            Cursor only = cursors.getFirst();
+            do {
+                page.add(only.hit());
+            } while (page.size() < size && only.advance(1));
+            return page;
+        }
         PriorityQueue<Cursor> queue = new PriorityQueue<>(cursors.size() + 1, order);
         queue.addAll(cursors);
         while (page.size() < size && !queue.isEmpty()) {

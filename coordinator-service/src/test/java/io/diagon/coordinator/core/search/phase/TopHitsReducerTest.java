@@ -62,6 +62,8 @@ class TopHitsReducerTest {
                 Node.getDefaultInstance(),
                 ShardSearchResponse.newBuilder().setTopHits(top).build(),
                 0,
+                0,
+                List.of(),
                 0);
     }
 
