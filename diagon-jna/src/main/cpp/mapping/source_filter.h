@@ -16,8 +16,7 @@ class SourceFiltering {
   ~SourceFiltering();
 
   // Returns the part of a document that the filter keeps, as JSON. `source` is a valid JSON object: the document, or
-  // the
-  // nested object at a path of it.
+  // the nested object at a path of it.
   std::string apply(std::string_view source, const std::string& path = "");
 
  private:

@@ -250,8 +250,7 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
     docs = docs.subspan(std::min<size_t>(request.fetch_from(), docs.size()));
     run_fetch(snapshot, context, request.fetch(), docs, *response.mutable_fetched());
     // The fetch phase gets the documents that did not fit. With fetch_to, many shards answer, and most of their hits
-    // are not
-    // on the page. So they return no large documents.
+    // are not on the page. So they return no large documents.
     if (request.fetch_to() > 0 && std::cmp_less(response.fetched().documents_size(), docs.size()))
       response.clear_fetched();
     search_usage.fetch_nanos = clock_nanos(CLOCK_MONOTONIC) - start - search_usage.query_nanos;

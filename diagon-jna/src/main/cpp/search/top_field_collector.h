@@ -96,8 +96,7 @@ class TopFieldCollector {
     return hits.slots.data() + slot * comparators_.size();
   }
   // Computes the keys of a batch. Leaves out documents whose first key is above max_key or before search_after, so
-  // their
-  // other keys are not read. The results are valid until the next call.
+  // their other keys are not read. The results are valid until the next call.
   void read_candidates(std::span<const uint32_t>& docs, const double*& scores, int64_t max_key);
   int64_t batch_key(size_t field, size_t i) const noexcept { return batch_[field * batch_size_ + i]; }
   // Orders document i of the batch and other keys: the result is < 0, 0 or > 0.
