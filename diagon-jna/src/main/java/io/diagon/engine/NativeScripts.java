@@ -16,6 +16,8 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -125,6 +127,7 @@ public final class NativeScripts {
         private final int size;
         private final MemorySegment scores;
         private final MemorySegment buckets;
+        private final Map<String, BlockColumn> columns = new HashMap<>();
 
         Call(MemorySegment members) {
             this.members = members;
@@ -167,7 +170,9 @@ public final class NativeScripts {
         @Override
         public @Nullable BlockColumn column(String field) {
             // The engine frees these values before the end of the block.
-            return field.equals("_source") || field.startsWith(STORED) ? null : read(field, 0, size);
+            return field.equals("_source") || field.startsWith(STORED)
+                    ? null
+                    : columns.computeIfAbsent(field, name -> read(name, 0, size));
         }
 
         @Override

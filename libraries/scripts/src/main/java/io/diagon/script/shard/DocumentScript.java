@@ -33,6 +33,8 @@ final class DocumentScript {
     /** Fewer documents do not repay the compilation of a {@link Formula}. */
     private static final int MIN_FORMULA_DOCUMENTS = 256;
 
+    private static final int LARGE_BLOCK = 1000;
+
     final Variables variables = new Variables();
 
     private final Script script;
@@ -41,6 +43,7 @@ final class DocumentScript {
     private final Supplier<@Nullable Object> instance;
     private final boolean hasField;
     private @Nullable Formula formula;
+    private @Nullable EqualInputs equalInputs;
     private long documents;
 
     DocumentScript(Scripts scripts, Script script, int salt) {
@@ -51,6 +54,9 @@ final class DocumentScript {
         variables.params = doc.params(params);
         if (!WITH_ARGUMENTS.contains(script.getContext())) {
             formula = Formula.of(scripts, scripts.inlined(script), params);
+        }
+        if (script.getContext() == Script.Context.AGGS || script.getContext() == Script.Context.STRING_SORT) {
+            equalInputs = EqualInputs.of(scripts.inlined(script));
         }
         variables.salt = salt;
         this.hasField = !script.getField().isEmpty();
@@ -71,6 +77,19 @@ final class DocumentScript {
             formula = null;
         }
         return formula != null;
+    }
+
+    /** Adds the result of each document. Stops looking for equal inputs after a large block with few of them. */
+    void addResults(DocumentBlock block, ResultValues values) {
+        int[] equal = equalInputs == null ? null : equalInputs.find(block);
+        forEach(block, i -> {
+            if (equal == null || !values.tryRepeat(equal[i])) {
+                values.add(run());
+            }
+        });
+        if (equal == null || (block.size() >= LARGE_BLOCK && values.repeated() < block.size() / 4)) {
+            equalInputs = null;
+        }
     }
 
     /** Calls the action with each document as the current one. */

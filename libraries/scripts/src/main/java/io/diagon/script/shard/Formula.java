@@ -27,10 +27,12 @@ import org.jspecify.annotations.Nullable;
 final class Formula {
     private static final int MAX_LENGTH = 2000;
 
-    /** Lacks {@code ?:}, which promotes only static types. The member {@code empty} of a map is not one of its keys. */
-    private static final Pattern TOKEN = Pattern.compile("""
-        \\G\\s*(?:
-          doc (?: \\[(?<quote>['"]) (?<field>[\\w.@-]+) \\k<quote>] | \\.(?!empty\\b)(?<name>\\w+) )
+    /** The pattern of {@code doc['field']} and {@code doc.name}. The member {@code empty} of a map is not a key. */
+    static final String FIELD =
+            "doc (?: \\[(?<quote>['\"]) (?<field>[\\w.@-]+) \\k<quote>] | \\.(?!empty\\b)(?<name>\\w+) )";
+
+    /** Lacks {@code ?:}, which promotes only static types. */
+    private static final Pattern TOKEN = Pattern.compile("\\G\\s*(?:" + FIELD + """
               \\.(?<member>value|lat|lon)\\b
         | params \\.(?!empty\\b)(?<parameter>\\w+)
         | (?<score>_score\\b)

@@ -37,6 +37,7 @@ final class ResultValues {
     private long[] numbers;
     private int size;
     private int documents;
+    private int repeated;
     /** The documents up to the last one that has not exactly one value. */
     private int counted;
 
@@ -57,6 +58,21 @@ final class ResultValues {
             addOther(result);
         }
         documents++;
+    }
+
+    /** Gives the next document the result of an earlier one, if each document so far has one value. */
+    boolean tryRepeat(int earlier) {
+        if (earlier >= documents || counted != 0) {
+            return false;
+        }
+        addNumber(numbers[earlier]);
+        documents++;
+        repeated++;
+        return true;
+    }
+
+    int repeated() {
+        return repeated;
     }
 
     private void addOther(@Nullable Object result) {

@@ -104,7 +104,11 @@ public final class ShardScripts implements ScriptHost {
                     }
                 }
                 ResultValues values = new ResultValues(field.getScript(), block.size());
-                script.forEach(block, _ -> values.add(field.getIgnoreFailure() ? runOrSkip(script) : script.run()));
+                if (field.getIgnoreFailure()) {
+                    script.forEach(block, _ -> values.add(runOrSkip(script)));
+                } else {
+                    script.addResults(block, values);
+                }
                 yield values.build();
             }
             case OfMetric(DocumentScript map, MetricStates states) -> {

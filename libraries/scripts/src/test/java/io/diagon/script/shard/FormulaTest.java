@@ -11,10 +11,12 @@ import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
 import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FormulaTest {
@@ -49,8 +51,10 @@ class FormulaTest {
                         default -> Kind.LONG;
                     };
             try (Arena arena = Arena.ofConfined()) {
-                long values = arena.allocateFrom(ValueLayout.JAVA_LONG, 7, Double.doubleToLongBits(2.5), -3, 9)
-                        .address();
+                long[] bits = kind == Kind.DATE
+                        ? new long[] {7, 3_600_000, -86_400_000}
+                        : new long[] {7, Double.doubleToLongBits(2.5), -3, 9};
+                long values = arena.allocateFrom(ValueLayout.JAVA_LONG, bits).address();
                 long offsets = arena.allocateFrom(ValueLayout.JAVA_INT, 0, 2, field.equals("sparse") ? 2 : 3, 4)
                         .address();
                 return field.equals("none")
@@ -105,6 +109,27 @@ class FormulaTest {
                 ? any("doc['n'].value doc.many.value doc.price.value doc.at.lat params.i params.l params.d 3 4L 1.5")
                 : any("( ( ( -( Math.abs( Math.round(") + expression(depth - 1) + " " + any("+ - * / %") + " "
                         + expression(random.nextInt(depth)) + ")";
+    }
+
+    /** The first two documents share their day, and the first and the last their hour. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        'a' + params.s                              | [0, 0, 1]
+        doc['n'].value + ' ' + doc.day.value.hour   | [0, 1, 2]
+        doc.day.value.getHour() + "h"               | [0, 1, 0]
+        doc.day.value.dayOfWeek.toString()          | [0, 0, 2]
+        doc.day.value.toString()                    | [0, 1, 2]
+        doc.sparse.empty ? 'none' : doc.n.size()    | [0, 1, 2]
+        doc.many[1]                                 | null
+        doc.vector.value                            | null
+        params._source.toString()                   | null
+        params.get('_source')                       | null
+        _score + Math.random()                      | null
+        """)
+    void documentsShareAResultOnlyIfAllInputsAreEqual(String source, String equal) {
+        EqualInputs inputs = EqualInputs.of(
+                Script.newBuilder().setLang("painless").setSource(source).build());
+        assertThat(Arrays.toString(inputs == null ? null : inputs.find(BLOCK))).isEqualTo(equal);
     }
 
     @Test
