@@ -375,6 +375,27 @@ differences:
     request: GET /traces-of-rejected-documents/_mapping
     shows: {at: /traces-of-rejected-documents/mappings/properties/n/type, opensearch: "long", diagon: null}
 
+  arrays-for-typed-templates:
+    case: 'An array in a new field with `dynamic: false_allow_templates`, if its template has a `match_mapping_type`'
+    opensearch: does not index it, unlike a single value
+    diagon: applies the template
+    why: wrong
+    before:
+      - {request: PUT /arrays-for-typed-templates, body: {"mappings": {"dynamic": "false_allow_templates", "dynamic_templates": [{"t": {"match_mapping_type": "long", "mapping": {"type": "short"}}}]}}}
+      - {request: PUT /arrays-for-typed-templates/_doc/0, body: {"n": [1]}}
+    request: GET /arrays-for-typed-templates/_mapping
+    shows: {at: /arrays-for-typed-templates/mappings/properties/n/type, opensearch: null, diagon: "short"}
+
+  redundant-includes:
+    case: The mapping of a top-level nested field with both `include_in_parent` and `include_in_root`
+    opensearch: loses the second at the next change of any field
+    diagon: never has it
+    why: wrong
+    index:
+      mapping: {"o": {"type": "nested", "include_in_parent": true, "include_in_root": true}}
+    request: GET /redundant-includes/_mapping
+    shows: {at: /redundant-includes/mappings/properties/o/include_in_root, opensearch: true, diagon: null}
+
   new-versions-in-objects:
     case: A dynamic template that adds a `version` field to an object
     opensearch: may map it with the name of the object twice

@@ -51,15 +51,19 @@ public final class RandomMappings extends RandomParts {
         if (!random.avoids("own-values-of-copy-targets")) {
             types.put("all", "text");
         }
+        List<?> templates = List.of(template("new_x"), template("o.new_y"));
+        boolean losesArrays = !hasPlainValues
+                && json(templates).contains("match_mapping_type")
+                && random.avoids("arrays-for-typed-templates");
         mapping = some(
                 6,
-                Map.of("properties", properties, "dynamic_templates", List.of(template("new_x"), template("o.new_y"))),
+                Map.of("properties", properties, "dynamic_templates", templates),
                 p(
                         "dynamic",
                         () -> one(List.of(
                                 "false",
                                 takesAnyParameter() ? "strict_allow_templates" : "true",
-                                "false_allow_templates"))),
+                                losesArrays ? "true" : "false_allow_templates"))),
                 p("date_detection", () -> false),
                 p("numeric_detection", () -> true),
                 p("dynamic_date_formats", () -> List.of("yyyy-MM-dd")),
@@ -181,6 +185,9 @@ public final class RandomMappings extends RandomParts {
         }
         if (type.equals("binary") && random.avoids("copies-of-binaries")) {
             field.remove(List.of("copy_to", "fields"));
+        }
+        if (field.has("include_in_parent") && random.avoids("redundant-includes")) {
+            field.remove("include_in_root");
         }
         if (type.equals("nested") && random.avoids("nested-without-objects")) {
             field.remove("disable_objects");
