@@ -179,4 +179,7 @@ int run() {
 }  // namespace
 }  // namespace diagon
 
-int main() { return diagon::run(); }
+int main() {
+  diagon::set_written_file_version(diagon::kNewestFileVersion);
+  return diagon::run();
+}
