@@ -33,6 +33,7 @@ public final class WorkerPool implements AutoCloseable {
     private final ExecutorService beside;
     private final Semaphore freeBeside;
     private final LongAdder completedBeside = new LongAdder();
+    private final LongAdder activeBeside = new LongAdder();
     private final LongAdder rejected = new LongAdder();
     private WorkerPool remote = this;
 
@@ -137,7 +138,9 @@ public final class WorkerPool implements AutoCloseable {
             }
         };
         if (BESIDE.isBound() && BESIDE.get() == this) {
+            activeBeside.increment();
             task.run();
+            activeBeside.decrement();
             completedBeside.increment();
         } else {
             execute(task);
@@ -187,7 +190,7 @@ public final class WorkerPool implements AutoCloseable {
 
     /** The approximate number of threads that run a task now, without spare threads. */
     public int active() {
-        return executor.getActiveCount();
+        return executor.getActiveCount() + activeBeside.intValue();
     }
 
     /** The number of tasks since the start that found the queue full or the pool closed. */
@@ -200,7 +203,7 @@ public final class WorkerPool implements AutoCloseable {
         return executor.getCompletedTaskCount() + completedBeside.sum();
     }
 
-    /** Waits up to 10 seconds for queued tasks. */
+    /** Waits up to 10 seconds for queued tasks, and as long for the tasks beside the pool. */
     @Override
     public void close() {
         beside.shutdown();
@@ -209,6 +212,7 @@ public final class WorkerPool implements AutoCloseable {
             if (!executor.awaitTermination(10, TimeUnit.SECONDS)) {
                 executor.getQueue().clear();
             }
+            var _ = beside.awaitTermination(10, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
