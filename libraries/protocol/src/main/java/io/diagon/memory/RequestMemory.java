@@ -31,6 +31,7 @@ public final class RequestMemory implements MemoryAccount, AutoCloseable {
     public synchronized RequestMemory part() {
         RequestMemory part = breaker.open(user);
         parts.add(part);
+        onAbandon(part::abandon);
         if (closed) {
             part.close();
         }

@@ -154,7 +154,7 @@ final class SqlEndpoint implements RestEndpoint {
             Task task = tasks.register(action(language).permission(), parsed::description, request.memory(), null);
             Duration timeout = QuerySettings.PPL_TIMEOUT.in(settings);
             if (language == Language.PPL && timeout.isPositive()) {
-                timeouts.cancelAfter(timeout, task, request.memory());
+                timeouts.cancelAfter(timeout, task.cancellation(), request.memory());
             }
             try (UserCluster cluster = new UserCluster(searches, watcher.current(), request, task)) {
                 return cluster.run(() -> work.apply(new Sql(parsed, cluster)));

@@ -190,7 +190,7 @@ public final class Searches {
             Caller caller, String indices, SearchOptions options, long keepAliveMillis) {
         SearchRequest search =
                 prepare(caller, indices, SearchSource.DEFAULTS, options.withPipeline(PipelineChoice.NONE));
-        return pointsInTime.open(search, keepAliveMillis, contexts.newSalt());
+        return pointsInTime.open(withoutTask(search), keepAliveMillis, contexts.newSalt());
     }
 
     /**
@@ -202,7 +202,8 @@ public final class Searches {
         SearchBody.Builder body = SearchBodyParser.defaults(System.currentTimeMillis());
         body.getShardBuilder().setQuery(query);
         var target = new SearchRequest.Target(index, List.of(), routing.isEmpty() ? Set.of() : Set.of(routing));
-        return phases.statistics(new SearchRequest(caller, List.of(target), body.build(), SearchOptions.DEFAULT));
+        return phases.statistics(
+                withoutTask(new SearchRequest(caller, List.of(target), body.build(), SearchOptions.DEFAULT)));
     }
 
     /** How many aggregations of each type the valid searches since the start have had. */
@@ -219,14 +220,24 @@ public final class Searches {
     private SearchRequest asTask(SearchRequest search) {
         Caller caller = search.caller();
         if (caller.isTask()) {
-            return search;
+            return withoutTask(search);
         }
         Task task = tasks.register(() -> describe(search), caller.memory(), caller.parent());
+        return withTimeLimit(search.withCancellation(task.cancellation()));
+    }
+
+    /** A search that is no task still ends when its client disconnects. */
+    private SearchRequest withoutTask(SearchRequest search) {
+        search.memory().onAbandon(search.cancellation()::cancel);
+        return withTimeLimit(search);
+    }
+
+    private SearchRequest withTimeLimit(SearchRequest search) {
         Duration limit = search.options().cancelAfter();
         if (limit != null && !limit.isNegative()) {
-            tasks.cancelAfter(limit, task, caller.memory());
+            tasks.cancelAfter(limit, search.cancellation(), search.memory());
         }
-        return search.withCancellation(task.cancellation());
+        return search;
     }
 
     private static String describe(SearchRequest search) {

@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.tasks;
 
 import io.diagon.backpressure.SearchBackpressure;
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.cluster.Cancellation;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.FairShare;
@@ -79,9 +80,8 @@ public final class SearchTasks implements AutoCloseable {
     }
 
     /** Cancels a search unless it is answered in time, which closes its memory. */
-    public void cancelAfter(Duration limit, Task search, RequestMemory memory) {
-        ScheduledFuture<?> cancellation =
-                timer.schedule(search.cancellation()::cancel, limit.toNanos(), TimeUnit.NANOSECONDS);
+    public void cancelAfter(Duration limit, Cancellation search, RequestMemory memory) {
+        ScheduledFuture<?> cancellation = timer.schedule(search::cancel, limit.toNanos(), TimeUnit.NANOSECONDS);
         memory.onClose(() -> cancellation.cancel(false));
     }
 

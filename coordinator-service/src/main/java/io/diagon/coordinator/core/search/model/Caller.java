@@ -27,7 +27,7 @@ public record Caller(
         return new Caller(access, memory, System.nanoTime(), source, null, false);
     }
 
-    /** A long operation that is a task itself, and that passes its cancellation on to its searches. */
+    /** An operation whose searches are not listed as tasks. They end when its memory is abandoned. */
     public static Caller ofTask(Access access, RequestMemory memory) {
         return new Caller(access, memory, System.nanoTime(), ByteString.EMPTY, null, true);
     }
