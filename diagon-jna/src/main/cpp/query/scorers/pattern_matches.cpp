@@ -113,6 +113,10 @@ std::unique_ptr<Scorer> PatternMatches::scorer() {
 }
 
 std::unique_ptr<Scorer> PatternMatches::list() {
+  // A query may have thousands of ranges, such as networks. Each union takes memory, and a scan takes none.
+  constexpr uint64_t kMaxBytesForRanges = 16 << 20;
+  if (!union_ && column_ != nullptr && pattern_.matches_whole_range() && memory_.used() > kMaxBytesForRanges)
+    return range_scorer(*column_, range_.begin, range_.end - 1);
   while (terms_.left().size() != 0) walk(UINT32_MAX);
   if (found_ == 0) return nullptr;
   if (!union_ && !accepted_) {
