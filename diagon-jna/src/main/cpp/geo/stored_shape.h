@@ -37,9 +37,6 @@ struct StoredExtent {
   bool overlaps(const StoredExtent& other) const noexcept {
     return west <= other.east && other.west <= east && south <= other.north && other.south <= north;
   }
-  bool contains(const StoredExtent& other) const noexcept {
-    return west <= other.west && other.east <= east && south <= other.south && other.north <= north;
-  }
 };
 
 // A decoded column value. Reuse it for the next value, so that its memory is allocated once.

@@ -23,15 +23,20 @@ class ShapeMatcher {
     }
   }
 
-  Overlap overlap(const StoredExtent& extent) const { return may_match(extent, true) ? cover(extent) : Overlap::kNone; }
+  Overlap overlap(const StoredExtent& extent) { return classify(extent, true); }
 
   bool matches(std::string_view value) {
-    const StoredExtent extent = StoredExtent::of(value);
-    const Overlap part = may_match(extent, false) ? cover(extent) : Overlap::kNone;
-    return part == Overlap::kAll || (part == Overlap::kPartly && !is_expired() && relates(value));
+    const Overlap part = classify(StoredExtent::of(value), false);
+    return part == Overlap::kAll || (part == Overlap::kPartly && relates(value));
   }
 
  private:
+  // The test of a box may read every edge, so it counts as work too. Nothing matches after the deadline.
+  Overlap classify(const StoredExtent& extent, bool is_block) {
+    work_ += edges_ / 16 + 1;
+    return !is_expired() && may_match(extent, is_block) ? cover(extent) : Overlap::kNone;
+  }
+
   bool may_match(const StoredExtent& extent, bool is_block) const {
     if (relation_ == ShapeQuery::CONTAINS)
       return std::all_of(extents_.begin(), extents_.end(), [&](const StoredExtent& region) {
