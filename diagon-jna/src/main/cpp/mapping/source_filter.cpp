@@ -3,10 +3,13 @@
 #include <simdjson.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "base/depth_guard.h"
+#include "base/error.h"
 #include "mapping/schema.h"
 #include "mapping/source_parser.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {
@@ -22,11 +25,14 @@ class PathPatterns {
         names_.push_back(each);
       else
         wildcards_.insert(wildcards_.end(), {each, each + ".*"});
+      if (each.find('*') < each.size() - 1) steps_per_char_ += each.size();
     }
     std::ranges::sort(names_);
   }
 
   bool empty() const noexcept { return names_.empty() && wildcards_.empty(); }
+  // The comparisons that each character of a path may cost.
+  uint64_t steps_per_char() const noexcept { return steps_per_char_; }
   // Whether a pattern matches the path, or its part before a dot.
   bool matches(std::string_view path) const {
     for (size_t dot = path.find('.'); !names_.empty(); dot = path.find('.', dot + 1)) {
@@ -39,18 +45,21 @@ class PathPatterns {
  private:
   std::vector<std::string_view> names_;
   std::vector<std::string> wildcards_;
+  uint64_t steps_per_char_ = 0;
 };
 
 }  // namespace
 
 class SourceFiltering::Filter {
  public:
-  Filter(const v1::SourceFilter& filter, bool keeps_places)
-      : includes_(filter.includes()), excludes_(filter.excludes()), keeps_places_(keeps_places) {}
+  Filter(const v1::SourceFilter& filter, Use use)
+      : includes_(filter.includes()), excludes_(filter.excludes()), use_(use) {}
 
   std::string apply(std::string_view source, const std::string& path) {
     const element document = parser_.parse(source);
     if (!path.empty() && excludes_.matches(path)) return "{}";
+    constexpr uint64_t kFreeSteps = 100'000'000, kStepsPerByte = 2000;  // as in the coordinator
+    steps_left_ = use_ == Use::kResponse ? kFreeSteps + kStepsPerByte * source.size() : UINT64_MAX;
     path_ = path;
     out_.clear();
     add(document, includes_.empty() || (!path.empty() && includes_.matches(path)));
@@ -76,13 +85,27 @@ class SourceFiltering::Filter {
     if (std::string_view text; value.get(text) == simdjson::SUCCESS && std::ranges::all_of(text, is_plain))
       ((out_ += '"') += text) += '"';
     else
-      out_ += value.is_number() ? parser_.text(value) : simdjson::minify(value);
+      out_ += value.is_number() ? number_text(value) : simdjson::minify(value);
+  }
+
+  std::string number_text(const element& value) const {
+    if (use_ != Use::kResponse) return parser_.text(value);
+    if (value.type() != simdjson::dom::element_type::DOUBLE) return simdjson::minify(value);
+    const double real = value.get_double().value_unsafe();
+    if (std::abs(real) >= 0x1p63) {  // it may be an integer beyond 64 bits, or beyond the range of a double
+      std::string text = parser_.text(value);
+      if (real == kNumberOutOfRange || text.find_first_of(".eE") == std::string::npos) return text;
+    }
+    return double_text(real);
   }
 
   void add_members(const simdjson::dom::object& members, bool included) {
     const size_t begin = (out_ += '{').size(), length = path_.size();
     for (auto [name, value] : members) {
       (length == 0 ? path_ : path_ += '.') += name;
+      const uint64_t steps = path_.size() * (includes_.steps_per_char() + excludes_.steps_per_char());
+      if (steps > steps_left_) reject_argument("the patterns of [_source] are too many or too long for the document");
+      steps_left_ -= steps;
       const bool is_included = included || includes_.matches(path_);
       if ((is_included || value.is_object() || value.is_array()) && !excludes_.matches(path_)) {
         const size_t before = out_.size();
@@ -95,26 +118,28 @@ class SourceFiltering::Filter {
   }
 
   void add_items(const simdjson::dom::array& items, bool included) {
+    const bool keeps_places = use_ == Use::kStoredFields;
     const size_t begin = (out_ += '[').size();
     for (element item : items) {
       const size_t before = out_.size(), start = (before == begin ? out_ : out_ += ',').size();
-      const bool has_any = add(item, included) || (keeps_places_ && item.is_object());
+      const bool has_any = add(item, included) || (keeps_places && item.is_object());
       const std::string_view kept = std::string_view(out_).substr(start);
       // As in OpenSearch, an array loses the objects and arrays that the filter has emptied.
-      if (!has_any || (!keeps_places_ && (kept == "{}" || kept == "[]") && simdjson::minify(item) != kept))
+      if (!has_any || (!keeps_places && (kept == "{}" || kept == "[]") && simdjson::minify(item) != kept))
         out_.resize(before);
     }
     out_ += ']';
   }
 
   const PathPatterns includes_, excludes_;
-  const bool keeps_places_;
+  const Use use_;
+  uint64_t steps_left_ = 0;
   SourceParser parser_;
   std::string path_, out_;
 };
 
-SourceFiltering::SourceFiltering(const v1::SourceFilter& filter, bool keeps_places)
-    : filter_(std::make_unique<Filter>(filter, keeps_places)) {}
+SourceFiltering::SourceFiltering(const v1::SourceFilter& filter, Use use)
+    : filter_(std::make_unique<Filter>(filter, use)) {}
 SourceFiltering::~SourceFiltering() = default;
 
 std::string SourceFiltering::apply(std::string_view source, const std::string& path) {

@@ -11,8 +11,13 @@ namespace diagon {
 // Applies a filter, which must outlive it, to sources. Not thread-safe.
 class SourceFiltering {
  public:
-  // keeps_places: arrays keep objects that the filter has emptied.
-  explicit SourceFiltering(const v1::SourceFilter& filter, bool keeps_places = false);
+  enum class Use {
+    kStoredSource,
+    kStoredFields,  // arrays keep objects that the filter has emptied
+    kResponse,      // numbers are written as Java writes them, and patterns that cost too much are rejected
+  };
+
+  SourceFiltering(const v1::SourceFilter& filter, Use use);
   ~SourceFiltering();
 
   // Returns the part of a document that the filter keeps, as JSON. `source` is a valid JSON object: the document, or

@@ -198,7 +198,7 @@ struct DocumentFetcher::Parts {
         percolated(context, spec),
         derived(context, spec) {
     if (context.nested != nullptr) nested.emplace(context);
-    if (spec.has_source_filter()) filtering.emplace(spec.source_filter());
+    if (spec.has_source_filter()) filtering.emplace(spec.source_filter(), SourceFiltering::Use::kResponse);
     for (const auto& field : spec.script_fields()) scripts.emplace_back(field, context);
     for (const v1::InnerHits& hits : spec.inner_hits()) inner_hits.push_back(InnerHitsFetcher::make(context, hits));
   }

@@ -106,11 +106,13 @@ class ParsedDocuments::Builder final : public FieldSink {
     const v1::IndexMapping& mapping = schema.mapping();
     std::string stored_fields;
     std::optional<std::string> filtered;
-    if (schema.stored_paths()) stored_fields = SourceFiltering(*schema.stored_paths(), true).apply(document.source);
+    if (schema.stored_paths())
+      stored_fields =
+          SourceFiltering(*schema.stored_paths(), SourceFiltering::Use::kStoredFields).apply(document.source);
     if (mapping.has_source_enabled() && !mapping.source_enabled())
       filtered.emplace();
     else if (mapping.has_source_filter())
-      filtered = SourceFiltering(mapping.source_filter()).apply(document.source);
+      filtered = SourceFiltering(mapping.source_filter(), SourceFiltering::Use::kStoredSource).apply(document.source);
     const std::string& source = filtered ? *filtered : document.source;
     find_column_values(schema);
     if (stored_fields.empty() && !source.ends_with('\0'))

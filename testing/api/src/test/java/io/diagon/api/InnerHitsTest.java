@@ -177,6 +177,13 @@ class InnerHitsTest extends SharedClusterTest {
     }
 
     @Test
+    void aFilteredSourceHasTheNumbersOfOpenSearch() throws Exception {
+        send("PUT", "/numbers/_doc/1?refresh=true", "{\"n\": [1.10, 1e3, 12345678.5], \"m\": -0}");
+        assertThat(send("GET", "/numbers/_search?_source=n,m", "{}"))
+                .contains("{\"n\":[1.1,1000.0,1.23456785E7],\"m\":0}");
+    }
+
+    @Test
     void laterPagesOfAScrollHaveTheTotalAndTheSortOfTheFirst() throws Exception {
         String id = json("GET", "/h/_search?scroll=1m&size=3&sort=n&_source=n", "{}")
                 .path("_scroll_id")

@@ -156,7 +156,7 @@ public final class SearchPlanner {
 
     /**
      * Lets the shards filter the sources, so that they send less. The coordinator keeps that work if the compliance log
-     * needs all fields, and for long patterns, because only it limits their cost.
+     * needs all fields, and for long patterns, because a shard limits only a part of their cost.
      */
     private static SearchRequest withSourceFilterOnShards(SearchRequest search) {
         SearchBody body = search.body();
