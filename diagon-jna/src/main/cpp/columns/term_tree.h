@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "base/memory.h"
-#include "columns/column.h"
+#include "columns/docs_by_ordinal.h"
 
 namespace diagon {
 
@@ -26,7 +26,7 @@ class TermTree final : public ColumnIndex {
         [](const Column& source) -> std::unique_ptr<const ColumnIndex> { return std::make_unique<TermTree>(source); }));
   }
 
-  explicit TermTree(const Column& column) : terms_(column.terms.size()) {
+  explicit TermTree(const Column& column) : terms_(column.terms.size()), docs_(column) {
     levels_.emplace_back((terms_ - 1) / kTermsPerBlock + 1);
     for (TermIterator terms(column.terms); terms.next();)
       levels_[0][terms.ordinal() / kTermsPerBlock].add(Bounds::of(terms.term()));
@@ -36,9 +36,7 @@ class TermTree final : public ColumnIndex {
       levels_.push_back(std::move(parents));
       root_width_ *= kChildren;
     }
-    invert(column);
     for (const auto& level : levels_) held_.add(level.size() * sizeof(Bounds));
-    held_.add((docs_.size() + begins_.size()) * sizeof(uint32_t));
   }
 
   // Returns ordinals that have all terms of a query: Overlap overlap(const Bounds&). It descends to the leaves, or to a
@@ -63,34 +61,15 @@ class TermTree final : public ColumnIndex {
   }
 
   // The documents of the ordinals [begin, end).
-  std::span<const uint32_t> docs(uint32_t begin, uint32_t end) const noexcept {
-    if (begins_.empty()) return {docs_.data() + begin, docs_.data() + end};
-    return {docs_.data() + begins_[begin], docs_.data() + begins_[end]};
-  }
+  std::span<const uint32_t> docs(uint32_t begin, uint32_t end) const noexcept { return docs_.docs(begin, end); }
 
  private:
   static constexpr uint64_t kChildren = 8;
 
-  void invert(const Column& column) {
-    auto each = [&column](auto&& f) {
-      ColumnCursor cursor(column);
-      for (uint32_t doc = 0; doc < column.max_doc; ++doc)
-        cursor.each_value(doc, [&](int64_t ordinal) { f(doc, static_cast<size_t>(ordinal)); });
-    };
-    std::vector<uint32_t> begins(terms_ + 2);
-    each([&begins](uint32_t, size_t ordinal) { ++begins[ordinal + 2]; });
-    const bool are_unique = std::all_of(begins.begin() + 2, begins.end(), [](uint32_t count) { return count == 1; });
-    for (size_t i = 1; i < begins.size(); ++i) begins[i] += begins[i - 1];
-    docs_.resize(begins.back());
-    each([&](uint32_t doc, size_t ordinal) { docs_[begins[ordinal + 1]++] = doc; });
-    if (!are_unique) begins_ = std::move(begins);
-  }
-
   const uint64_t terms_;
   uint64_t root_width_ = kTermsPerBlock;
   std::vector<std::vector<Bounds>> levels_;  // the leaves first; each is a block of the dictionary
-  std::vector<uint32_t> docs_;               // by ordinal
-  std::vector<uint32_t> begins_;             // by ordinal, in docs_; empty if each ordinal has one document
+  const DocsByOrdinal docs_;
   TrackedMemory held_{MemoryCategory::kOrdinals};
 };
 

@@ -1,46 +1,12 @@
 #include "query/join_side.h"
 
-#include <numeric>
-
+#include "columns/docs_by_ordinal.h"
 #include "columns/global_ordinals.h"
 #include "query/candidate_filter.h"
 #include "query/scorers/batch.h"
 
 namespace diagon {
 namespace {
-
-// The documents of each ordinal of a column. It takes 4 bytes for each term and value, about as the global ordinals do.
-// The postings have the same documents, but finding those of one parent takes a hundred times as long.
-class DocsByOrdinal final : public ColumnIndex {
- public:
-  explicit DocsByOrdinal(const Column& column) : begins_(column.terms.size() + size_t{2}) {
-    ColumnCursor cursor(column);
-    auto for_each = [&](auto&& use) {
-      for (uint32_t doc = 0; doc < column.max_doc; ++doc) {
-        if (const auto [begin, end] = cursor.indexes_of(doc); begin != end) use(doc, cursor.code_at(begin));
-      }
-    };
-    for_each([&](uint32_t, uint64_t ordinal) { ++begins_[ordinal + 2]; });
-    std::partial_sum(begins_.begin(), begins_.end(), begins_.begin());
-    docs_.resize(begins_.back());
-    for_each([&](uint32_t doc, uint64_t ordinal) { docs_[begins_[ordinal + 1]++] = doc; });
-    held_.set((begins_.size() + docs_.size()) * sizeof(uint32_t));
-  }
-  static const DocsByOrdinal& of(const Column& column) {
-    return static_cast<const DocsByOrdinal&>(
-        column.index(kDocsByOrdinal, [](const Column& each) -> std::unique_ptr<const ColumnIndex> {
-          return std::make_unique<DocsByOrdinal>(each);
-        }));
-  }
-
-  std::span<const uint32_t> operator[](size_t ordinal) const {
-    return {docs_.data() + begins_[ordinal], docs_.data() + begins_[ordinal + 1]};
-  }
-
- private:
-  std::vector<uint32_t> begins_, docs_;
-  TrackedMemory held_{MemoryCategory::kOrdinals};
-};
 
 // Writes the lowest ordinal of each document, or kNoKey.
 void read_join_ordinals(const Column& column, std::span<const uint32_t> docs, uint32_t* out) {
