@@ -18,6 +18,13 @@ struct Stats {
   double min = std::numeric_limits<double>::infinity();
   double max = -std::numeric_limits<double>::infinity();
   CompensatedSum sum;
+
+  // A script may return NaN, which sorts last. As in OpenSearch, both extremes are NaN from then on.
+  void add_extremes(double least, double greatest) noexcept {
+    if (least < min) min = least;
+    if (greatest > max) max = greatest;
+    if (std::isnan(greatest)) min = max = greatest;
+  }
 };
 
 // The exact sum of `count` values, rounded once.
@@ -96,8 +103,7 @@ class StatsAggregator final : public StreamingAggregator {
     auto& other = static_cast<StatsAggregator&>(aggregator);
     merge_by_owner(stats_, other.stats_, owners, context_, [](Stats& a, const Stats& b) {
       a.count += b.count;
-      a.min = std::min(a.min, b.min);
-      a.max = std::max(a.max, b.max);
+      a.add_extremes(b.min, b.max);
       a.sum.add(b.sum.value);
     });
     merge_by_owner(squares_, other.squares_, owners, context_,
@@ -154,8 +160,7 @@ class StatsAggregator final : public StreamingAggregator {
       Stats& stats = stats_[owner];
       ++stats.count;
       stats.sum.add(value);
-      if (value < stats.min) stats.min = value;
-      if (value > stats.max) stats.max = value;
+      stats.add_extremes(value, value);
       if (extended_) squares_[owner].add(value * value);
     };
     each_value_or(values, docs, source_.missing(), add);
@@ -166,8 +171,7 @@ class StatsAggregator final : public StreamingAggregator {
     if (owner >= stats_.size()) grow(owner);
     Stats& stats = stats_[owner];
     stats.count += count;
-    stats.min = std::min(stats.min, source_.to_double(min));
-    stats.max = std::max(stats.max, source_.to_double(max));
+    stats.add_extremes(source_.to_double(min), source_.to_double(max));
     stats.sum.add(sum);
   }
   void add_missing(uint64_t documents, uint32_t owner = 0) {
@@ -251,7 +255,7 @@ class StatsAggregator final : public StreamingAggregator {
       const double value = as_double(kind, static_cast<int64_t>(base + batch.codes[i]));
       Stats& stats = stats_[all.owners[i]];
       ++stats.count;
-      stats.sum.add_finite(value);
+      stats.sum.add(value);
       stats.min = std::min(stats.min, value);
       stats.max = std::max(stats.max, value);
     }

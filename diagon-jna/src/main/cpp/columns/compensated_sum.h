@@ -13,16 +13,9 @@ struct CompensatedSum {
   double lost = 0;
 
   void add(double x) noexcept {
-    if (!std::isfinite(x)) {
-      value += x;
-      return;
-    }
-    add_finite(x);
-  }
-  void add_finite(double x) noexcept {
     double corrected = x - lost;
     double next = value + corrected;
-    lost = (next - value) - corrected;
+    lost = std::isfinite(next) ? (next - value) - corrected : 0;  // the error of an infinite sum would be NaN
     value = next;
   }
 };

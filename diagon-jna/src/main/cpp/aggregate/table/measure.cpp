@@ -99,7 +99,7 @@ struct DoubleSum {
 
   void operator+=(const DoubleSum& other) noexcept {
     count += other.count;
-    sum.add_finite(other.sum.value);
+    sum.add(other.sum.value);
   }
 };
 

@@ -97,6 +97,17 @@ class ScriptTest extends SharedClusterTest {
                 .contains("[{'key':'2','doc_count':2},{'key':'1','doc_count':1},{'key':'3','doc_count':1},{'key':'m',");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        sum | [-1 / 0.0, 1.0, 2.0] | -Infinity
+        max | Double.NaN           | NaN
+        min | [1.0, Double.NaN]    | NaN
+        """)
+    void aMetricKeepsAValueThatIsNotFinite(String metric, String script, String value) throws Exception {
+        String body = "{'aggs': {'m': {'%s': {'script': '%s'}}}}".formatted(metric, script);
+        assertThat(call("POST", "/books/_search", body)).contains("'value':'" + value + "'");
+    }
+
     @Test
     void aScoreScriptCanBeTried() throws Exception {
         String setup = "'context': 'score', 'context_setup': {'index': 'books', 'document': {'n': 5}}";

@@ -63,9 +63,11 @@ final class UpdateTranslator {
         });
     }
 
-    /** An update with a script needs {@link #onScriptThread}.
+    /**
+     * An update with a script needs {@link #onScriptThread}.
      *
-     * @param memory pays for the trees of a merge; a script has the limits of its sandbox */
+     * @param memory pays for the trees of a merge; a script has the limits of its sandbox
+     */
     Translation translate(WriteOperation operation, GetResponse.Document current, MemoryAccount memory) {
         return current.getFound() ? change(operation, current, memory) : insert(operation);
     }
