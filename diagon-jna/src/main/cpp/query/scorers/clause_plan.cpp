@@ -71,10 +71,13 @@ Work sum_of_work(std::span<const std::unique_ptr<Scorer>> clauses) {
 
 uint32_t apply_filter(Scorer& clause, Occur occur, uint32_t* docs, double* scores, uint32_t count, uint32_t max_doc) {
   if (count == 0) return 0;
-  // A clause with a setup chooses by itself, because that choice depends on earlier batches.
-  if (const Work work = clause.work();
-      work.setup == 0 && clause.can_reread_window() && !WayChooser().should_test(work, docs, count, kBatch, max_doc))
-    return filter_by_windows(clause, occur, docs, scores, count);
+  constexpr uint32_t kFewCandidates = 8;  // choosing would cost more than it can save
+  if ((count > kFewCandidates || forced_way() == Way::kList) && clause.can_reread_window()) {
+    // A clause with a setup chooses by itself, because that choice depends on earlier batches.
+    const Work work = clause.work();
+    if (work.setup == 0 && !WayChooser().should_test(work, docs, count, kBatch, max_doc))
+      return filter_by_windows(clause, occur, docs, scores, count);
+  }
   if (scores == nullptr || occur == Occur::kMustNot) return clause.apply(occur, docs, scores, count);
   std::array<uint32_t, kBatch> before;
   std::copy_n(docs, count, before.begin());

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/assertions.h"
 #include "postings/kernels.h"
 #include "postings/norm.h"
 
@@ -30,6 +31,7 @@ void MaxScoreCache::load(const Impact* impacts, uint32_t each, uint32_t count, f
     for (uint32_t i = 0; i < count; ++i) bounds[i] = feature_->score(weight_, feature_freq(impacts[i * each]));
     return;
   }
+  DIAGON_ASSERT(each % 2 == 0);
   constexpr uint32_t kAtOnce = 128;
   std::array<uint32_t, kAtOnce> freqs{};
   std::array<float, kAtOnce> norm_inverses{}, scores;
@@ -41,7 +43,12 @@ void MaxScoreCache::load(const Impact* impacts, uint32_t each, uint32_t count, f
       norm_inverses[i] = norm_inverse_[norms_ ? impact.norm : kNoNorm];
     }
     kernels().score(freqs.data(), norm_inverses.data(), weight_, n * each, scores.data());
-    for (uint32_t i = 0; i < n; ++i) bounds[at + i] = *std::max_element(&scores[i * each], &scores[i * each] + each);
+    for (uint32_t i = 0; i < n; ++i) {
+      float most = 0;
+      for (const float *pair = &scores[i * each], *end = pair + each; pair != end; pair += 2)
+        most = std::max(most, std::max(pair[0], pair[1]));
+      bounds[at + i] = most;
+    }
   }
 }
 
