@@ -60,6 +60,44 @@ differences:
     body: {"_source": false, "query": {"term": {"tag": {"value": "", "case_insensitive": true}}}}
     shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
 
+  wildcard-field-without-case:
+    case: '`term`, `prefix` and `wildcard` with `case_insensitive` on a `wildcard` field, for a capital outside ASCII as in `Ébcd`'
+    opensearch: misses `Ébcd` itself
+    diagon: finds it
+    why: wrong
+    index:
+      mapping: {"w": {"type": "wildcard"}}
+      documents: [{"w": "Ébcd"}]
+    request: POST /wildcard-field-without-case/_search
+    body: {"query": {"term": {"w": {"value": "Ébcd", "case_insensitive": true}}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  nested-sort-skips-documents:
+    case: A sort by a number of nested objects, with more matches than `track_total_hits`
+    opensearch: may miss the best documents, or fail
+    diagon: finds them
+    why: wrong
+    index:
+      mapping: {"o": {"type": "nested", "properties": {"n": {"type": "float"}}}}
+      documents: [{"o": {"n": 1}}, {"o": {"n": 2}}, {"o": {"n": 3}}, {"o": {"n": 4}}]
+    request: POST /nested-sort-skips-documents/_search
+    body: {
+      "size": 1, "track_total_hits": false, "query": {"ids": {"values": ["0", "1", "2", "3"]}},
+      "sort": {"o.n": {"order": "desc", "mode": "max", "nested": {"path": "o", "filter": {"exists": {"field": "o.n"}}}}}}
+    shows: {at: /hits/hits/0/sort/0, opensearch: 2.0, diagon: 4.0}
+
+  regexp-range-without-case:
+    case: A range such as `[a-c]` in a `regexp` with `case_insensitive`
+    opensearch: misses `B`, though `[abc]` finds it
+    diagon: finds it
+    why: wrong
+    index:
+      mapping: {"k": {"type": "keyword"}}
+      documents: [{"k": "B"}]
+    request: POST /regexp-range-without-case/_search
+    body: {"query": {"regexp": {"k": {"value": "[a-c]", "case_insensitive": true}}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
   percolator-misses-matches:
     case: '`percolate` with a stored `phrase_prefix` query, or one with repeated clauses and `minimum_should_match`'
     opensearch: may miss matches
