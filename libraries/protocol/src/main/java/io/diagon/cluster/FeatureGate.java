@@ -55,10 +55,13 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.RepositoryService.ReloadCredentials", 2),
             Map.entry("diagon.v1.SalvageRecord.committed", 2),
             Map.entry("diagon.v1.SnapshotCreation.archive", 2),
+            Map.entry("diagon.v1.SnapshotMetadata.feature_level", 2),
+            Map.entry("diagon.v1.ShardManifest.feature_level", 2),
 
             // An older coordinator ignores them.
             Map.entry("diagon.v1.ShardsResponse.ShardResult.in_sync", 1),
             Map.entry("diagon.v1.ShardRecovery.restored_from", 1),
+            Map.entry("diagon.v1.DanglingIndicesResponse.Index.feature_level", 1),
             Map.entry("diagon.v1.ValueFormat.is_base64", 1),
             Map.entry("diagon.v1.GetResponse.Document.fetched_fields", 1),
             Map.entry("diagon.v1.GetResponse.Document.ignored_fields", 1),

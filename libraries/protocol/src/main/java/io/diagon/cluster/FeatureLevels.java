@@ -28,6 +28,11 @@ public final class FeatureLevels {
                 .setNewestFeatureLevel(NEWEST);
     }
 
+    /** The level as a blob of a repository names it. Level 1 is left out, because version 1.0 has no such field. */
+    public static int inBlob(int level) {
+        return level < VERSION_1_1 ? 0 : level;
+    }
+
     /** @throws SearchException UNSUPPORTED_OPERATION if the cluster has not reached the level that a feature needs */
     public static void requireReached(int level, int needed, String feature) {
         if (needed > level) {

@@ -3,6 +3,7 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.testing.Directories;
 import java.io.ByteArrayInputStream;
@@ -147,14 +148,8 @@ class SnapshotTest extends SharedClusterTest {
     void craftedMetadataAreRefused() throws Exception {
         create("crafted", 1, 1);
         snapshot("crafted", "s");
-        Path blob = blobs("crafted").stream()
-                .filter(file -> file.getParent().endsWith("metadata"))
-                .findFirst()
-                .orElseThrow();
-        byte[] content = Files.readAllBytes(blob);
-        InputStream message = new ByteArrayInputStream(content, 1, content.length - 1 - Integer.BYTES);
-        SnapshotMetadata.Builder metadata =
-                SnapshotMetadata.parseFrom((content[0] & 1) == 1 ? new GZIPInputStream(message) : message).toBuilder();
+        Path blob = metadataBlob("crafted");
+        SnapshotMetadata.Builder metadata = readMetadata(blob);
         metadata.getIndicesBuilder(0).getMappingBuilder().addPropertiesBuilder().setName("_id");
 
         writeBlob(blob, 1, metadata.build().toByteArray(), 1);
@@ -162,6 +157,24 @@ class SnapshotTest extends SharedClusterTest {
                 .hasMessageContaining("[_id] is defined more than once");
         writeBlob(blob, 1, new byte[1 << 20], (int) (Runtime.getRuntime().maxMemory() >> 23));
         assertThatThrownBy(() -> restore("crafted", "s", "copy", "")).hasMessageContaining("a sixteenth of the heap");
+    }
+
+    @Test
+    void aSnapshotOfAHigherFeatureLevelAndItsCloneAreNeitherRestoredNorMounted() throws Exception {
+        create("ahead", 1, 1);
+        snapshot("ahead", "s");
+        Path blob = metadataBlob("ahead");
+        SnapshotMetadata.Builder metadata = readMetadata(blob);
+        assertThat(metadata.getFeatureLevel()).isEqualTo(FeatureLevels.NEWEST);
+        writeBlob(blob, 1, metadata.setFeatureLevel(99).build().toByteArray(), 1);
+        send("PUT", "/_snapshot/ahead/s/_clone/clone", "{\"indices\": \"ahead\"}");
+
+        for (String name : List.of("s", "clone")) {
+            for (String more : List.of("", ", \"storage_type\": \"remote_snapshot\"")) {
+                assertThatThrownBy(() -> restore("ahead", name, "behind", more))
+                        .hasMessageContainingAll("400", "finish the upgrade first", name + "] needs [99]");
+            }
+        }
     }
 
     @Test
@@ -183,6 +196,19 @@ class SnapshotTest extends SharedClusterTest {
                 .filteredOn(file -> file.toString().contains("/shards/"))
                 .isNotEmpty()
                 .allMatch(Files::exists);
+    }
+
+    private static Path metadataBlob(String name) {
+        return blobs(name).stream()
+                .filter(file -> file.getParent().endsWith("metadata"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static SnapshotMetadata.Builder readMetadata(Path blob) throws IOException {
+        byte[] content = Files.readAllBytes(blob);
+        InputStream message = new ByteArrayInputStream(content, 1, content.length - 1 - Integer.BYTES);
+        return SnapshotMetadata.parseFrom((content[0] & 1) == 1 ? new GZIPInputStream(message) : message).toBuilder();
     }
 
     /** Writes the repeated message as a compressed blob with a valid checksum. */

@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.index;
 import static io.diagon.error.SearchException.invalid;
 
 import com.google.common.collect.Maps;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.Snapshots;
 import io.diagon.coordinator.core.access.Action;
@@ -96,10 +97,14 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
 
     private RestResponse importIndex(RestRequest request) {
         String repository = request.get(REPOSITORY, "");
-        IndexMetadata index = copies(request, repository).getFirst().index().getMetadata();
+        DanglingIndicesResponse.Index newest =
+                copies(request, repository).getFirst().index();
+        IndexMetadata index = newest.getMetadata();
         if (index.getName().isEmpty()) {
             throw invalid("no data node has the metadata of [" + index.getUuid() + "]");
         }
+        FeatureLevels.requireReached(
+                commands.state().featureLevel(), newest.getFeatureLevel(), "index " + index.getName());
         if (!request.get(IGNORE_DISKS, false)
                 && !repository.isEmpty()
                 && findAll(request, "").containsKey(index.getUuid())) {

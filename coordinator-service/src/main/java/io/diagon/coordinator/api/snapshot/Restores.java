@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.snapshot;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
@@ -93,6 +94,7 @@ public final class Restores {
                 "resources");
         Snapshot snapshot = repositories.readable(repository, name);
         SnapshotMetadata metadata = repositories.metadata(repository, snapshot);
+        FeatureLevels.requireReached(commands.state().featureLevel(), metadata.getFeatureLevel(), "snapshot " + name);
         SnapshotMetadata named = new NamedResources(types.get(), body, access).select(metadata);
         RestoreCommand.Builder command =
                 RestoreCommand.newBuilder().setGlobal(withoutPresentSnapshotPolicies(named.getGlobal(), body));

@@ -76,8 +76,10 @@ public final class DanglingIndices {
                                                 .build())
                                         .stream()))
                         .filter(index -> uuids.contains(index.getUuid()))
-                        .forEach(index ->
-                                response.addIndicesBuilder().setMetadata(index).setStateVersion(earlier.version()));
+                        .forEach(index -> response.addIndicesBuilder()
+                                .setMetadata(index)
+                                .setStateVersion(earlier.version())
+                                .setFeatureLevel(earlier.featureLevel()));
             }
         } catch (IOException e) {
             throw new SearchException(ErrorCode.IO, "files can not be listed [" + data + "]", e);

@@ -1,6 +1,7 @@
 package io.diagon.datanode.lifecycle.snapshot;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.Snapshots;
 import io.diagon.datanode.storage.repository.BlobRanges;
 import io.diagon.datanode.storage.repository.BlobRepository;
@@ -134,9 +135,11 @@ final class OperationEnd {
         }
     }
 
-    /** The state is newer than all commits, so its mappings have all their fields. */
+    /** The state is newer than all commits, so its mappings have all their fields, and its level all their formats. */
     private static SnapshotMetadata metadata(ClusterState state, SnapshotCreation creation) {
-        SnapshotMetadata.Builder metadata = SnapshotMetadata.newBuilder().addAllSecurity(creation.getSecurityList());
+        SnapshotMetadata.Builder metadata = SnapshotMetadata.newBuilder()
+                .addAllSecurity(creation.getSecurityList())
+                .setFeatureLevel(FeatureLevels.inBlob(state.featureLevel()));
         creation.getSnapshot()
                 .getIndicesList()
                 .forEach(index -> metadata.addIndices(state.indexByUuid(index.getUuid()).orElseThrow().toBuilder()

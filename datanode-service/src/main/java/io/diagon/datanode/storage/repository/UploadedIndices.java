@@ -62,12 +62,16 @@ public final class UploadedIndices {
                 .stream()
                 .gather(Gatherers.mapConcurrent(PARALLEL_READS, indices::dangling))
                 .flatMap(Optional::stream)
-                .forEach(index -> response.addIndicesBuilder().setMetadata(index));
+                .forEach(response::addIndices);
         return response.build();
     }
 
-    private Optional<IndexMetadata> dangling(Map<Integer, List<Listed>> shards) {
+    private Optional<DanglingIndicesResponse.Index> dangling(Map<Integer, List<Listed>> shards) {
         Map<Integer, Manifest> manifests = newestIntact(shards);
+        int level = manifests.values().stream()
+                .mapToInt(manifest -> manifest.content().getFeatureLevel())
+                .max()
+                .orElse(0);
         return definition(manifests, shards).map(index -> {
             for (int shard = 0; shard < index.getPrimaryTermsCount(); shard++) {
                 Manifest manifest = manifests.get(shard);
@@ -81,7 +85,10 @@ public final class UploadedIndices {
                     inSync.addAllocationIds("no-intact-upload");
                 }
             }
-            return index.build();
+            return DanglingIndicesResponse.Index.newBuilder()
+                    .setMetadata(index)
+                    .setFeatureLevel(level)
+                    .build();
         });
     }
 

@@ -1,5 +1,7 @@
 package io.diagon.datanode.storage.shard;
 
+import io.diagon.cluster.FeatureLevels;
+import io.diagon.datanode.base.format.FileFormat;
 import io.diagon.engine.EngineView;
 import io.diagon.engine.ShardEngine;
 import io.diagon.engine.ViewFiles;
@@ -50,7 +52,8 @@ public record SharedView(ViewTransfer files, ViewSummary summary) implements Aut
     public ShardManifest.Builder draft(List<ViewFile> uploaded) {
         return ShardManifest.newBuilder()
                 .setView(ViewFiles.withLocations(ViewFiles.withoutLocations(files.description()), uploaded))
-                .setSummary(summary);
+                .setSummary(summary)
+                .setFeatureLevel(FeatureLevels.inBlob(FileFormat.featureLevel()));
     }
 
     @Override
