@@ -159,7 +159,7 @@ class PackedLongs {
     uint32_t bits;
   };
 
-  Block block_at(uint64_t block) const {
+  [[gnu::always_inline]] Block block_at(uint64_t block) const {
     if (groups_ != nullptr) {
       const PackedGroup& group = groups_[block / 32];
       section_.need(&group, sizeof(group));

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <bit>
 #include <cmath>
 #include <cstdint>
 #include <limits>
@@ -64,7 +65,9 @@ inline void round_to_float(double* scores, uint32_t count) noexcept {
 
 // The largest float below the number. Used as a minimum score that does not exclude a score equal to the number.
 inline float next_float_below(double number) noexcept {
-  return std::nextafter(static_cast<float>(number), -std::numeric_limits<float>::infinity());
+  const auto rounded = static_cast<float>(number);
+  if (rounded > 0) return std::bit_cast<float>(std::bit_cast<uint32_t>(rounded) - 1);  // saves the call
+  return std::nextafter(rounded, -std::numeric_limits<float>::infinity());
 }
 
 }  // namespace diagon
