@@ -1,6 +1,5 @@
 #pragma once
 
-#include <charconv>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -13,14 +12,6 @@
 #include "query/context.h"
 
 namespace diagon {
-
-// The shortest decimal number that stands for the float, so that 1.1f is returned as 1.1.
-inline double shortest_float(double value) {
-  char digits[32];
-  auto end = std::to_chars(digits, digits + sizeof(digits), static_cast<float>(value)).ptr;
-  std::from_chars(digits, end, value);
-  return value;
-}
 
 // Sets the value of a column without terms.
 inline void set_number(Column::Kind kind, int64_t value, v1::SortValue& out) {

@@ -10,6 +10,7 @@
 #include "mapping/value_parser.h"
 #include "search/field_comparator.h"
 #include "search/shape_text.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

@@ -104,6 +104,19 @@ uint64_t to_unsigned_long(double value) noexcept {
   return value >= 18446744073709551616.0 ? UINT64_MAX : static_cast<uint64_t>(value);
 }
 
+double shortest_float(double value) noexcept {
+  const auto number = static_cast<float>(value);
+  // Most numbers need no text. These products are exact, and below 2^24 a float has all digits before the point.
+  for (double scale = 1; scale <= 1e12 && std::abs(number) < 0x1p24F; scale *= 10) {
+    const double rounded = std::rint(static_cast<double>(number) * scale) / scale;
+    if (static_cast<float>(rounded) == number) return rounded;
+  }
+  char text[32];
+  double result = 0;
+  std::from_chars(text, std::to_chars(text, std::end(text), number, std::chars_format::scientific).ptr, result);
+  return result;
+}
+
 double round_to_half(double value) noexcept {
   if (!std::isfinite(value) || value == 0) return value;
   int exponent;

@@ -40,6 +40,8 @@ std::string double_text(double value);
 int64_t to_long(double value) noexcept;
 uint64_t to_unsigned_long(double value) noexcept;
 
+// Rounds to a float, and returns the shortest decimal number that stands for it. So 1.1f becomes 1.1.
+double shortest_float(double value) noexcept;
 // Rounds to the precision of half_float.
 double round_to_half(double value) noexcept;
 

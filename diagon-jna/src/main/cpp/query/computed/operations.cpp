@@ -1,11 +1,11 @@
 #include "query/computed/operations.h"
 
-#include <charconv>
 #include <cmath>
 #include <functional>
 
 #include "base/also_avx2.h"
 #include "columns/column.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {
@@ -65,18 +65,6 @@ struct StepLoops {
   }
 };
 
-double with_shortest_digits(float number) noexcept {
-  // Most numbers need no text. These products are exact, and below 2^24 a float has all digits before the point.
-  for (double scale = 1; scale <= 1e12 && std::abs(number) < 0x1p24F; scale *= 10) {
-    const double rounded = std::rint(static_cast<double>(number) * scale) / scale;
-    if (static_cast<float>(rounded) == number) return rounded;
-  }
-  char text[32];
-  double result = 0;
-  std::from_chars(text, std::to_chars(text, std::end(text), number, std::chars_format::scientific).ptr, result);
-  return result;
-}
-
 DIAGON_ALSO_AVX2 bool apply_to_doubles(v1::Step::Op op, StepLoops each) noexcept {
   switch (op) {
     case v1::Step::ADD: return each.doubles(std::plus());
@@ -90,7 +78,7 @@ DIAGON_ALSO_AVX2 bool apply_to_doubles(v1::Step::Op op, StepLoops each) noexcept
     case v1::Step::TO_DOUBLE:
       return each.integers([](int64_t x, int64_t) { return step_value(static_cast<double>(x)); });
     case v1::Step::FROM_FLOAT:
-      return each.doubles([](double x, double) { return with_shortest_digits(static_cast<float>(x)); });
+      return each.doubles([](double x, double) { return shortest_float(x); });
     case v1::Step::TO_FLOAT:
       return each.checked([](int64_t x, int64_t, int64_t* result) {
         const auto rounded = static_cast<float>(from_sortable(x));
