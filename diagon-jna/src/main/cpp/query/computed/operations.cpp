@@ -77,8 +77,7 @@ DIAGON_ALSO_AVX2 bool apply_to_doubles(v1::Step::Op op, StepLoops each) noexcept
     case v1::Step::SQRT: return each.doubles([](double x, double) { return std::sqrt(x); });
     case v1::Step::TO_DOUBLE:
       return each.integers([](int64_t x, int64_t) { return step_value(static_cast<double>(x)); });
-    case v1::Step::FROM_FLOAT:
-      return each.doubles([](double x, double) { return shortest_float(x); });
+    case v1::Step::FROM_FLOAT: return each.doubles([](double x, double) { return shortest_float(x); });
     case v1::Step::TO_FLOAT:
       return each.checked([](int64_t x, int64_t, int64_t* result) {
         const auto rounded = static_cast<float>(from_sortable(x));
