@@ -224,8 +224,11 @@ uint8_t* response_buffer(size_t size, diagon_buffer* out) {
   return out->data;
 }
 
-void write_response(const google::protobuf::MessageLite& message, diagon_buffer* out) {
-  message.SerializeWithCachedSizesToArray(response_buffer(message.ByteSizeLong(), out));
+void write_response(const google::protobuf::MessageLite& message, diagon_buffer* out, diagon::EncodedFields more = {}) {
+  size_t size = message.ByteSizeLong();
+  for (std::string_view part : more) size += part.size();
+  auto* to = reinterpret_cast<char*>(message.SerializeWithCachedSizesToArray(response_buffer(size, out)));
+  for (std::string_view part : more) to += part.copy(to, part.size());
 }
 
 void write_bytes(std::string_view bytes, diagon_buffer* out) {
@@ -233,7 +236,9 @@ void write_bytes(std::string_view bytes, diagon_buffer* out) {
 }
 
 diagon::Answer response_writer(diagon_buffer* out) {
-  return [out](const google::protobuf::MessageLite& message) { write_response(message, out); };
+  return [out](const google::protobuf::MessageLite& message, diagon::EncodedFields more) {
+    write_response(message, out, more);
+  };
 }
 
 std::string_view view(const uint8_t* bytes, int64_t length) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstring>
 
 #include "base/assertions.h"
@@ -250,25 +251,44 @@ void TermDictionary::append_term(Place place, std::string& out) const {
     size_t shared, size;
   };
   std::array<Part, kTermsPerBlock> parts;
-  for (uint32_t i = 0; need_next_head(), i <= place.index; ++i) {
-    const auto [shared, size] = i == 0 ? Head{0, read_vint(at, limit)} : read_head(at);
+  need_next_head();
+  Head head{0, read_vint(at, limit)};
+  for (uint32_t i = 0;; ++i, head = read_head(at)) {
+    const auto [shared, size] = head;
     parts[i] = {at, shared, std::min(size, static_cast<uint64_t>(limit - at))};
     at += parts[i].size;
+    need_next_head();
+    if (i == place.index) break;
   }
-  // The term has bytes of an entry only if all later entries share more with their predecessors.
-  std::array<uint8_t, kTermsPerBlock> chosen;
-  size_t count = 0;
-  for (size_t i = place.index + 1, least = SIZE_MAX; i-- > 0; least = std::min(least, parts[i].shared)) {
-    chosen[count] = static_cast<uint8_t>(i);
-    count += parts[i].shared < least ? 1 : 0;
-  }
-  for (const size_t begin = out.size(); count-- > 0;) {
-    const Part& part = parts[chosen[count]];
-    const size_t until = count > 0 ? parts[chosen[count - 1]].shared : SIZE_MAX / 2;
+  // The term has bytes of an entry only if all later entries share more with their predecessors. A branch could not
+  // predict that. Bit i stands for entry i.
+  uint32_t chosen = 0;
+  for (size_t i = place.index + 1, least = SIZE_MAX; i-- > 0; least = std::min(least, parts[i].shared))
+    chosen = 2 * chosen + static_cast<uint32_t>(parts[i].shared < least);
+  // The parts overwrite each other in a buffer, unless they might not fit.
+  constexpr size_t kShortCopy = 16, kBufferBytes = 16 << 10;
+  static_assert(kShortCopy <= kMaxEntryHead);  // so the excess bytes are verified
+  std::array<char, kBufferBytes + kShortCopy> buffer;
+  const bool fits =
+      static_cast<size_t>(at - place.block) <= kBufferBytes / 8 && static_cast<size_t>(limit - at) >= kShortCopy;
+  char* to = buffer.data();
+  for (const size_t begin = out.size(); chosen != 0;) {
+    const Part& part = parts[static_cast<size_t>(std::countr_zero(chosen))];
+    chosen &= chosen - 1;
+    const size_t until = chosen != 0 ? parts[static_cast<size_t>(std::countr_zero(chosen))].shared : SIZE_MAX / 2;
     const size_t wanted = (until - part.shared) * (symbols_ == nullptr ? 1 : 2);  // a byte takes at most two codes
-    append_suffix({0, {reinterpret_cast<const char*>(part.suffix), std::min(part.size, wanted)}}, out);
-    if (out.size() - begin > until) out.erase(begin + until);
+    const std::string_view suffix(reinterpret_cast<const char*>(part.suffix), std::min(part.size, wanted));
+    if (!fits) {
+      append_suffix({0, suffix}, out);
+      if (out.size() - begin > until) out.erase(begin + until);
+    } else if (symbols_ != nullptr) {
+      to = buffer.data() + std::min(until, static_cast<size_t>(symbols_->decode(suffix, to) - buffer.data()));
+    } else {
+      for (size_t i = 0; i < suffix.size(); i += kShortCopy) std::memcpy(to + i, suffix.data() + i, kShortCopy);
+      to += suffix.size();
+    }
   }
+  out.append(buffer.data(), static_cast<size_t>(to - buffer.data()));
 }
 
 uint32_t TermDictionary::block_of(std::string_view term, uint32_t from) const {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "encoding/packing.h"
 #include "mapping/schema.h"
 #include "mapping/source_filter.h"
 #include "query/children.h"
@@ -209,6 +210,8 @@ struct DocumentFetcher::Parts {
             .numbers = spec.version() || spec.seq_no_and_primary_term()};
   }
   void add(HitDocuments& hits, v1::FetchedDocument& out);
+  // Adds docs[i], which is the next one of `stored`.
+  void add_with_inner_hits(HitDocuments& stored, std::span<const uint32_t> docs, size_t i, v1::FetchedDocument& out);
   void add_script_fields(size_t segment, uint32_t doc, v1::FetchedDocument& out) const;
   // Calls f(), and measures it if the request is profiled and asks for what this step does.
   template <typename F>
@@ -282,7 +285,7 @@ void DocumentFetcher::Parts::add(HitDocuments& hits, v1::FetchedDocument& out) {
   }
   step("script_fields", !scripts.empty(), [&] { add_script_fields(segment, doc, out); });
   step("fields", !spec.fields().empty(), [&] { source_fields.add(stored.source, out); });
-  step("highlight", spec.has_highlight(), [&] { highlights.add(stored, out, &reader, doc); });
+  if (spec.has_highlight()) step("highlight", true, [&] { highlights.add(stored, out, &reader, doc); });
   step("matched_queries", !named.empty(), [&] { named.add(segment, doc, out); });
   step("explain", spec.explain(), [&] { explainer.add(segment, doc, out); });
   percolated.add(reader, doc, out);
@@ -305,34 +308,65 @@ void DocumentFetcher::Parts::add_script_fields(size_t segment, uint32_t doc, v1:
   }
 }
 
-void DocumentFetcher::fetch(std::span<const uint32_t> docs, size_t max_bytes,
-                            google::protobuf::RepeatedPtrField<v1::FetchedDocument>& out) {
+void DocumentFetcher::Parts::add_with_inner_hits(HitDocuments& stored, std::span<const uint32_t> docs, size_t i,
+                                                 v1::FetchedDocument& out) {
   // Inner hits are found for this many documents at once.
   constexpr size_t kGroup = 128;
-  size_t bytes = 0;
+  if (i % kGroup == 0) {
+    step("inner_hits", !inner_hits.empty(), [&] {
+      for (const auto& hits : inner_hits) {
+        if (hits != nullptr) hits->find(docs.subspan(i, std::min(kGroup, docs.size() - i)));
+      }
+    });
+  }
+  add(stored, out);
+  for (const auto& hits : inner_hits) {
+    v1::FetchedHits& found = *out.add_inner_hits();
+    if (hits != nullptr) hits->add(static_cast<uint32_t>(i % kGroup), found);
+  }
+}
+
+void DocumentFetcher::fetch(std::span<const uint32_t> docs, size_t max_bytes,
+                            google::protobuf::RepeatedPtrField<v1::FetchedDocument>& out) {
   HitDocuments stored(parts_->context.snapshot, docs, parts_->wanted_parts());
-  for (size_t i = 0; i < docs.size() && bytes < max_bytes; ++i) {
-    if (i % kGroup == 0) {
-      parts_->step("inner_hits", !parts_->inner_hits.empty(), [&] {
-        for (const auto& hits : parts_->inner_hits) {
-          if (hits != nullptr) hits->find(docs.subspan(i, std::min(kGroup, docs.size() - i)));
-        }
-      });
-    }
+  for (size_t i = 0, bytes = 0; i < docs.size() && bytes < max_bytes; ++i) {
     v1::FetchedDocument& document = *out.Add();
-    parts_->add(stored, document);
-    for (const auto& hits : parts_->inner_hits) {
-      v1::FetchedHits& found = *document.add_inner_hits();
-      if (hits != nullptr) hits->add(static_cast<uint32_t>(i % kGroup), found);
-    }
+    parts_->add_with_inner_hits(stored, docs, i, document);
     bytes += document.ByteSizeLong();
   }
 }
 
-void fetch_documents(const QueryContext& context, const v1::FetchSpec& spec, std::span<const uint32_t> docs,
-                     v1::ShardFetchResponse& out) {
-  if (!spec.profile()) return DocumentFetcher(context, spec).fetch(docs, kMaxFetchedBytes, *out.mutable_documents());
-  v1::ProfiledPart& profile = *out.mutable_profile();
+size_t DocumentFetcher::encode(std::span<const uint32_t> docs, size_t max_bytes, std::string& out) {
+  HitDocuments stored(parts_->context.snapshot, docs, parts_->wanted_parts());
+  v1::FetchedDocument document;
+  size_t count = 0;
+  for (; count < docs.size() && out.size() < max_bytes; ++count) {
+    document.Clear();
+    parts_->add_with_inner_hits(stored, docs, count, document);
+    const size_t size = document.ByteSizeLong();
+    if (count == 0) out.reserve(std::min(size * docs.size(), max_bytes) * 5 / 4);
+    append_field_head(v1::ShardFetchResponse::kDocumentsFieldNumber, size, out);
+    out.append(size, '\0');
+    document.SerializeWithCachedSizesToArray(reinterpret_cast<uint8_t*>(out.data() + out.size() - size));
+  }
+  return count;
+}
+
+void append_field_head(uint32_t field, size_t size, std::string& out) {
+  constexpr uint32_t kLengthDelimited = 2;
+  append_vint(field << 3 | kLengthDelimited, out);
+  append_vint(size, out);
+}
+
+EncodedDocuments fetch_documents(const QueryContext& context, const v1::FetchSpec& spec,
+                                 std::span<const uint32_t> docs) {
+  EncodedDocuments out;
+  if (!spec.profile()) {
+    out.count = DocumentFetcher(context, spec).encode(docs, kMaxFetchedBytes, out.bytes);
+    return out;
+  }
+  v1::ShardFetchResponse rest;
+  v1::ProfiledPart& profile = *rest.mutable_profile();
   profile.set_description("fetch");
   for (const char* step : {"prepare", "load_documents"}) profile.add_steps()->set_name(step);
   std::optional<DocumentFetcher> fetcher;
@@ -340,15 +374,19 @@ void fetch_documents(const QueryContext& context, const v1::FetchSpec& spec, std
     StepTimer timer(*profile.mutable_steps(0));
     fetcher.emplace(context, spec, &profile);
   }
-  StepTimer timer(*profile.mutable_steps(1), docs.size());
-  fetcher->fetch(docs, kMaxFetchedBytes, *out.mutable_documents());
+  {
+    StepTimer timer(*profile.mutable_steps(1), docs.size());
+    out.count = fetcher->encode(docs, kMaxFetchedBytes, out.bytes);
+  }
+  rest.AppendToString(&out.bytes);
+  return out;
 }
 
 std::string fetch_stored_field(const QueryContext& context, const std::string& field, uint32_t doc) {
   v1::FetchSpec spec;
   spec.add_stored_fields(field);
   v1::ShardFetchResponse fetched;
-  fetch_documents(context, spec, {&doc, 1}, fetched);
+  DocumentFetcher(context, spec).fetch({&doc, 1}, kMaxFetchedBytes, *fetched.mutable_documents());
   return fetched.documents(0).SerializeAsString();
 }
 

@@ -150,13 +150,12 @@ void run_query(const QueryContext& context, const v1::ShardSearchRequest& reques
     searcher.run(response);
 }
 
-void run_fetch(const Snapshot& shard, const QueryContext& context, const v1::FetchSpec& spec,
-               std::span<const uint32_t> docs, v1::ShardFetchResponse& response) {
-  auto phase = [&](const QueryContext& attempt) {
-    response.Clear();
-    fetch_documents(attempt, spec, docs, response);
-  };
+EncodedDocuments run_fetch(const Snapshot& shard, const QueryContext& context, const v1::FetchSpec& spec,
+                           std::span<const uint32_t> docs) {
+  EncodedDocuments fetched;
+  auto phase = [&](const QueryContext& attempt) { fetched = fetch_documents(attempt, spec, docs); };
   reporting_query_errors([&] { fetch_with_prefetch(shard, context, docs, spec.source(), std::ref(phase)); });
+  return fetched;
 }
 
 // Whether a document matches the query. Sets in_time to false after a timeout.
@@ -243,19 +242,23 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
   }
   response.set_timed_out(!in_time);
   search_usage.query_nanos = clock_nanos(CLOCK_MONOTONIC) - start;
+  std::string head;
+  EncodedDocuments fetched;
   if (request.has_fetch()) {
     const auto& hits = response.top_hits().docs();
     std::span<const uint32_t> docs(hits.data(), static_cast<size_t>(hits.size()));
     if (request.fetch_to() > 0) docs = docs.first(std::min<size_t>(request.fetch_to(), docs.size()));
     docs = docs.subspan(std::min<size_t>(request.fetch_from(), docs.size()));
-    run_fetch(snapshot, context, request.fetch(), docs, *response.mutable_fetched());
+    fetched = run_fetch(snapshot, context, request.fetch(), docs);
     // The fetch phase gets the documents that did not fit. With fetch_to, many shards answer, and most of their hits
     // are not on the page. So they return no large documents.
-    if (request.fetch_to() > 0 && std::cmp_less(response.fetched().documents_size(), docs.size()))
-      response.clear_fetched();
+    if (request.fetch_to() > 0 && fetched.count < docs.size())
+      fetched = {};
+    else
+      append_field_head(v1::ShardSearchResponse::kFetchedFieldNumber, fetched.bytes.size(), head);
     search_usage.fetch_nanos = clock_nanos(CLOCK_MONOTONIC) - start - search_usage.query_nanos;
   }
-  answer(response);
+  answer(response, {head, fetched.bytes});
   add_usage(before, thread_usage());
 }
 
@@ -272,9 +275,7 @@ void fetch(const Snapshot& snapshot, std::string_view bytes, const uint32_t* doc
   context.knn_results = &knn_results;
   context.derived = &spec.derived();
   context.rules = &spec.rules();
-  auto& response = messages.make<v1::ShardFetchResponse>();
-  run_fetch(snapshot, context, spec, {docs, count}, response);
-  answer(response);
+  answer(v1::ShardFetchResponse(), {run_fetch(snapshot, context, spec, {docs, count}).bytes});
 }
 
 void statistics(const Snapshot& snapshot, std::string_view bytes, const Answer& answer) {
@@ -285,7 +286,7 @@ void statistics(const Snapshot& snapshot, std::string_view bytes, const Answer& 
   const auto view = restrict_snapshot(snapshot, request.restriction());
   QueryContext context{*view, request.now_millis(), nullptr, 0, &memory, &deadline};
   context.rules = &request.rules();
-  answer(reporting_query_errors([&] { return collect_statistics(context, request); }));
+  answer(reporting_query_errors([&] { return collect_statistics(context, request); }), {});
 }
 
 namespace {
@@ -293,7 +294,10 @@ namespace {
 template <typename F>
 std::string bytes_of(F&& f) {
   std::string bytes;
-  f([&bytes](const google::protobuf::MessageLite& message) { bytes = message.SerializeAsString(); });
+  f([&bytes](const google::protobuf::MessageLite& message, EncodedFields more) {
+    bytes = message.SerializeAsString();
+    for (std::string_view part : more) bytes += part;
+  });
   return bytes;
 }
 

@@ -12,8 +12,11 @@
 
 namespace diagon {
 
+// More fields of a message, as the bytes that follow its own encoding.
+using EncodedFields = std::initializer_list<std::string_view>;
+
 // Receives the response message, which is freed after the call.
-using Answer = std::function<void(const google::protobuf::MessageLite&)>;
+using Answer = std::function<void(const google::protobuf::MessageLite&, EncodedFields)>;
 
 // The entry points of the engine for searches. Requests are serialized protobuf messages. All functions fail with
 // Error.

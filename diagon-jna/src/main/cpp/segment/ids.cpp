@@ -104,10 +104,12 @@ void IdReader::locate(std::span<const uint32_t> docs, Place* out) const {
 
 std::string IdReader::id(const Place& place) const {
   const uint64_t counter = place.counter;
-  thread_local std::string id;  // so that the result is allocated once
-  id.clear();
+  std::string id;
   dictionary_.append_term(place.stem, id);
-  for (size_t digit = kCounterDigits; counter != 0 && digit-- > 0;) id += kBase64Url[(counter - 1) >> 6 * digit & 63];
+  if (counter == 0) return id;
+  std::array<char, kCounterDigits> digits;
+  for (size_t i = 0; i < kCounterDigits; ++i) digits[kCounterDigits - 1 - i] = kBase64Url[(counter - 1) >> 6 * i & 63];
+  id.append(digits.data(), digits.size());
   return id;
 }
 

@@ -17,7 +17,7 @@ TEST(TermDictionaryTest, CompressedTermsAreSmallerAndAreFoundLikeOthers) {
     std::string term;
     for (unsigned n = random() % 14; n > 0; --n)
       term += random() % 9 == 0 ? std::string(1, static_cast<char>(random())) : words[random() % 7];
-    return term;
+    return term.append(random() % 500 == 0 ? random() % 20'000 : 0, 'a');
   };
   std::set<std::string> distinct;
   while (distinct.size() < 30'000) distinct.insert(random_term());

@@ -48,5 +48,21 @@ TEST(FetcherTest, SearchOfOneShardReturnsTheDocumentsThatFit) {
   EXPECT_EQ(documents.search_with_documents(2).fetched().documents_size(), 2);
 }
 
+TEST(FetcherTest, AHitKeepsNothingOfTheOneBeforeIt) {
+  FetchedShard documents(1, 5);
+  documents.index("empty", "{}");
+  documents.shard().refresh();
+  v1::ShardSearchRequest request;
+  request.mutable_query()->mutable_match_all();
+  request.set_size(2);
+  request.mutable_fetch()->add_fields()->set_field("body");
+  request.mutable_fetch()->set_profile(true);
+  const v1::ShardFetchResponse fetched = documents.search(request).fetched();
+  ASSERT_EQ(fetched.documents_size(), 2);
+  EXPECT_EQ(fetched.documents(0).fields_size(), 1);
+  EXPECT_EQ(fetched.documents(1).fields_size(), 0);
+  EXPECT_EQ(fetched.profile().steps_size(), 2);
+}
+
 }  // namespace
 }  // namespace diagon

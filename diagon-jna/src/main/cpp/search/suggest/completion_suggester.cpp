@@ -200,7 +200,7 @@ bool suggest(const QueryContext& context, const v1::CompletionSuggester& suggest
   spec.set_seq_no_and_primary_term(true);
   for (const Suggestion& suggestion : top.best()) {
     v1::ShardFetchResponse fetched;
-    fetch_documents(context, spec, {&suggestion.doc, 1}, fetched);
+    DocumentFetcher(context, spec).fetch({&suggestion.doc, 1}, kMaxFetchedBytes, *fetched.mutable_documents());
     auto& option = *out.add_options();
     option.set_text(suggestion.input);
     option.set_score(suggestion.score);
