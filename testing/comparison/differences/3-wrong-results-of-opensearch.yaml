@@ -614,7 +614,7 @@ differences:
     shows: {at: /hits/hits/0/_score, opensearch: 0.13076457, diagon: 1.0}
 
   scores-of-included-objects:
-    case: Scores of a nested field with `include_in_parent` or `include_in_root`
+    case: Scores and the `fielddata_frequency_filter` of a nested field with `include_in_parent` or `include_in_root`
     opensearch: count each value twice
     diagon: count it once
     why: wrong

@@ -43,6 +43,7 @@ public final class RandomMappedSearches extends RandomParts {
             new Difference("count-of-texts-without-words", "exists", "\"analyzer\":\"english"),
             new Difference(
                     "scores-of-included-objects", "term\"|match(?!_all)|query_string|fuzzy|like", "^o\\..*" + INCLUDED),
+            new Difference("scores-of-included-objects", "sort|aggs|docvalue", "^o\\..*frequency_filter.*" + INCLUDED),
             new Difference("highlights-of-indexed-prefixes", "term\"|match|query_string", "index\":false.*" + MARKED),
             new Difference("prefix-of-split-keywords", "match(?!_all)|query_string", "normalizer.*split_queries"),
             new Difference("text-queries-on-keywords", "phrase", "docs|freqs|split_queries"),
