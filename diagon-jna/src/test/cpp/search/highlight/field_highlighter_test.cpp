@@ -54,7 +54,9 @@ TEST_F(FieldHighlighterTest, ACancelledFetchStopsAtAPattern) {
   spec_.mutable_query()->mutable_prefix()->set_field("body");
   const uint32_t doc = 0;
   int32_t cancelled = 0;
-  auto run = [&] { fetch(*fixture_.shard().snapshot(), spec_.SerializeAsString(), &doc, 1, &cancelled, [](auto&) {}); };
+  auto run = [&] {
+    fetch(*fixture_.shard().snapshot(), spec_.SerializeAsString(), &doc, 1, &cancelled, [](auto&&...) {});
+  };
   run();
   cancelled = 1;
   EXPECT_THROW(run(), Error);
