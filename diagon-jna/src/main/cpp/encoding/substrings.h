@@ -10,8 +10,8 @@
 
 namespace diagon {
 
-// Texts of which a term must contain one. None is empty. They only select candidates, so comparisons ignore the bit
-// that tells the cases of ASCII letters apart.
+// A matching term contains one of these non-empty texts. They only select candidates, so comparisons ignore the ASCII
+// case bit.
 using Substrings = std::vector<std::string>;
 inline constexpr char kCaseBit = 0x20;
 

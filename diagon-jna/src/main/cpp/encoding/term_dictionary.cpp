@@ -1,3 +1,5 @@
+// Over 400 lines, because the writer, the lookups and the iterator share the encoding of blocks.
+
 #include "encoding/term_dictionary.h"
 
 #include <algorithm>

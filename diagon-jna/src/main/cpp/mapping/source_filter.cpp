@@ -67,8 +67,8 @@ class SourceFiltering::Filter {
   }
 
  private:
-  // Appends what is kept of the value at path_, and returns whether there is anything. `included`: an include pattern
-  // matches the value itself.
+  // Appends the filtered value at path_. Returns false if the filter drops it. `included`: an include pattern matches
+  // the value itself.
   bool add(const element& value, bool included) {
     if (!value.is_object() && !value.is_array()) {
       if (included) add_scalar(value);

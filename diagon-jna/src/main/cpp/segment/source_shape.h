@@ -72,7 +72,7 @@ std::string example_source(std::string_view shape, const std::function<std::stri
 class SourceShape {
  public:
   static constexpr size_t kMaxDocs = kPackedBlock;
-  // What a document has in the column of a hole.
+  // The column value that fills a hole in one document.
   struct Value {
     int64_t number;
     TermDictionary::Place term;  // without a block if it is not located yet

@@ -31,7 +31,7 @@ final class EqualInputs {
         | (?:if|else|return|null)\\b | [-+*%?:<>=!&|(),;{}]
         )""", Pattern.COMMENTS);
 
-    /** A field, and whether the script reads only the hour or the day of its date. */
+    /** The script reads this field. A flag means that it reads only the hour or the day of the date. */
     private record Input(String field, boolean isHour, boolean isDay) {}
 
     private final List<Input> inputs;
