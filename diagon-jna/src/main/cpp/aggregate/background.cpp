@@ -32,8 +32,7 @@ uint32_t count_postings(const InvertedField& field, const TermPostings& term, co
 Background::Background(const v1::Significance& spec, const ValuesSource& source, const std::string& scripted,
                        BucketKeys& keys, std::vector<int64_t> candidates, const AggregationContext& context)
     : context_(context), candidates_(std::move(candidates)) {
-  if (!std::ranges::is_sorted(candidates_)) std::ranges::sort(candidates_);
-  candidates_.erase(std::unique(candidates_.begin(), candidates_.end()), candidates_.end());
+  sort_candidates(keys);
   reserve_memory(context, candidates_.size() * (2 * sizeof(int64_t) + sizeof(Code)));
   counts_.resize(candidates_.size());
   const FieldDef* original = scripted.empty() || !source.is_string() ? nullptr : context.schema().find(scripted);
@@ -71,7 +70,25 @@ Background::Background(const v1::Significance& spec, const ValuesSource& source,
   }
 }
 
+void Background::sort_candidates(const BucketKeys& keys) {
+  // A table of all keys replaces the sort and a binary search for each bucket. For few candidates, it costs more.
+  constexpr uint64_t kKeysPerCandidate = 16;
+  if (keys.size() == 0 || keys.size() / kKeysPerCandidate > candidates_.size()) {
+    if (!std::ranges::is_sorted(candidates_)) std::ranges::sort(candidates_);
+    candidates_.erase(std::unique(candidates_.begin(), candidates_.end()), candidates_.end());
+    return;
+  }
+  reserve_memory(context_, keys.size() * sizeof(uint32_t));
+  first_key_ = keys.first();
+  by_key_.resize(keys.size());
+  for (int64_t key : std::exchange(candidates_, {})) by_key_[key - first_key_] = 1;
+  for (uint32_t i = 0; i < by_key_.size(); ++i) {
+    if (std::exchange(by_key_[i], candidates_.size()) != 0) candidates_.push_back(first_key_ + i);
+  }
+}
+
 uint64_t Background::of(int64_t candidate) const {
+  if (!by_key_.empty()) return counts_[by_key_[candidate - first_key_]];
   return counts_[std::ranges::lower_bound(candidates_, candidate) - candidates_.begin()];
 }
 

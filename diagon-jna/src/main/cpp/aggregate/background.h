@@ -35,6 +35,8 @@ class Background {
     uint32_t docs = 0;
   };
 
+  // Also removes repetitions.
+  void sort_candidates(const BucketKeys& keys);
   void count_in_postings(const InvertedField& postings, Docs docs);
   // In ascending order.
   std::vector<Code> codes_in(const Column& column, const uint32_t* global_ordinals) const;
@@ -47,6 +49,8 @@ class Background {
   TermTable terms_;                  // by candidate, if segments are searched by term
   std::vector<uint32_t> by_term_;    // the candidates in the order of these terms
   std::vector<uint64_t> counts_;     // by candidate
+  std::vector<uint32_t> by_key_;     // the candidate of each key from first_key_ on; empty: search candidates_
+  int64_t first_key_ = 0;
   uint64_t size_ = 0;
 };
 

@@ -394,6 +394,7 @@ class TermsAggregator final : public StreamingAggregator {
     partial.set_doc_count(size);
     partial.set_background_doc_count(background_->size());
     std::vector<std::pair<double, Candidate>> scored;
+    scored.reserve(all.size());
     std::vector<double> arguments;
     for (const Candidate& each : all) {
       const uint64_t usual = background_->of(each.key), documents = background_->size();
