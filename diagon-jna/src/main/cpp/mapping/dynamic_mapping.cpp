@@ -151,9 +151,13 @@ void add_properties(const Properties& missing, Properties& into) {
 
 }  // namespace
 
+void add_fields(const v1::IndexMapping& missing, v1::IndexMapping& into) {
+  add_properties(missing.properties(), *into.mutable_properties());
+}
+
 std::shared_ptr<const Schema> with_fields(const Schema& schema, const v1::IndexMapping& missing) {
   v1::IndexMapping mapping = schema.mapping();
-  add_properties(missing.properties(), *mapping.mutable_properties());
+  add_fields(missing, mapping);
   mapping.set_version(mapping.version() + 1);
   return std::make_shared<const Schema>(std::move(mapping), schema.shared_analyzers());
 }

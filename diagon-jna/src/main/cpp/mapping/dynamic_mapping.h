@@ -47,6 +47,9 @@ class MissingFields {
   std::unordered_map<std::string, v1::FieldMapping*> places_;  // mappings in missing_ by path
 };
 
+// Adds the fields that MissingFields has collected.
+void add_fields(const v1::IndexMapping& missing, v1::IndexMapping& into);
+
 // Returns the schema with the fields that MissingFields has collected. No master has checked them.
 std::shared_ptr<const Schema> with_fields(const Schema& schema, const v1::IndexMapping& missing);
 

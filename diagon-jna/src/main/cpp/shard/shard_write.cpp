@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/feature_level.h"
 #include "base/utf8.h"
+#include "shard/later_fields.h"
 #include "shard/shard.h"
 #include "store/cached_file.h"
 
@@ -118,7 +119,7 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
       if (v1::IndexMapping missing; !apply(operation, batch, parsing, result, missing)) {
         results.mutable_results()->RemoveLast();
         *results.mutable_mapping_update() = std::move(missing);
-        return results;
+        break;
       }
     } catch (const Error& error) {
       // A replay ends here. A later operation would move the checkpoint past this one, and a commit would lose it.
@@ -137,6 +138,14 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
     } catch (const Error& error) {
       if (error.code() != ErrorCode::kDiskFull) throw;  // the batch is in the buffer; the next one fails
     }
+  }
+  if (results.has_mapping_update() && batch.origin() == v1::PRIMARY && !has_remote_segments_) {
+    const auto exists = [&](const std::string& id) {
+      const std::lock_guard state(state_mutex_);
+      return find_version_locked(id, 0).exists;
+    };
+    add_later_fields(parsing.extended, {batch, results.results_size(), prepared, exists},
+                     *results.mutable_mapping_update());
   }
   return results;
 }
@@ -201,7 +210,10 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
     return true;
   }
   if (failure) throw *failure;
-  if (!is_mapped) return false;
+  if (!is_mapped) {
+    if (!is_prepared) operation.set_source(std::move(own.document.source));  // for add_later_fields
+    return false;
+  }
   if (!is_delete) {
     state.unlock();
     const auto& used = parsed ? parsing.prepared->schema() : own_schema;

@@ -22,7 +22,7 @@ import java.util.function.Function;
 
 /**
  * Writes batches to an engine, and adds new fields to the mapping. The engine stops at every document with new fields
- * until the mapping has them.
+ * until the mapping has them. It may also ask for the fields of the next documents.
  */
 public final class DynamicMappingWriter {
     private final BiFunction<ShardId, IndexMapping, IndexMapping> mappings;
@@ -46,10 +46,12 @@ public final class DynamicMappingWriter {
         int count = batch.getOperationsCount();
         List<WriteResult> results = new ArrayList<>(count);
         boolean refused = false;
+        boolean oneByOne = false;
         int stopped = -1;
         Set<String> proposed = new HashSet<>();
         while (results.size() < count) {
-            WriteBatch rest = results.isEmpty() && !refused ? batch : after(batch, results.size(), refused);
+            int end = refused || oneByOne ? results.size() + 1 : count;
+            WriteBatch rest = range(batch, results.size(), end, refused);
             refused = false;
             WriteBatchResult part;
             try {
@@ -75,7 +77,10 @@ public final class DynamicMappingWriter {
                         break;
                     }
                     refused = batch.getOrigin() == WriteOrigin.HISTORY;
-                    if (!refused) {
+                    if (!refused && end > stopped + 1) {
+                        oneByOne = true; // the rejected field may be that of a later document
+                        proposed.clear();
+                    } else if (!refused) {
                         results.add(failed(e.toFailure()));
                     }
                 }
@@ -125,12 +130,14 @@ public final class DynamicMappingWriter {
         return logged;
     }
 
-    /** @param refused whether to write only the next operation, without the fields that the mapping lacks */
-    private static WriteBatch after(WriteBatch batch, int written, boolean refused) {
-        int end = refused ? written + 1 : batch.getOperationsCount();
+    /** @param refused whether to leave out the fields that the mapping lacks */
+    private static WriteBatch range(WriteBatch batch, int from, int to, boolean refused) {
+        if (to - from == batch.getOperationsCount() && !refused) {
+            return batch;
+        }
         return batch.toBuilder()
                 .clearOperations()
-                .addAllOperations(batch.getOperationsList().subList(written, end))
+                .addAllOperations(batch.getOperationsList().subList(from, to))
                 .setLeaveUnmapped(refused)
                 .build();
     }

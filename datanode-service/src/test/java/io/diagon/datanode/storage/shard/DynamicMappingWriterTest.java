@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 class DynamicMappingWriterTest {
     private final List<String> mapped = new ArrayList<>(List.of("known"));
     private int proposals;
+    private boolean looksAhead;
 
     private final DynamicMappingWriter writes = new DynamicMappingWriter((shard, needed) -> {
         proposals++;
@@ -51,7 +52,15 @@ class DynamicMappingWriterTest {
                         "Limit of total fields [1] has been exceeded",
                         "");
         assertThat(results.get(1).getFailure().getCode()).isEqualTo(ErrorCode.MAPPER_PARSING.number());
-        assertThat(proposals).isEqualTo(4);
+        assertThat(proposals).isEqualTo(5);
+    }
+
+    @Test
+    void rejectedFieldOfALaterDocumentFailsOnlyThatOne() {
+        looksAhead = true;
+        assertThat(write(WriteOrigin.PRIMARY, "first", "refused", "last"))
+                .extracting(WriteResult::hasFailure)
+                .containsExactly(false, true, false);
     }
 
     @Test
@@ -74,11 +83,14 @@ class DynamicMappingWriterTest {
         WriteBatchResult.Builder result = WriteBatchResult.newBuilder();
         for (WriteOperation operation : batch.getOperationsList()) {
             if (!mapped.contains(operation.getId()) && !batch.getLeaveUnmapped()) {
-                return result.setMappingUpdate(IndexMapping.newBuilder()
-                                .addProperties(FieldMapping.newBuilder()
-                                        .setName(operation.getId())
-                                        .setType(FieldType.LONG)))
-                        .build();
+                for (WriteOperation each :
+                        looksAhead ? batch.getOperationsList().reversed() : List.of(operation)) {
+                    result.getMappingUpdateBuilder()
+                            .addPropertiesBuilder()
+                            .setName(each.getId())
+                            .setType(FieldType.LONG);
+                }
+                return result.build();
             }
             result.addResults(WriteResult.newBuilder().setOutcome(WriteResult.Outcome.CREATED));
         }
