@@ -15,6 +15,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
+import io.diagon.error.Attempt;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.write.GetRequest;
@@ -171,7 +172,10 @@ final class MultiGetEndpoint implements RestEndpoint {
                 }
                 case "version_type" -> document.setVersionType(WriteValidation.parseVersionType(value.asText()));
                 case "_source" -> filter = value;
-                case "stored_fields" -> stored = value;
+                case "stored_fields" -> {
+                    Attempt.requireVirtualThread(); // each such document reads the lists of the URL again
+                    stored = value;
+                }
                 default -> throw value.malformed("unknown key [" + member.getKey() + "] for a document of a multi get");
             }
         }

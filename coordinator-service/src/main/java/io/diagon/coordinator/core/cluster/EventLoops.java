@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.cluster;
 
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
@@ -18,6 +19,11 @@ public record EventLoops(List<EventLoop> loops) {
     /** Whether an event loop may process this many bytes. */
     public static boolean isShortWork(long bytes) {
         return bytes < LONG_WORK_BYTES;
+    }
+
+    /** Whether an event loop runs the caller. */
+    public static boolean isCurrentThread() {
+        return Thread.currentThread() instanceof FastThreadLocalThread;
     }
 
     <T> List<T> each(Function<EventLoop, T> value) {

@@ -1,7 +1,9 @@
 package io.diagon.coordinator.core.search;
 
 import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.dsl.json.DocumentJson;
+import io.diagon.error.Attempt;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.common.SourceFilter;
@@ -23,6 +25,9 @@ public final class SourceFiltering {
 
     private static final long STEPS_PER_BYTE = 2000;
 
+    /** An event loop gets few bytes of sources at a time, so this keeps it busy for milliseconds at most. */
+    private static final long STEPS_PER_BYTE_ON_EVENT_LOOP = 32;
+
     private final List<String> includes;
     private final List<String> excludes;
 
@@ -31,7 +36,11 @@ public final class SourceFiltering {
         this.excludes = filter.getExcludesList();
     }
 
-    /** Returns an empty JSON object if no field is left. An empty input stays empty. */
+    /**
+     * Returns an empty JSON object if no field is left. An empty input stays empty.
+     *
+     * @throws Attempt.Abandoned on an event loop, if the patterns or the names are costly
+     */
     public ByteString apply(ByteString source) {
         if (source.isEmpty()) {
             return source;
@@ -53,14 +62,19 @@ public final class SourceFiltering {
     /** Many long patterns on many long names would hold a carrier of the virtual threads for minutes. */
     private static final class Budget {
         private final long limit;
+        private final long limitOnEventLoop;
         private long spent;
 
         Budget(int sourceBytes) {
             limit = FREE_STEPS + STEPS_PER_BYTE * sourceBytes;
+            limitOnEventLoop = STEPS_PER_BYTE_ON_EVENT_LOOP * sourceBytes;
         }
 
         void spend(long steps) {
-            spent += steps;
+            spent += Math.max(1, steps);
+            if (spent > limitOnEventLoop && EventLoops.isCurrentThread()) {
+                Attempt.requireVirtualThread();
+            }
             if (spent > limit) {
                 throw SearchException.invalid("the patterns of [_source] are too many or too long for the document");
             }
@@ -84,6 +98,7 @@ public final class SourceFiltering {
         @Override
         public @Nullable TokenFilter includeProperty(String name) {
             String full = path.isEmpty() ? name : path + '.' + name;
+            budget.spend(full.length());
             if (matches(excludes, full)) {
                 return null;
             }
