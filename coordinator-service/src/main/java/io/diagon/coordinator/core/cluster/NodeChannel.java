@@ -3,6 +3,8 @@ package io.diagon.coordinator.core.cluster;
 import com.google.protobuf.MessageLite;
 import io.diagon.cluster.StreamedMethods;
 import io.diagon.error.GrpcFailures;
+import io.diagon.protocol.node.NodeFetchRequest;
+import io.diagon.protocol.node.ShardSearchServiceGrpc;
 import io.diagon.tracing.Trace;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -18,6 +20,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +42,8 @@ final class NodeChannel {
     /** The last used one is at the end. This is also the lock for the state of all streams. */
     private final List<CallStream<?, ?>> idle = new ArrayList<>();
 
+    private final AtomicLong responses = new AtomicLong();
+    private final AtomicBoolean isSilent = new AtomicBoolean();
     private volatile boolean hasStreams = true;
 
     NodeChannel(Channel channel) {
@@ -57,6 +63,27 @@ final class NodeChannel {
             call.sendUnary();
         }
         return new NodeCall<>(call.response, call::cancel);
+    }
+
+    /** Data nodes of all versions answer an empty fetch on their event loop. */
+    CompletableFuture<?> ping(@Nullable Duration limit) {
+        return call(ShardSearchServiceGrpc.getFetchMethod(), NodeFetchRequest.getDefaultInstance(), limit)
+                .response();
+    }
+
+    long responses() {
+        return responses.get();
+    }
+
+    /** The mark stays until the node answers a ping, or gRPC's keepalive ends the connection. */
+    void markSilent() {
+        if (isSilent.compareAndSet(false, true)) {
+            var _ = ping(null).whenComplete((_, _) -> isSilent.set(false));
+        }
+    }
+
+    boolean isSilent() {
+        return isSilent.get();
     }
 
     @SuppressWarnings("unchecked") // the stream has the same method
@@ -120,6 +147,7 @@ final class NodeChannel {
 
         @Override
         public void onNext(R value) {
+            responses.incrementAndGet();
             response.complete(value);
         }
 

@@ -104,6 +104,12 @@ public final class NodeClient {
         return limits.concurrentCalls();
     }
 
+    /** Whether this coordinator has no search or get in flight to the node. */
+    public boolean isIdle(Node node) {
+        Guarded guarded = guards.get(node.getId());
+        return guarded == null || guarded.guard().isIdle();
+    }
+
     /**
      * Starts the query phase on shards of the node. The response also updates the node's load estimate. Like the
      * other calls of a search, it lasts as long as the node is alive, see {@link LivenessCheck}.
@@ -281,15 +287,10 @@ public final class NodeClient {
                 () -> {
                     NodeChannel channel = connections.channel(node);
                     NodeCall<R> call = channel.call(method, request, null);
-                    guard.watch(call, hasOtherCopies, () -> ping(channel));
+                    guard.watch(call, channel, hasOtherCopies);
                     return call;
                 },
                 report);
-    }
-
-    /** Data nodes of all versions answer an empty fetch on their event loop. */
-    private NodeCall<NodeResponse> ping(NodeChannel channel) {
-        return channel.call(FETCH, NodeFetchRequest.getDefaultInstance(), limits.callTimeout());
     }
 
     private <Q> NodeGuard guard(Node node, Q request) {

@@ -47,14 +47,24 @@ public final class NodeConnections implements AutoCloseable {
     }
 
     /** @param loop selects the channel for the current thread */
-    private NodeConnections(List<Function<Node, ManagedChannel>> channels, IntSupplier loop) {
+    NodeConnections(List<Function<Node, ManagedChannel>> channels, IntSupplier loop) {
         this.channels = channels;
         this.loop = loop;
     }
 
-    /** Returns a shared channel. Closes and replaces a channel to an earlier process of the node. */
+    /** Returns the shared channel of the current event loop, or that of another one while it is silent. */
     NodeChannel channel(Node node) {
-        Route route = new Route(node.getId(), loop.getAsInt());
+        int own = loop.getAsInt();
+        NodeChannel channel = channel(node, own);
+        for (int i = 1; i <= channels.size() && channel.isSilent(); i++) {
+            channel = channel(node, (own + i) % channels.size());
+        }
+        return channel;
+    }
+
+    /** Closes and replaces a channel to an earlier process of the node. */
+    private NodeChannel channel(Node node, int loopIndex) {
+        Route route = new Route(node.getId(), loopIndex);
         Connection connection = connections.get(route);
         if (connection == null || !connection.isTo(node)) {
             connection = connections.compute(route, (key, existing) -> {

@@ -11,7 +11,9 @@ import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,7 +33,8 @@ final class NodeGuard {
     private final Bulkhead searches;
     private final Bulkhead writes;
     private final UnresponsiveNodeDetector detector;
-    private final LivenessCheck liveness;
+    private final CallLimits limits;
+    private final Map<NodeChannel, LivenessCheck> liveness = new ConcurrentHashMap<>();
     private final NodeLoad load;
     private final NodeCallMetrics metrics;
 
@@ -51,11 +54,7 @@ final class NodeGuard {
         this.searches = bulkhead(node, limits.concurrentCalls());
         this.writes = bulkhead(node, limits.concurrentWrites());
         this.detector = new UnresponsiveNodeDetector(limits.unresponsiveAfter().toNanos(), nanoTime);
-        this.liveness = new LivenessCheck(
-                limits,
-                detector::responses,
-                CompletableFuture.delayedExecutor(
-                        limits.pingInterval().toNanos(), TimeUnit.NANOSECONDS, Thread::startVirtualThread));
+        this.limits = limits;
         this.load = load;
         this.metrics = metrics;
         metrics.watch(breaker);
@@ -108,14 +107,27 @@ final class NodeGuard {
         });
     }
 
-    /**
-     * Fails the call if the node stops answering. Answered pings also close a half-open circuit breaker whose test
-     * calls are long searches.
-     */
-    void watch(NodeCall<?> call, boolean hasOtherCopies, Supplier<NodeCall<?>> ping) {
-        liveness.watch(call, hasOtherCopies, () -> {
-            var _ = ping.get().response().thenRun(() -> onResponse(0));
-        });
+    /** Whether no search or get is in flight. */
+    boolean isIdle() {
+        return searches.getMetrics().getAvailableConcurrentCalls() == limits.concurrentCalls();
+    }
+
+    /** Fails the call if its connection stops answering. */
+    void watch(NodeCall<?> call, NodeChannel channel, boolean hasOtherCopies) {
+        liveness.computeIfAbsent(channel, this::livenessOf).watch(call, hasOtherCopies);
+    }
+
+    /** Answered pings also close a half-open circuit breaker whose test calls are long searches. */
+    private LivenessCheck livenessOf(NodeChannel channel) {
+        return new LivenessCheck(
+                limits,
+                channel::responses,
+                () -> {
+                    var _ = channel.ping(limits.callTimeout()).thenRun(() -> onResponse(0));
+                },
+                channel::markSilent,
+                CompletableFuture.delayedExecutor(
+                        limits.pingInterval().toNanos(), TimeUnit.NANOSECONDS, Thread::startVirtualThread));
     }
 
     /**

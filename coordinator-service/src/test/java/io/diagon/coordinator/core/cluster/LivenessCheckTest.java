@@ -17,11 +17,12 @@ class LivenessCheckTest {
     private long responses;
     private boolean isFrozen;
     private int cancellations;
-    private final LivenessCheck liveness = new LivenessCheck(limits, () -> responses, checks::add);
+    private final LivenessCheck liveness =
+            new LivenessCheck(limits, () -> responses, () -> responses += isFrozen ? 0 : 1, () -> {}, checks::add);
 
     private CompletableFuture<String> call(boolean hasOtherCopies) {
         NodeCall<String> call = new NodeCall<>(new CompletableFuture<>(), () -> cancellations++);
-        liveness.watch(call, hasOtherCopies, () -> responses += isFrozen ? 0 : 1);
+        liveness.watch(call, hasOtherCopies);
         return call.response();
     }
 
