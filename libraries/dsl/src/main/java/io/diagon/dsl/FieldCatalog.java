@@ -1,5 +1,6 @@
 package io.diagon.dsl;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.diagon.date.DateFormat;
 import io.diagon.dsl.format.ValueFormatter;
@@ -30,6 +31,9 @@ public final class FieldCatalog {
     /** A format is applied to every value, so a long one would make the response large. */
     private static final int MAX_FORMAT_LENGTH = 256;
 
+    /** For more fields, a table of all fields is cheaper than a search in the mappings for each. */
+    private static final int MAX_LOOKUPS = 32;
+
     /** The type that an unmapped field is assumed to have when its format is checked. */
     public enum UnmappedType {
         /** The field has no values, so every format is accepted. */
@@ -41,15 +45,44 @@ public final class FieldCatalog {
     private final Supplier<Collection<IndexMapping>> mappings;
     private final Set<String> derivedInRequest = new HashSet<>();
     private @Nullable Map<String, FieldType> types;
+    private int lookups;
 
     /** @param mappings not called until a parser needs a field */
     public FieldCatalog(Supplier<Collection<IndexMapping>> mappings) {
-        this.mappings = mappings;
+        this.mappings = Suppliers.memoize(mappings::get);
     }
 
     /** Returns the type of the field in the first index that maps it, or null if no index does. */
     public @Nullable FieldType type(String field) {
-        return types().get(field);
+        if (++lookups > MAX_LOOKUPS || field.contains("#")) {
+            return types().get(field);
+        }
+        for (IndexMapping mapping : mappings.get()) {
+            FieldMapping found = find(mapping.getPropertiesList(), field);
+            if (found != null) {
+                return FieldDeclarations.get(found.getType()).basicType();
+            }
+        }
+        return null;
+    }
+
+    /** Does not find the fields for the ids of parents, whose names have a {@code #}. */
+    private static @Nullable FieldMapping find(List<FieldMapping> fields, String path) {
+        for (FieldMapping field : fields) {
+            String name = field.getName();
+            if (path.equals(name)) {
+                return field;
+            }
+            if (path.startsWith(name) && path.charAt(name.length()) == '.') {
+                String rest = path.substring(name.length() + 1);
+                FieldMapping inner = find(field.getPropertiesList(), rest);
+                inner = inner == null ? find(field.getFieldsList(), rest) : inner;
+                if (inner != null) {
+                    return inner;
+                }
+            }
+        }
+        return null;
     }
 
     /** Registers the derived fields that the request defines, for {@link #isDerived}. */
@@ -104,12 +137,7 @@ public final class FieldCatalog {
 
     /** The mappings of a field, in the order of the indices. */
     private Stream<FieldMapping> definitions(String name) {
-        return mappings.get().stream()
-                .<FieldMapping>mapMulti((mapping, found) -> forEachField(mapping, (path, field) -> {
-                    if (path.equals(name)) {
-                        found.accept(field);
-                    }
-                }));
+        return mappings.get().stream().flatMap(mapping -> Stream.ofNullable(find(mapping.getPropertiesList(), name)));
     }
 
     private Map<String, FieldType> types() {

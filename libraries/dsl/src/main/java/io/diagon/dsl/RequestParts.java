@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The one walk over a parsed request. It follows the descriptors of the messages, so it finds a query wherever the
- * protocol allows one. That takes microseconds for each message, so a check of every search first rules most out.
+ * The walk over a parsed request. It follows the descriptors of the messages, so it finds a query wherever the
+ * protocol allows one. That takes microseconds for each message, which is too slow for a check of every search.
  */
 public final class RequestParts {
     private RequestParts() {}

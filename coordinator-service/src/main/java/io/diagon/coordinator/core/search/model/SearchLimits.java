@@ -2,18 +2,13 @@ package io.diagon.coordinator.core.search.model;
 
 import static io.diagon.error.SearchException.invalid;
 
-import com.google.protobuf.Message;
 import io.diagon.dsl.RequestParts;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
-import io.diagon.protocol.aggregation.TermsAggregation;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.DerivedFields;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
-import io.diagon.protocol.query.NestedQuery;
-import io.diagon.protocol.query.RegexpQuery;
-import io.diagon.protocol.query.TermsQuery;
 import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.InnerHits;
 import io.diagon.protocol.search.Rescore;
@@ -23,6 +18,7 @@ import io.diagon.settings.IndexSettings;
 import io.diagon.settings.Setting;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks whether the settings of an index, such as {@code index.max_result_window}, allow a search.
@@ -32,10 +28,7 @@ public final class SearchLimits {
     private static final int MIN_NESTED_BYTES = 7;
 
     private final SearchBody body;
-    private int nestedDepth;
-    private boolean measured;
-    private int maxTermCount;
-    private int maxRegexLength;
+    private @Nullable QuerySizes sizes;
 
     public SearchLimits(SearchBody body) {
         this.body = body;
@@ -81,36 +74,38 @@ public final class SearchLimits {
                 settings,
                 "Trying to retrieve too many docvalue_fields. Must be less than or equal to: "
                         + "[%2$d] but was [%1$d]. This limit");
-        check(
-                body.getShard().getRescoresList().stream()
-                        .mapToInt(Rescore::getWindowSize)
-                        .max()
-                        .orElse(0),
-                IndexSettings.MAX_RESCORE_WINDOW,
-                settings,
-                "Rescore window [%1$d] is too large. It must be less than [%2$d]. "
-                        + "This prevents allocating massive heaps for storing the results to be rescored. This limit");
+        for (Rescore rescore : body.getShard().getRescoresList()) {
+            check(
+                    rescore.getWindowSize(),
+                    IndexSettings.MAX_RESCORE_WINDOW,
+                    settings,
+                    "Rescore window [%1$d] is too large. It must be less than [%2$d]. "
+                            + "This prevents allocating massive heaps for storing the results to be rescored. "
+                            + "This limit");
+        }
         int maxTerms = IndexSettings.MAX_TERMS.in(settings);
         int maxRegex = IndexSettings.MAX_REGEX_LENGTH.in(settings);
         // Every term and every character takes at least one byte. Most requests are too short to exceed a limit, so
         // they are not walked.
-        if (!measured && (body.getSerializedSize() > Math.min(maxTerms, maxRegex) || mayNestTooDeeply(index))) {
-            measure(body, 0);
-            measured = true;
+        if (sizes == null) {
+            if (body.getSerializedSize() <= Math.min(maxTerms, maxRegex) && !mayNestTooDeeply(index)) {
+                return;
+            }
+            sizes = new QuerySizes(body);
         }
         check(
-                nestedDepth,
+                sizes.nestedDepth,
                 IndexSettings.MAX_NESTED_DEPTH,
                 settings,
                 "The depth of Nested Query is [%1$d] has exceeded the allowed maximum of [%2$d]. This maximum");
         check(
-                maxTermCount,
+                sizes.termCount,
                 IndexSettings.MAX_TERMS,
                 settings,
                 "The number of terms [%1$d] used in the Terms Query request has exceeded the allowed maximum of "
                         + "[%2$d]. This maximum");
         check(
-                maxRegexLength,
+                sizes.regexLength,
                 IndexSettings.MAX_REGEX_LENGTH,
                 settings,
                 "The length of regex [%1$d] used in the Regexp Query request has exceeded the allowed maximum of "
@@ -177,28 +172,5 @@ public final class SearchLimits {
             }
         }
         return false;
-    }
-
-    /** @param around the number of nested queries around the message */
-    private void measure(Message message, int around) {
-        int depth = message instanceof NestedQuery ? around + 1 : around;
-        nestedDepth = Math.max(nestedDepth, depth);
-        switch (message) {
-            case TermsQuery terms -> {
-                maxTermCount = Math.max(maxTermCount, terms.getValuesCount());
-                return; // it has many values, and no query
-            }
-            case RegexpQuery regexp -> measureRegex(regexp.getValue());
-            case TermsAggregation terms -> {
-                measureRegex(terms.getIncludeRegexp());
-                measureRegex(terms.getExcludeRegexp());
-            }
-            default -> {}
-        }
-        RequestParts.children(message).forEach(child -> measure(child, depth));
-    }
-
-    private void measureRegex(String regex) {
-        maxRegexLength = Math.max(maxRegexLength, regex.length());
     }
 }

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.search.model;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +14,7 @@ import io.diagon.protocol.query.RegexpQuery;
 import io.diagon.protocol.query.TermsQuery;
 import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.FieldAndFormat;
+import io.diagon.protocol.search.InnerHits;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
 import java.util.Collections;
@@ -85,6 +87,20 @@ class SearchLimitsTest {
         assertRefused(query, refusal);
         assertRefused(aggregation, refusal);
         assertAccepted(query, "index.max_regex_length", "1001");
+    }
+
+    @Test
+    void measuresTheDepthOfNestedQueriesAlsoInTopHits() {
+        Query.Builder twice = Query.newBuilder();
+        twice.getNestedBuilder().getQueryBuilder().getNestedBuilder().setPath("a");
+        InnerHits.Builder hits = InnerHits.newBuilder();
+        hits.getFetchBuilder().addInnerHitsBuilder().setQuery(twice);
+        SearchBody.Builder body = SearchBody.newBuilder();
+        body.getShardBuilder()
+                .setQuery(twice.getNested().getQuery())
+                .addAggregationsBuilder()
+                .setTopHits(hits.build().toByteString());
+        assertThat(new QuerySizes(body.build()).nestedDepth).isEqualTo(2);
     }
 
     private static SearchBody search(Query inner) {
