@@ -331,9 +331,12 @@ public record ClusterState(
 
     /** The primary copy in any state, also unassigned; empty if the index or the shard does not exist. */
     public Optional<ShardRouting> primary(String indexUuid, int shard) {
-        return shards(indexUuid).stream()
-                .filter(copy -> copy.getPrimary() && copy.getShard() == shard)
-                .findFirst();
+        for (ShardRouting copy : shards(indexUuid)) {
+            if (copy.getPrimary() && copy.getShard() == shard) {
+                return Optional.of(copy);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns null if the node is not in the cluster. */

@@ -101,6 +101,8 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.ListReadersResponse.Reader.primary", 1),
             Map.entry("diagon.v1.ListReadersResponse.Reader.segments", 1),
             Map.entry("diagon.v1.NodeQueryRequest.source", 1),
+            Map.entry("diagon.v1.NodeQueryRequest.is_alone", 1),
+            Map.entry("diagon.v1.NodeGetRequest.is_alone", 1),
             Map.entry("diagon.v1.NodeBulkRequest.write_timeout_millis", 1),
             Map.entry("diagon.v1.ShardsRequest.keeps_request_cache", 1),
             Map.entry("diagon.v1.ShardsRequest.fielddata", 1),

@@ -76,10 +76,12 @@ public final class PendingResult<T> {
 
     /** @param work blocks until all calls have ended, and not longer */
     static <T> PendingResult<T> afterAll(Collection<? extends NodeCall<?>> calls, Supplier<T> work) {
-        return after(
-                new AllCalls(CompletableFuture.allOf(
-                        calls.stream().map(NodeCall::response).toArray(CompletableFuture<?>[]::new))),
-                work);
+        CompletableFuture<?>[] responses = new CompletableFuture<?>[calls.size()];
+        int count = 0;
+        for (NodeCall<?> call : calls) {
+            responses[count++] = call.response();
+        }
+        return after(new AllCalls(CompletableFuture.allOf(responses)), work);
     }
 
     /** A result that has to be computed by a thread that may block. */

@@ -87,13 +87,14 @@ final class SearchRequestBuilder {
                         .map(index -> index.getMapping())
                         .toList();
         FieldCatalog fields = new FieldCatalog(mappings);
-        boolean lenientQueryStrings = indices.stream()
-                .anyMatch(index ->
-                        IndexSettings.LENIENT_QUERY_STRINGS.in(index.index().getSettingsMap()));
-        IndexedDocuments documents = lookups(
-                access,
-                caller.memory(),
-                indices.stream().map(index -> index.index().getName()).toList());
+        boolean lenientQueryStrings = false;
+        List<String> names = new ArrayList<>(indices.size());
+        for (ResolvedIndex each : indices) {
+            lenientQueryStrings |=
+                    IndexSettings.LENIENT_QUERY_STRINGS.in(each.index().getSettingsMap());
+            names.add(each.index().getName());
+        }
+        IndexedDocuments documents = lookups(access, caller.memory(), names);
         QueryContext context = new QueryContext(
                 fields, nowMillis, lenientQueryStrings, now, vectors(indices), documents, caller.memory());
         SearchBody.Builder search = SearchBodyParser.defaults(nowMillis);

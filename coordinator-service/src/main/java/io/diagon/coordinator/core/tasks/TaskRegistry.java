@@ -4,8 +4,10 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestMemory;
+import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -23,7 +25,7 @@ public final class TaskRegistry {
 
     private final String node;
     private final AtomicLong lastNumber = new AtomicLong();
-    private final ConcurrentSkipListMap<Long, Task> running = new ConcurrentSkipListMap<>();
+    private final Map<Long, Task> running = new ConcurrentHashMap<>();
     private final Semaphore background = new Semaphore(MAX_BACKGROUND_TASKS);
 
     /** @param node the id of this coordinator */
@@ -104,7 +106,9 @@ public final class TaskRegistry {
 
     /** A snapshot of the running tasks, in the order of their numbers. */
     public List<Task> all() {
-        return List.copyOf(running.values());
+        return running.values().stream()
+                .sorted(Comparator.comparingLong(Task::number))
+                .toList();
     }
 
     /** Null if the task does not run here, or has ended. */

@@ -223,7 +223,12 @@ final class BulkAttempt {
 
     /** Whether the state is at least as new as those that the nodes had after the writes. */
     boolean isReached(ClusterState other) {
-        return answers.stream().allMatch(answer -> other.reaches(answer.getStateTerm(), answer.getStateVersion()));
+        for (NodeBulkResponse answer : answers) {
+            if (!other.reaches(answer.getStateTerm(), answer.getStateVersion())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void onResponse(Collection<List<RoutedItem>> shards, NodeBulkResponse response) {

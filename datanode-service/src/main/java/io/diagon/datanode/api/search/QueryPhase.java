@@ -348,7 +348,7 @@ public final class QueryPhase {
                     readers.use(shard, target.getReaderId(), shared.request.getKeepAliveMillis())) {
                 // The first search on a reader prepares data for all others, so it may take longer.
                 long kind = ShortTasks.kind(shared.request.getShape(), lease.generation());
-                if (onCaller > 0 && !shortTasks.areShort(kind, onCaller)) {
+                if (onCaller > 0 && !isShort(kind, onCaller)) {
                     return IN_POOL;
                 }
                 ShardResult.Builder answer = result().setReaderGeneration(lease.generation());
@@ -397,6 +397,12 @@ public final class QueryPhase {
             } finally {
                 counters.forEach(counter -> counter.end(1));
             }
+        }
+
+        private boolean isShort(long kind, int count) {
+            return count == 1 && shared.request.getIsAlone()
+                    ? shortTasks.isShortAlone(kind)
+                    : shortTasks.areShort(kind, count);
         }
 
         private void count(IndexShard shard, List<ShardCounters.Operation> counters, long nanos) {

@@ -323,10 +323,11 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
 
     private GetRequest.Builder readRequest(int from, int to) {
         GetRequest.Builder request = GetRequest.newBuilder().setRealtime(true).setMaxSourceBytes(PART_BYTES);
-        operations.subList(from, to).stream()
-                .filter(this::readsDocument)
-                .forEach(update ->
-                        request.addDocumentsBuilder().setId(update.getId()).setSource(true));
+        for (WriteOperation operation : operations.subList(from, to)) {
+            if (readsDocument(operation)) {
+                request.addDocumentsBuilder().setId(operation.getId()).setSource(true);
+            }
+        }
         return request;
     }
 
@@ -385,9 +386,10 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
 
     private void write(List<Integer> positions, List<WriteOperation> batch) {
         long start = System.nanoTime();
-        int deletes = (int) batch.stream()
-                .filter(operation -> operation.getType() == WriteOperation.Type.DELETE)
-                .count();
+        int deletes = 0;
+        for (WriteOperation operation : batch) {
+            deletes += operation.getType() == WriteOperation.Type.DELETE ? 1 : 0;
+        }
         List<WriteResult> written;
         shard.counters().delete.begin(deletes);
         shard.counters().index.begin(batch.size() - deletes);

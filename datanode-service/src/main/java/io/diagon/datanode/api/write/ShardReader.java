@@ -34,6 +34,9 @@ public final class ShardReader {
 
     private static final int PART_BYTES = 256 << 10;
 
+    /** Unlike a search, a get that takes longer than expected is not stopped. */
+    private static final int MAX_SHORT_DOCUMENTS = 128;
+
     private final ShardRegistry shards;
     private final PrimaryGroups groups;
     private final WorkerPool pool;
@@ -52,13 +55,15 @@ public final class ShardReader {
 
     /**
      * Returns the first documents, as many as fit into the portion; none if other shards have filled it. Never fails. A
-     * get of one document runs on the calling thread if it does not have to wait. Only a get that has to wait takes a
-     * thread that may block.
+     * short get runs on the calling thread if it does not have to wait. Only a get that has to wait takes a thread that
+     * may block.
+     *
+     * @param isAlone whether the sender waits for nothing else from this node. Otherwise only one document is short
      */
-    public CompletableFuture<ShardResult> get(ShardGet get, ResponseMemory memory) {
+    public CompletableFuture<ShardResult> get(ShardGet get, boolean isAlone, ResponseMemory memory) {
         CompletableFuture<ShardResult> result = new CompletableFuture<>();
         complete(get, result, () -> {
-            if (!isShort(get) || !begin(get, memory, false, result)) {
+            if (!isShort(get, isAlone) || !begin(get, memory, false, result)) {
                 pool.orRemote(shards.mayWait(get.getShard()))
                         .execute(() -> complete(get, result, () -> begin(get, memory, true, result)));
             }
@@ -66,14 +71,18 @@ public final class ShardReader {
         return result;
     }
 
-    private boolean isShort(ShardGet get) {
-        GetRequest request = get.getRequest();
-        return request.getDocumentsCount() == 1 && !request.getRefresh() && shortTasks.areShort(kind(get), 1);
+    private boolean isShort(ShardGet get, boolean isAlone) {
+        int documents = get.getRequest().getDocumentsCount();
+        if (get.getRequest().getRefresh() || documents > MAX_SHORT_DOCUMENTS) {
+            return false;
+        }
+        return isAlone ? shortTasks.isShortAlone(kind(get)) : documents == 1 && shortTasks.areShort(kind(get), 1);
     }
 
     private static long kind(ShardGet get) {
-        return ShortTasks.kind(
+        long shard = ShortTasks.kind(
                 get.getShard().getIndexUuid().hashCode(), get.getShard().getNumber());
+        return ShortTasks.kind(shard, Integer.highestOneBit(get.getRequest().getDocumentsCount()));
     }
 
     /**
@@ -99,7 +108,7 @@ public final class ShardReader {
         if (!(attempt instanceof Attempt.Done<GetResponse>(GetResponse response))) {
             return false;
         }
-        if (response.getDocumentsCount() == 1) {
+        if (response.getDocumentsCount() > 0) {
             shortTasks.record(kind(get), System.nanoTime() - start);
         }
         if (group == null

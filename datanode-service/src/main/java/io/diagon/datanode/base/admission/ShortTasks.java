@@ -15,8 +15,11 @@ import java.util.function.Supplier;
 public final class ShortTasks {
     /** An event loop may be busy for this long with the tasks of one call. */
     private static final long LIMIT_MICROS = 500;
-    /** The average after a refusal. About 35 short tasks bring it below the limit. */
-    private static final long REFUSED_MICROS = 100 * LIMIT_MICROS;
+    /** The limit for a task that probably delays no other call. */
+    private static final long ALONE_MICROS = 3000;
+
+    /** The average after a refusal. About 35 to 50 short tasks bring it below the limits. */
+    private static final long REFUSED_MICROS = 100 * ALONE_MICROS;
     /** The newest time has this share of the average, so a single pause of the process does not count much. */
     private static final int NEWEST = 8;
 
@@ -36,8 +39,17 @@ public final class ShortTasks {
 
     /** @param count tasks of this kind that would run one after the other */
     public boolean areShort(long kind, int count) {
+        return averageMicros(kind) * count < LIMIT_MICROS;
+    }
+
+    /** For a single task whose sender waits for no other one. */
+    public boolean isShortAlone(long kind) {
+        return averageMicros(kind) < ALONE_MICROS;
+    }
+
+    private long averageMicros(long kind) {
         long entry = entries.get(index(kind));
-        return isOf(kind, entry) && (entry & MAX_MICROS) * count < LIMIT_MICROS;
+        return isOf(kind, entry) ? entry & MAX_MICROS : MAX_MICROS;
     }
 
     /**

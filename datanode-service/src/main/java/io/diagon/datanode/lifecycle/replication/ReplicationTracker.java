@@ -162,9 +162,11 @@ public final class ReplicationTracker {
 
     /** The number of copies that have the operation, including the primary. */
     public int countCopiesWith(long seqNo) {
-        return (int) copies.values().stream()
-                .filter(copy -> copy.checkpoint >= seqNo)
-                .count();
+        int count = 0;
+        for (var copy : copies.values()) {
+            count += copy.checkpoint >= seqNo ? 1 : 0;
+        }
+        return count;
     }
 
     /**

@@ -50,10 +50,11 @@ public final class LogRecords {
     private static LogRecord encode(List<WriteOperation> operations) {
         assert operations.getLast().getSeqNo() - operations.getFirst().getSeqNo() == operations.size() - 1
                 : "sequence numbers must be consecutive";
-        byte[] bytes = new byte
-                [operations.stream()
-                        .mapToInt(CodedOutputStream::computeMessageSizeNoTag)
-                        .sum()];
+        int size = 0;
+        for (WriteOperation operation : operations) {
+            size += CodedOutputStream.computeMessageSizeNoTag(operation);
+        }
+        byte[] bytes = new byte[size];
         CodedOutputStream output = CodedOutputStream.newInstance(bytes);
         try {
             for (WriteOperation operation : operations) {

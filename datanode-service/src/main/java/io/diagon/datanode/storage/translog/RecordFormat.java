@@ -62,8 +62,11 @@ final class RecordFormat {
 
     /** An array is enough, because the size of a gRPC message limits a batch. */
     static byte[] encode(List<LogRecord> records) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(
-                records.stream().mapToInt(RecordFormat::bytes).reduce(0, Math::addExact));
+        int size = 0;
+        for (LogRecord record : records) {
+            size = Math.addExact(size, bytes(record));
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(size);
         for (LogRecord record : records) {
             int length = record.getSerializedSize();
             int start = bytes.position() + RECORD_HEADER_BYTES;

@@ -25,6 +25,16 @@ class ShortTasksTest {
     }
 
     @Test
+    void aTaskThatIsAloneMayTakeLonger() {
+        assertThat(tasks.isShortAlone(kind)).isFalse();
+        tasks.record(kind, 20 * SHORT);
+        assertThat(tasks.areShort(kind, 1)).isFalse();
+        assertThat(tasks.isShortAlone(kind)).isTrue();
+        tasks.record(kind, LONG);
+        assertThat(tasks.isShortAlone(kind)).isFalse();
+    }
+
+    @Test
     void aKindThatNeedsAWorkerThreadIsLongForAWhile() {
         assertThat(tasks.<String>tryOnEventLoop(kind, () -> {
                     throw new SearchException(ErrorCode.WORKER_THREAD_REQUIRED, "");

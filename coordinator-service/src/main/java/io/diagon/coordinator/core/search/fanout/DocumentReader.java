@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.search.fanout;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
@@ -163,7 +164,7 @@ public final class DocumentReader {
             this.memory = memory;
             this.results = new GetResult[items.size()];
             ClusterState state = watcher.current();
-            Map<ShardId, List<RoutedItem>> byShard = new LinkedHashMap<>();
+            Map<ShardKey, List<RoutedItem>> byShard = new LinkedHashMap<>();
             List<RoutedItem> routed = new ArrayList<>(results.length);
             for (int i = 0; i < results.length; i++) {
                 GetItem item = items.get(i);
@@ -171,7 +172,7 @@ public final class DocumentReader {
                     RoutedItem one = route(state, options.access(), i, item);
                     crashes.check(one::fingerprint);
                     routed.add(one);
-                    byShard.computeIfAbsent(one.shard, shard -> new ArrayList<>())
+                    byShard.computeIfAbsent(ShardKey.of(one.shard), shard -> new ArrayList<>())
                             .add(one);
                 } catch (SearchException failure) {
                     results[i] = new GetResult(item, item.index(), null, failure);
@@ -181,8 +182,10 @@ public final class DocumentReader {
                     crashes,
                     () -> RequestFingerprint.ofAll(
                             routed.stream().map(RoutedItem::fingerprint).toList()));
-            byShard.forEach((shard, shardItems) ->
-                    addMissing(locate(state, new PlannedShard(0, shard, List.of(), false, "", 0), false), shardItems));
+            for (List<RoutedItem> ofShard : byShard.values()) {
+                PlannedShard shard = new PlannedShard(0, ofShard.getFirst().shard, List.of(), false, "", 0);
+                addMissing(locate(state, shard, false), ofShard);
+            }
         }
 
         private PlannedShard locate(ClusterState state, PlannedShard shard, boolean isRetry) {
@@ -253,12 +256,16 @@ public final class DocumentReader {
                     null,
                     tracked,
                     memory);
-            return fanOut.start(missing.stream().map(ShardItems::shard).toList(), deadline, this::isComplete);
+            return fanOut.start(Lists.transform(missing, ShardItems::shard), deadline, this::isComplete);
         }
 
         private boolean isComplete(ShardDocuments response) {
-            return response.documents.size() == itemsOf(response.shard).size()
-                    && response.documents.stream().noneMatch(GetResponse.Document::hasFailure);
+            for (GetResponse.Document document : response.documents) {
+                if (document.hasFailure()) {
+                    return false;
+                }
+            }
+            return response.documents.size() == itemsOf(response.shard).size();
         }
 
         private List<RoutedItem> itemsOf(PlannedShard shard) {
@@ -266,13 +273,17 @@ public final class DocumentReader {
         }
 
         private Duration timeout(NodeGroup group) {
-            boolean hasOtherCopies =
-                    group.shards().stream().anyMatch(shard -> shard.copies().size() > 1);
-            return hasOtherCopies ? copyTimeout : TIMEOUT;
+            for (PlannedShard shard : group.shards()) {
+                if (shard.copies().size() > 1) {
+                    return copyTimeout;
+                }
+            }
+            return TIMEOUT;
         }
 
         private NodeGetRequest request(NodeGroup group) {
-            NodeGetRequest.Builder request = NodeGetRequest.newBuilder().setUser(CurrentUser.name());
+            NodeGetRequest.Builder request =
+                    NodeGetRequest.newBuilder().setUser(CurrentUser.name()).setIsAlone(client.isIdle(group.node()));
             for (PlannedShard shard : group.shards()) {
                 GetRequest.Builder documents = request.addShardsBuilder()
                         .setShard(shard.id())

@@ -4,6 +4,7 @@ import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.node.ShardTarget;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,11 @@ public record PlannedShard(
     public record NodeGroup(Node node, int variant, List<PlannedShard> shards) {
         /** The shards in their wire form, in the same order. */
         public List<ShardTarget> targets() {
-            return shards.stream().map(PlannedShard::target).toList();
+            List<ShardTarget> targets = new ArrayList<>(shards.size());
+            for (PlannedShard shard : shards) {
+                targets.add(shard.target());
+            }
+            return targets;
         }
 
         /** Whether each shard has a further copy to try after this node. */

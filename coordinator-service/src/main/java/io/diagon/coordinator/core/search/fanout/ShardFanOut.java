@@ -192,7 +192,11 @@ public final class ShardFanOut<R> {
 
             @Override
             public boolean tryComplete() {
-                return receiveAll() && results.values().stream().allMatch(isFinal);
+                boolean isComplete = receiveAll();
+                for (R result : results.values()) {
+                    isComplete = isComplete && isFinal.test(result);
+                }
+                return isComplete;
             }
         };
         return PendingResult.after(pending, () -> {
@@ -239,7 +243,7 @@ public final class ShardFanOut<R> {
 
     /** A copy, with at most one failure for each shard, in the order of the ordinals. */
     public List<ShardFailure> failures() {
-        return List.copyOf(failures.values());
+        return failures.isEmpty() ? List.of() : List.copyOf(failures.values());
     }
 
     /** Whether the deadline ended the wait for responses. */
@@ -344,12 +348,16 @@ public final class ShardFanOut<R> {
             if (shardsPerNode != FanOutOptions.ALL_SHARDS && !fitToLimit(group, hedges)) {
                 continue;
             }
-            group.shards().forEach(shard -> attempts(shard).onSent());
+            boolean hasNextCopy = false;
+            for (PlannedShard shard : group.shards()) {
+                ShardAttempts attempts = attempts(shard);
+                attempts.onSent();
+                hasNextCopy |= attempts.nextCopy() != null;
+            }
             long hedgeDelayNanos = hedges || hedging == null
                     ? Hedging.NEVER
                     : hedging.onRequest(group.node().getId());
-            if (hedgeDelayNanos != Hedging.NEVER
-                    && group.shards().stream().allMatch(shard -> attempts(shard).nextCopy() == null)) {
+            if (!hasNextCopy) {
                 hedgeDelayNanos = Hedging.NEVER; // a late request would move to another thread in vain
             }
             InFlightCall sent =

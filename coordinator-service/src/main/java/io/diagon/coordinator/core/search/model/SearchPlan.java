@@ -5,6 +5,7 @@ import io.diagon.coordinator.core.search.fanout.PlannedShard;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.TermStatistics;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -57,7 +58,11 @@ public record SearchPlan(
 
     /** Serializes the requests on every call. {@link PlannedShard#variant} is the index into the list. */
     public List<ByteString> encodedRequests() {
-        return requests.stream().map(ShardSearchRequest::toByteString).toList();
+        List<ByteString> encoded = new ArrayList<>(requests.size());
+        for (ShardSearchRequest each : requests) {
+            encoded.add(each.toByteString());
+        }
+        return encoded;
     }
 
     /** A copy whose shard requests all score with these term statistics. */

@@ -64,7 +64,12 @@ public final class QueryPhase {
             BatchedReduce aggregations) {
         /** True if at least one shard reports early termination. */
         public boolean terminatedEarly() {
-            return shardResults.stream().anyMatch(result -> result.response().getTerminatedEarly());
+            for (ShardQueryResult result : shardResults) {
+                if (result.response().getTerminatedEarly()) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 
@@ -84,6 +89,7 @@ public final class QueryPhase {
                 group -> {
                     NodeQueryRequest request = request(plan, group, requests, deadline)
                             .setShape(shape)
+                            .setIsAlone(client.isIdle(group.node()))
                             .build();
                     NodeCall<NodeResponse> call = client.query(group.node(), request, group.hasOtherCopies());
                     var _ = call.response().thenAccept(response -> onArrival.accept(group, response));
@@ -103,9 +109,12 @@ public final class QueryPhase {
                 plan.request().memory());
         fanOut.limitShardsPerNode(plan.request().options().fanOut().shardsPerNode());
         return fanOut.start(plan.shards(), deadline, result -> true).then(done -> {
-            boolean stoppedEarly =
-                    done.results().stream().anyMatch(result -> result.response().getTimedOut());
-            return new Results(done.results(), done.failures(), done.timedOut() || stoppedEarly, aggregations);
+            List<ShardQueryResult> results = done.results();
+            boolean timedOut = done.timedOut();
+            for (ShardQueryResult result : results) {
+                timedOut |= result.response().getTimedOut();
+            }
+            return new Results(results, done.failures(), timedOut, aggregations);
         });
     }
 

@@ -65,6 +65,9 @@ final class ReducePhase {
 
     private List<PartialAggregation> reduceAggregations(
             SearchBody body, QueryPhase.Results results, boolean hasScripts, MemoryAccount memory) {
+        if (body.getAggregationsCount() == 0 && body.getShard().getAggregationsCount() == 0) {
+            return List.of();
+        }
         Function<Scripts, List<PartialAggregation>> reduce = scripts -> {
             AggregationReducer reducer = new AggregationReducer(planner.maxBuckets(), memory, scripts);
             List<PartialAggregation> merged = reducer.reduce(

@@ -223,7 +223,9 @@ public final class SearchPhases {
                 reduced.hits().with(fetched.hits()),
                 reduced.aggregations(),
                 SuggestionReducer.reduce(run.plan().body().getShard(), results.shardResults()),
-                ShardProfile.of(results.shardResults(), fetched.profiles()),
+                run.plan().body().getShard().getProfile()
+                        ? ShardProfile.of(results.shardResults(), fetched.profiles())
+                        : List.of(),
                 failures,
                 run.plan().totalShards() - failures.size(),
                 results.timedOut(),

@@ -145,13 +145,11 @@ public final class SearchPlanner {
     /** @param variants the shards refer to them by index */
     public SearchPlan plan(SearchRequest search, List<PlannedShard> shards, Collection<Variant> variants) {
         SearchRequest request = withSourceFilterOnShards(search);
-        return new SearchPlan(
-                request,
-                shards,
-                variants.stream()
-                        .map(variant -> shardRequest(request, shards, variant))
-                        .toList(),
-                0);
+        List<ShardSearchRequest> requests = new ArrayList<>(variants.size());
+        for (Variant variant : variants) {
+            requests.add(shardRequest(request, shards, variant));
+        }
+        return new SearchPlan(request, shards, requests, 0);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.search.phase;
 
+import com.google.common.collect.Lists;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.coordinator.core.search.model.Suggested;
 import io.diagon.coordinator.core.search.model.Suggestion;
@@ -24,9 +25,7 @@ final class SuggestionReducer {
     static Suggested reduce(ShardSearchRequest request, List<ShardQueryResult> shardResults) {
         return new Suggested(
                 completions(request.getSuggestersList(), shardResults),
-                CorrectionReducer.reduce(
-                        request,
-                        shardResults.stream().map(ShardQueryResult::response).toList()));
+                CorrectionReducer.reduce(request, Lists.transform(shardResults, ShardQueryResult::response)));
     }
 
     private static List<List<Suggestion>> completions(
