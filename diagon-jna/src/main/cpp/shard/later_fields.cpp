@@ -13,15 +13,15 @@ constexpr size_t kLookAheadBytes = 256 << 10;
 // Each document with new fields builds a schema.
 constexpr int kLookAheadSchemas = 16;
 
-StoredDocument document_to_write(const StoppedWrite& write, const v1::WriteOperation& operation) {
-  if (operation.prepared() != 0 && write.prepared != nullptr) return write.prepared->entry(operation).document;
-  return {operation.id(), operation.routing(), operation.source()};
+const std::string& source_to_write(const StoppedWrite& write, const v1::WriteOperation& operation) {
+  if (operation.prepared() != 0 && write.prepared != nullptr) return write.prepared->entry(operation).document.source;
+  return operation.source();
 }
 
 // The fields of a document that the schema lacks. Null if the document is invalid.
 std::optional<v1::IndexMapping> unmapped_fields(const Schema& schema, const StoppedWrite& write, int position) {
   const v1::WriteOperation& operation = write.batch.operations(position);
-  StoredDocument document = document_to_write(write, operation);
+  StoredDocument document{operation.id(), operation.routing(), source_to_write(write, operation)};
   v1::IndexMapping missing;
   try {
     ParsedDocuments().add(schema, document, parse_options(write.batch, operation, nullptr), missing);
@@ -56,7 +56,7 @@ void add_later_fields(std::shared_ptr<const Schema> schema, const StoppedWrite& 
   for (int i = write.position; i < write.batch.operations_size() && schemas < kLookAheadSchemas; ++i) {
     const v1::WriteOperation& operation = write.batch.operations(i);
     if (!is_unconditional(write, operation, !ids.insert(operation.id()).second)) break;
-    if ((bytes += document_to_write(write, operation).source.size()) > kLookAheadBytes) break;
+    if ((bytes += source_to_write(write, operation).size()) > kLookAheadBytes) break;
     const auto more = unmapped_fields(*schema, write, i);
     if (!more) break;
     if (more->properties().empty()) continue;
