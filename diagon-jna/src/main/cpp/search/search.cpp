@@ -16,6 +16,7 @@
 #include "search/fetcher.h"
 #include "search/hybrid.h"
 #include "search/prefetch.h"
+#include "search/score_pages.h"
 #include "search/searcher.h"
 #include "search/security/restricted_snapshot.h"
 #include "search/suggest/completion_suggester.h"
@@ -131,14 +132,15 @@ bool may_have_helpers(const v1::ShardSearchRequest& request) {
          !NoDiskWait::is_active() && !request.profile() && request.terminate_after() == 0;
 }
 
-void run_query(const QueryContext& context, const v1::ShardSearchRequest& request, uint32_t ordinal,
-               v1::ShardSearchResponse& response) {
+void run_query(const Snapshot& shard, const QueryContext& context, const v1::ShardSearchRequest& request,
+               uint32_t ordinal, v1::ShardSearchResponse& response) {
   for (const std::string& field : request.complete_fields()) require_all_values(context, field);
   Profiler* const profiler = context.profiler;
   if (request.hybrid_depth() > 0) {
     auto run = [&] { search_hybrid(context, request, ordinal, response); };
     return profiler != nullptr ? profiler->run("hybrid", run) : run();
   }
+  if (try_page_by_score(shard, context, request, ordinal, response)) return;
   const auto start = std::chrono::steady_clock::now();
   ShardSearcher searcher(context, request, ordinal);
   const std::chrono::nanoseconds compiling = std::chrono::steady_clock::now() - start;
@@ -227,7 +229,7 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
   if (request.profile()) context.profiler = &profiler.emplace(*response.mutable_profile());
   auto query_phase = [&](const QueryContext& attempt) {
     if (!profiler) response.Clear();
-    run_query(attempt, request, ordinal, response);
+    run_query(snapshot, attempt, request, ordinal, response);
   };
   reporting_query_errors([&] { query_with_prefetch(snapshot, context, request, std::ref(query_phase)); });
   context.profiler = nullptr;

@@ -28,6 +28,8 @@ class ShardSearcher {
   void run(v1::ShardSearchResponse& response);
   // The first segments in the order of the sort that may have all hits. Empty if the sort cannot skip the others.
   std::vector<size_t> leading_segments() const;
+  // Whether the search begins behind the hits of earlier pages, because all have the same score.
+  bool seeks_page() const { return choose_mode() == CollectMode::kNextDocs; }
   // How the hits are kept, for profiles.
   const char* collector_name() const noexcept;
 

@@ -166,6 +166,7 @@ class ShardSnapshot final : public Snapshot {
   const ShardName& name() const override { return name_; }
   const GlobalOrdinals& ordinals(std::string_view field) const override;
   const Snapshot* nested(std::string_view path) const override;
+  uint64_t id() const noexcept { return id_; }  // unique in this process
   const std::vector<Segment>& segments() const noexcept { return segments_; }
   const std::shared_ptr<const Schema>& shared_schema() const noexcept { return schema_; }
 
@@ -178,6 +179,9 @@ class ShardSnapshot final : public Snapshot {
   Views& views() const noexcept { return views_; }
 
  private:
+  static inline std::atomic<uint64_t> last_id_{0};
+
+  const uint64_t id_ = ++last_id_;
   uint64_t generation_;
   std::vector<Segment> segments_;
   std::vector<uint32_t> bases_;

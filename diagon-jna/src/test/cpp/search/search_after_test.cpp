@@ -52,5 +52,45 @@ TEST_F(SearchAfterTest, PagesContainEveryHitForAnyMissingValue) {
   }
 }
 
+// A request with another time is not known as a scroll, so it searches.
+TEST_F(SearchAfterTest, PagesByScoreSearchRarelyAndEqualSearchedOnes) {
+  for (int id = 0; id < 300; ++id) {
+    std::string body;
+    for (int n = pick(6); n >= 0; --n) body += pick(2) == 0 ? "a " : "b ";
+    fixture_.index(std::to_string(id), R"({"body":")" + body + "\"}");
+    if (id % 100 == 99) fixture_.shard().refresh();
+  }
+  v1::ShardSearchRequest first;
+  first.mutable_query()->mutable_term()->set_field("body");
+  first.mutable_query()->mutable_term()->mutable_value()->set_string_value("a");
+  first.add_sort()->set_score(true);
+  first.mutable_sort(0)->set_descending(true);
+  first.add_sort()->set_shard_doc(true);
+  first.set_size(1 + static_cast<uint32_t>(pick(4)));
+  first.set_track_scores(pick(2) == 0);
+  // The second scroll begins before the ranking of the first. The third has other documents, and a second shard.
+  for (int round = 0, now = 0; round < 3; ++round) {
+    const volatile int32_t cancelled = 1;
+    size_t searched = 0;
+    for (v1::ShardSearchRequest request = first;;) {
+      v1::ShardSearchRequest other = request;
+      other.set_now_millis(++now);
+      const v1::TopHits expected = fixture_.search(other, 1).top_hits();
+      try {  // only a search notices the cancellation
+        search(*fixture_.shard().snapshot(), request.SerializeAsString(), 1, 0, &cancelled);
+      } catch (const Error&) {
+        ++searched;
+      }
+      ASSERT_EQ(fixture_.search(request, 1).top_hits().SerializeAsString(), expected.SerializeAsString());
+      if (expected.docs().empty()) break;
+      *request.mutable_search_after() = expected.sort_keys(pick(expected.docs_size())).values();
+      if (round == 2 && pick(20) == 0) request.mutable_search_after(1)->set_long_value(int64_t{2} << 32);
+    }
+    EXPECT_TRUE(searched > 0 && searched < 6) << searched;
+    for (int id = 0; round == 1 && id < 300; id += 7) fixture_.remove(std::to_string(id));
+    if (round == 1) fixture_.shard().refresh();
+  }
+}
+
 }  // namespace
 }  // namespace diagon
