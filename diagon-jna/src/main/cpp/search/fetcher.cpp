@@ -19,7 +19,7 @@
 #include "query/scorer.h"
 #include "query/script/script.h"
 #include "search/derived_hits.h"
-#include "search/field_comparator.h"
+#include "search/field_value_fetcher.h"
 #include "search/highlight/field_highlighter.h"
 #include "search/hit_documents.h"
 #include "search/inner_hits.h"
@@ -30,30 +30,6 @@
 namespace diagon {
 namespace {
 
-// Reads the docvalue_fields of a hit.
-class FieldValueFetcher {
- public:
-  FieldValueFetcher(const QueryContext& context, const v1::FetchSpec& spec);
-
-  void add(const SegmentReader& reader, uint32_t doc, v1::FetchedDocument& out) const;
-
- private:
-  struct DocValueField {
-    const FieldDef* field;
-    std::string name;  // as requested; differs from field->name for an alias
-    v1::ValueFormat format;
-  };
-
-  void add_field(const QueryContext& context, const std::string& name, const std::string& format);
-
-  std::vector<DocValueField> fields_;
-  bool seq_no_ = false;  // docvalue_fields has _seq_no, which has no column
-};
-
-FieldValueFetcher::FieldValueFetcher(const QueryContext& context, const v1::FetchSpec& spec) {
-  for (const auto& field : spec.docvalue_fields()) add_field(context, field.field(), field.format());
-}
-
 // The stored fields are read from documents, so this makes a request for `fields` of them.
 v1::FetchSpec stored_in_documents(const v1::FetchSpec& spec) {
   v1::FetchSpec stored;
@@ -61,70 +37,16 @@ v1::FetchSpec stored_in_documents(const v1::FetchSpec& spec) {
   return stored;
 }
 
-void FieldValueFetcher::add_field(const QueryContext& context, const std::string& name, const std::string& format) {
-  const Schema& schema = context.schema();
-  if (name == "_seq_no") {
-    if (!format.empty())
-      throw Error(ErrorCode::kIllegalArgument,
-                  std::string("Field [_seq_no] of type [_seq_no] does not support custom formats"));
-    seq_no_ = true;
-    return;
-  }
-  auto add = [&](const FieldDef& field, const std::string& shown) {
-    v1::ValueFormat written = field.value_format();
-    if (!format.empty() && format != "use_field_mapping") written.set_pattern(format);
-    fields_.push_back({&field, shown, written});
+// Most hits have nothing else, and a message would cost a tenth of their time.
+void append_id_and_source(std::string_view id, std::string_view source, std::string& out) {
+  auto size_of = [](std::string_view field) {
+    return field.empty() ? 0 : 1 + google::protobuf::io::CodedOutputStream::VarintSize64(field.size()) + field.size();
   };
-  if (name.find('*') != std::string::npos) {
-    for (const FieldDef* field : schema.expand(name)) {
-      if (field->doc_values && field->has_column() && !field->is_range()) add(*field, field->name);
-    }
-    return;
-  }
-  const FieldDef* field = context.field(name);
-  if (field == nullptr) return;
-  if (field->path.empty()) {
-    field = &require_doc_values(context, *field);
-  } else {
-    FieldDef paths = *field;
-    paths.fielddata = true;  // flat objects have no column, so it is built from their terms
-    require_doc_values(context, paths);
-  }
-  if (field->is_range() || field->type == v1::GEO_SHAPE)
-    throw Error(ErrorCode::kIllegalArgument,
-                "Field [" + field->name + "] of type [" + field->type_name() + "] can not be returned from doc values");
-  add(*field, name);
-}
-
-void FieldValueFetcher::add(const SegmentReader& reader, uint32_t doc, v1::FetchedDocument& out) const {
-  for (const DocValueField& field : fields_) {
-    const Column* column = reader.column(field.field->name);
-    if (column == nullptr || !column->has_value(doc)) continue;
-    const std::string& path = field.field->path;  // the terms of a flat object start with their path
-    v1::FieldValues& values = *out.add_fields();
-    values.set_field(field.name);
-    *values.mutable_format() = field.format;
-    for (auto [i, end] = column->indexes_of(doc); i < end; ++i) {
-      if (column->kind != Column::Kind::kOrdinal) {
-        set_number(column->kind, column->value_at(i), *values.add_values());
-        continue;
-      }
-      const std::string term = column->term(column->value_at(i));
-      if (term.starts_with(path)) values.add_values()->set_string_value(term.substr(path.size()));
-    }
-    if (column->kind == Column::Kind::kUnsigned) {  // OpenSearch lists them in the order of signed numbers
-      auto& all = *values.mutable_values();
-      std::stable_partition(all.pointer_begin(), all.pointer_end(),
-                            [](const v1::SortValue* value) { return value->unsigned_long_value() > INT64_MAX; });
-    }
-    if (values.values().empty()) out.mutable_fields()->RemoveLast();
-  }
-  if (seq_no_) {
-    v1::FieldValues& values = *out.add_fields();
-    values.set_field("_seq_no");
-    values.mutable_format()->set_kind(v1::ValueFormat::LONG);
-    values.add_values()->set_long_value(reader.seq_no_of(doc));
-  }
+  append_field_head(v1::ShardFetchResponse::kDocumentsFieldNumber, size_of(id) + size_of(source), out);
+  if (!id.empty()) append_field_head(v1::FetchedDocument::kIdFieldNumber, id.size(), out);
+  out += id;
+  if (!source.empty()) append_field_head(v1::FetchedDocument::kSourceFieldNumber, source.size(), out);
+  out += source;
 }
 
 // Finds the named queries (_name) that a hit matches.
@@ -209,7 +131,23 @@ struct DocumentFetcher::Parts {
                       stored_fields.needs_source(),
             .numbers = spec.version() || spec.seq_no_and_primary_term()};
   }
-  void add(HitDocuments& hits, v1::FetchedDocument& out);
+  // Whether a hit needs more than its stored parts.
+  bool has_steps() const {
+    return profile != nullptr || nested || !spec.stored_fields().empty() || !spec.docvalue_fields().empty() ||
+           !scripts.empty() || !spec.fields().empty() || spec.has_highlight() || !named.empty() || spec.explain() ||
+           !percolated.empty();
+  }
+  // Whether the request asks for no more than the id and the whole source.
+  bool is_plain() const { return !has_steps() && !filtering && inner_hits.empty() && !wanted_parts().numbers; }
+  StoredDocument& read_next(HitDocuments& hits) {
+    StoredDocument* stored = nullptr;
+    step("stored_fields", true, [&] { stored = &hits.next(); });
+    return *stored;
+  }
+  // `stored` is the last document of `hits`.
+  void add(const HitDocuments& hits, StoredDocument& stored, v1::FetchedDocument& out);
+  // Leaves a nested document with its own object as its source.
+  void run_steps(size_t segment, uint32_t doc, StoredDocument& stored, v1::FetchedDocument& out);
   // Adds docs[i], which is the next one of `stored`.
   void add_with_inner_hits(HitDocuments& stored, std::span<const uint32_t> docs, size_t i, v1::FetchedDocument& out);
   void add_script_fields(size_t segment, uint32_t doc, v1::FetchedDocument& out) const;
@@ -252,23 +190,30 @@ DocumentFetcher::DocumentFetcher(const QueryContext& context, const v1::FetchSpe
 }
 DocumentFetcher::~DocumentFetcher() = default;
 
-void DocumentFetcher::Parts::add(HitDocuments& hits, v1::FetchedDocument& out) {
-  const v1::IndexMapping& mapping = context.schema().mapping();
-  if (!spec.fields().empty() && mapping.has_source_enabled() && !mapping.source_enabled())
-    reject_argument("Unable to retrieve the requested [fields] since _source is disabled in the mappings for index [" +
-                    context.snapshot.name().index + "]");
-  StoredDocument stored;
-  step("stored_fields", true, [&] { stored = hits.next(); });
-  const size_t segment = hits.segment();
-  const uint32_t doc = hits.doc();
-  const SegmentReader& reader = context.snapshot.segment(segment);
-  out.set_id(std::move(stored.id));
-  if (!nested && !stored.routing.empty()) out.set_routing(std::move(stored.routing));
+void DocumentFetcher::Parts::add(const HitDocuments& hits, StoredDocument& stored, v1::FetchedDocument& out) {
+  out.mutable_id()->swap(stored.id);
+  if (!nested && !stored.routing.empty()) out.set_routing(stored.routing);
   if (spec.version()) out.set_version(stored.version);
   if (spec.seq_no_and_primary_term()) {
     out.set_seq_no(stored.seq_no);
     out.set_primary_term(stored.primary_term);
   }
+  if (has_steps() || hits.may_have_ignored_fields()) run_steps(hits.segment(), hits.doc(), stored, out);
+  if (!spec.source()) return;
+  step("source", true, [&] {
+    if (filtering && !stored.source.empty())
+      out.set_source(filtering->apply(stored.source, nested ? context.nested->path : ""));
+    else
+      out.mutable_source()->swap(stored.source);
+  });
+}
+
+void DocumentFetcher::Parts::run_steps(size_t segment, uint32_t doc, StoredDocument& stored, v1::FetchedDocument& out) {
+  const v1::IndexMapping& mapping = context.schema().mapping();
+  if (!spec.fields().empty() && mapping.has_source_enabled() && !mapping.source_enabled())
+    reject_argument("Unable to retrieve the requested [fields] since _source is disabled in the mappings for index [" +
+                    context.snapshot.name().index + "]");
+  const SegmentReader& reader = context.snapshot.segment(segment);
   std::string object;
   if (nested) {
     nested->identify(segment, doc, out);
@@ -280,9 +225,7 @@ void DocumentFetcher::Parts::add(HitDocuments& hits, v1::FetchedDocument& out) {
   stored_fields.add(stored.stored_fields.empty() ? stored.source : stored.stored_fields, out);
   step("docvalue_fields", !spec.docvalue_fields().empty(),
        [&] { (fields ? *fields : fields.emplace(context, spec)).add(reader, doc, out); });
-  if (hits.may_have_ignored_fields()) {
-    for (std::string& name : reader.ignored_fields(doc)) out.add_ignored_fields(std::move(name));
-  }
+  for (std::string& name : reader.ignored_fields(doc)) out.add_ignored_fields(std::move(name));
   step("script_fields", !scripts.empty(), [&] { add_script_fields(segment, doc, out); });
   step("fields", !spec.fields().empty(), [&] { source_fields.add(stored.source, out); });
   if (spec.has_highlight()) step("highlight", true, [&] { highlights.add(stored, out, &reader, doc); });
@@ -290,12 +233,7 @@ void DocumentFetcher::Parts::add(HitDocuments& hits, v1::FetchedDocument& out) {
   step("explain", spec.explain(), [&] { explainer.add(segment, doc, out); });
   percolated.add(reader, doc, out);
   derived.add(segment, doc, out);
-  if (!spec.source()) return;
-  step("source", true, [&] {
-    std::string& source = nested ? object : stored.source;
-    if (filtering && !source.empty()) source = filtering->apply(source, nested ? context.nested->path : "");
-    out.set_source(std::move(source));
-  });
+  if (nested) stored.source.swap(object);
 }
 
 void DocumentFetcher::Parts::add_script_fields(size_t segment, uint32_t doc, v1::FetchedDocument& out) const {
@@ -319,7 +257,7 @@ void DocumentFetcher::Parts::add_with_inner_hits(HitDocuments& stored, std::span
       }
     });
   }
-  add(stored, out);
+  add(stored, read_next(stored), out);
   for (const auto& hits : inner_hits) {
     v1::FetchedHits& found = *out.add_inner_hits();
     if (hits != nullptr) hits->add(static_cast<uint32_t>(i % kGroup), found);
@@ -340,11 +278,17 @@ size_t DocumentFetcher::encode(std::span<const uint32_t> docs, size_t max_bytes,
   HitDocuments stored(parts_->context.snapshot, docs, parts_->wanted_parts());
   v1::FetchedDocument document;
   size_t count = 0;
+  const bool is_plain = parts_->is_plain();
   for (; count < docs.size() && out.size() < max_bytes; ++count) {
+    if (count == 1) out.reserve(std::min(out.size() * docs.size(), max_bytes) * 5 / 4);
+    StoredDocument* plain = is_plain ? &stored.next() : nullptr;
+    if (is_plain && plain->routing.empty() && !stored.may_have_ignored_fields()) {
+      append_id_and_source(plain->id, parts_->spec.source() ? plain->source : std::string_view(), out);
+      continue;
+    }
     document.Clear();
-    parts_->add_with_inner_hits(stored, docs, count, document);
+    is_plain ? parts_->add(stored, *plain, document) : parts_->add_with_inner_hits(stored, docs, count, document);
     const size_t size = document.ByteSizeLong();
-    if (count == 0) out.reserve(std::min(size * docs.size(), max_bytes) * 5 / 4);
     append_field_head(v1::ShardFetchResponse::kDocumentsFieldNumber, size, out);
     out.append(size, '\0');
     document.SerializeWithCachedSizesToArray(reinterpret_cast<uint8_t*>(out.data() + out.size() - size));
@@ -360,9 +304,13 @@ void append_field_head(uint32_t field, size_t size, std::string& out) {
 
 EncodedDocuments fetch_documents(const QueryContext& context, const v1::FetchSpec& spec,
                                  std::span<const uint32_t> docs) {
+  constexpr size_t kUsualDocumentBytes = 1800;
+  const size_t max_bytes = context.search == nullptr
+                               ? kMaxFetchedBytes
+                               : std::clamp(docs.size() * kUsualDocumentBytes, kMaxFetchedBytes, 2 * kMaxFetchedBytes);
   EncodedDocuments out;
   if (!spec.profile()) {
-    out.count = DocumentFetcher(context, spec).encode(docs, kMaxFetchedBytes, out.bytes);
+    out.count = DocumentFetcher(context, spec).encode(docs, max_bytes, out.bytes);
     return out;
   }
   v1::ShardFetchResponse rest;
@@ -376,7 +324,7 @@ EncodedDocuments fetch_documents(const QueryContext& context, const v1::FetchSpe
   }
   {
     StepTimer timer(*profile.mutable_steps(1), docs.size());
-    out.count = fetcher->encode(docs, kMaxFetchedBytes, out.bytes);
+    out.count = fetcher->encode(docs, max_bytes, out.bytes);
   }
   rest.AppendToString(&out.bytes);
   return out;

@@ -38,7 +38,8 @@ struct EncodedDocuments {
 };
 
 // Fetches documents up to kMaxFetchedBytes, so the response may have fewer documents than asked for, but at least one;
-// the caller asks for the rest again.
+// the caller asks for the rest again. A search with many hits returns up to twice as much, so a page of 1,000 logs
+// needs one call.
 EncodedDocuments fetch_documents(const QueryContext& context, const v1::FetchSpec& spec,
                                  std::span<const uint32_t> docs);
 

@@ -15,6 +15,7 @@ class PercolatedHits {
   // Both must outlive this.
   PercolatedHits(const QueryContext& context, const v1::FetchSpec& spec);
 
+  bool empty() const noexcept { return percolations_.empty(); }
   void add(const SegmentReader& segment, uint32_t doc, v1::FetchedDocument& out) const;
 
  private:

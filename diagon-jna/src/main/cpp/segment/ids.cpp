@@ -90,7 +90,9 @@ IdReader::IdReader(const SectionFile& file, uint32_t max_doc)
 
 std::string IdReader::id(uint32_t doc) const {
   const uint64_t rank = ranks_[doc];
-  return id({dictionary_.locate(static_cast<uint32_t>(stems_[rank])), counters_[rank]});
+  std::string id;
+  read({dictionary_.locate(static_cast<uint32_t>(stems_[rank])), counters_[rank]}, id);
+  return id;
 }
 
 void IdReader::locate(std::span<const uint32_t> docs, Place* out) const {
@@ -102,15 +104,14 @@ void IdReader::locate(std::span<const uint32_t> docs, Place* out) const {
   for (size_t i = 0; i < docs.size(); ++i) out[i] = {dictionary_.locate(stems[i]), counters[i]};
 }
 
-std::string IdReader::id(const Place& place) const {
+void IdReader::read(const Place& place, std::string& id) const {
   const uint64_t counter = place.counter;
-  std::string id;
+  id.clear();
   dictionary_.append_term(place.stem, id);
-  if (counter == 0) return id;
+  if (counter == 0) return;
   std::array<char, kCounterDigits> digits;
   for (size_t i = 0; i < kCounterDigits; ++i) digits[kCounterDigits - 1 - i] = kBase64Url[(counter - 1) >> 6 * i & 63];
   id.append(digits.data(), digits.size());
-  return id;
 }
 
 IdReader::Ranks IdReader::ranks_of(uint32_t stem) const {

@@ -75,7 +75,7 @@ class IdReader {
     uint64_t counter;
   };
   void locate(std::span<const uint32_t> docs, Place* out) const;
-  std::string id(const Place& place) const;
+  void read(const Place& place, std::string& id) const;
   // Returns the newest document with the id.
   std::optional<uint32_t> find(const IdKey& key) const;
   // Returns a counter above all that the stem of the key has here, or 0 if it has none.

@@ -78,7 +78,9 @@ StoredDocument SegmentReader::document_for_get(uint32_t doc, bool with_source) c
 }
 
 StoredDocument Segment::document(uint32_t doc, bool with_source) const {
-  return StoredBatch(core_->stored(), {&doc, 1}, {.source = with_source, .numbers = true}).document(0);
+  StoredDocument found;
+  StoredBatch(core_->stored(), {&doc, 1}, {.source = with_source, .numbers = true}).read(0, found);
+  return found;
 }
 
 namespace {

@@ -1,4 +1,3 @@
-// The writer and the readers of a shape share its layout, so they are one file of over 400 lines.
 #include "segment/source_shape.h"
 
 #include <algorithm>
@@ -7,70 +6,17 @@
 #include <cstring>
 
 #include "encoding/packing.h"
+#include "segment/printed_values.h"
 #include "segment/segment_fields.h"
 #include "segment/term_cache.h"
-#include "values/time_zone.h"
 
 namespace diagon {
 namespace {
 
 // How many values a scalar of the source is compared with. Those before its own have no scalar that prints like them.
 constexpr size_t kLookahead = 8;
-constexpr std::string_view kIpv4Prefix("\0\0\0\0\0\0\0\0\0\0\xFF\xFF", 12);
-
-using Printed = std::array<char, 40>;
-
-char* print_digits(int64_t number, int count, char after, char* out) {
-  for (int i = count; i-- > 0; number /= 10) out[i] = static_cast<char>('0' + number % 10);
-  out[count] = after;
-  return out + count + 1;
-}
-
-// A time outside of the years 0 to 9999 prints wrong digits, so it is never cut.
-char* print_time(Hole hole, int64_t millis, char* out) {
-  const auto flags = static_cast<uint8_t>(hole);
-  millis = std::clamp(millis, -kMaxMillis, kMaxMillis);
-  const int64_t days = floor_div(millis, kDayMillis), time = millis - days * kDayMillis;
-  const CivilDate date = civil_from_days(days);
-  out = print_digits(date.month, 2, '-', print_digits(date.year, 4, '-', out));
-  out = print_digits(date.day, 2, (flags & kTimeHasSpace) != 0 ? ' ' : 'T', out);
-  if (hole == Hole::kDay) return out - 1;
-  out = print_digits(time / 60'000 % 60, 2, ':', print_digits(time / 3'600'000, 2, ':', out));
-  out = print_digits(time / 1000 % 60, 2, (flags & kTimeHasMillis) != 0 ? '.' : 'Z', out);
-  if ((flags & kTimeHasMillis) != 0) out = print_digits(time % 1000, 3, 'Z', out);
-  return (flags & kTimeHasZone) != 0 ? out : out - 1;
-}
-
-template <typename Real>
-std::string_view print_real(Real number, bool with_point, Printed& buffer) {
-  char* end = std::to_chars(buffer.begin(), buffer.end() - 2, number).ptr;
-  if (with_point && std::none_of(buffer.begin(), end, [](char c) { return c == '.' || c == 'e'; }))
-    end = std::copy_n(".0", 2, end);
-  return {buffer.begin(), end};
-}
-
-std::string_view print_number(Hole hole, int64_t value, Printed& buffer) {
-  switch (hole) {
-    case Hole::kLong: return {buffer.begin(), std::to_chars(buffer.begin(), buffer.end(), value).ptr};
-    case Hole::kBoolean: return value != 0 ? "true" : "false";
-    case Hole::kDouble:
-    case Hole::kDoubleWithPoint: return print_real(from_sortable(value), hole != Hole::kDouble, buffer);
-    case Hole::kFloat:
-    case Hole::kFloatWithPoint:
-      return print_real(static_cast<float>(from_sortable(value)), hole != Hole::kFloat, buffer);
-    default: return {buffer.begin(), print_time(hole, value, buffer.begin())};
-  }
-}
-
-std::string_view print_ipv4(std::string_view address, Printed& buffer) {
-  if (address.size() != 16 || !address.starts_with(kIpv4Prefix)) return "?";
-  char* end = buffer.begin();
-  for (char byte : address.substr(kIpv4Prefix.size())) {
-    end = std::to_chars(end, buffer.end(), static_cast<uint8_t>(byte)).ptr;
-    *end++ = '.';
-  }
-  return {buffer.begin(), end - 1};
-}
+// The text of a shape is copied in pieces of this size, because a copy of constant size needs no call.
+constexpr size_t kTextPiece = 32;
 
 // The only hole in which the value may print as this text.
 Hole hole_for(const FieldDef& field, std::string_view text) {
@@ -91,9 +37,9 @@ Hole hole_for(const FieldDef& field, std::string_view text) {
 }
 
 std::string_view print(const ColumnValue& value, Hole hole, Printed& buffer) {
-  return hole == Hole::kTerm   ? value.bytes
-         : hole == Hole::kIpv4 ? print_ipv4(value.bytes, buffer)
-                               : print_number(hole, value.number, buffer);
+  if (hole == Hole::kTerm) return value.bytes;
+  char* const out = buffer.data();
+  return {out, hole == Hole::kIpv4 ? print_ipv4(value.bytes, out) : print_number(hole, value.number, out)};
 }
 
 bool is_space(char c) { return c == ' ' || c == '\n' || c == '\t' || c == '\r'; }
@@ -317,7 +263,7 @@ SourceShape::SourceShape(std::string_view shape, const SegmentFields& fields,
     }
     parts_.push_back(part);
   }
-  text_.shrink_to_fit();
+  text_.append(kTextPiece, '\0').shrink_to_fit();
 }
 
 uint32_t SourceShape::first_nested(const NestedDocuments& nested, uint32_t doc) const {
@@ -341,16 +287,13 @@ void SourceShape::append_value(const Part& part, uint32_t doc, std::string& out)
     if (!ordinal) fail_corrupt("a document lacks the vector of its source");
     const auto* floats = reinterpret_cast<const float*>(part.vectors->values(*ordinal));
     for (uint32_t i = 0; i < part.vectors->type().values(); ++i)
-      (out += i == 0 ? '[' : ',') += print_real(floats[i], true, buffer);
+      (out += i == 0 ? '[' : ',') += print({nullptr, to_sortable(floats[i]), {}}, Hole::kFloatWithPoint, buffer);
     out += ']';
     return;
   }
   const int64_t value = part.column->first_value(doc);
-  if (part.hole == Hole::kTerm)
-    part.column->terms.append_term(part.column->terms.locate(static_cast<uint32_t>(value)), out);
-  else
-    out += part.hole == Hole::kIpv4 ? print_ipv4(part.column->term(value), buffer)
-                                    : print_number(part.hole, value, buffer);
+  const std::string term = part.hole < Hole::kVector ? part.column->term(value) : std::string();
+  out += print({nullptr, value, term}, part.hole, buffer);
 }
 
 // A value needs up to four pages, one after the other. Each round asks for the next page of every value.
@@ -397,35 +340,50 @@ void SourceShape::read_values(std::span<const uint32_t> docs, Value* out) const 
   }
 }
 
-std::string SourceShape::rebuild(uint32_t doc, std::string_view record, const Value* values) const {
-  constexpr size_t kUsualValueBytes = 32;
-  if (is_whole_) return std::string(record);
-  std::string source;
-  source.reserve(text_.size() + record.size() + kUsualValueBytes * parts_.size());
+void SourceShape::rebuild(uint32_t doc, std::string_view record, const Value* values, std::string& buffer,
+                          std::string& out) const {
+  if (is_whole_) return void(out = record);
+  // There is always room for the rest of the text and of the record, and for a number in each later hole.
   size_t done = 0;
-  Printed buffer;
+  const Value* const last = values + parts_.size();
+  auto room = [&] {
+    return text_.size() - done + record.size() + sizeof(Printed) * static_cast<size_t>(last - values);
+  };
+  out.resize(room());
+  char* to = out.data();
+  auto copy_text = [&, text = text_.data()](size_t end) {
+    for (size_t i = 0; i < end - done; i += kTextPiece) std::memcpy(to + i, text + done + i, kTextPiece);
+    to += end - std::exchange(done, end);
+  };
+  auto copy_value = [&](std::string_view value) {
+    const auto size = static_cast<size_t>(to - out.data());
+    if (size + value.size() + room() > out.size()) out.resize(size + value.size() + room());
+    to = std::ranges::copy(value, out.data() + size).out;
+  };
   for (const Part& part : parts_) {
     const Value& value = *values++;
-    source.append(text_.data() + done, part.text_end - done);
-    done = part.text_end;
+    copy_text(part.text_end);
+    buffer.clear();
     if (part.hole == Hole::kUncut) {
-      source += take_string(record);
+      to = std::ranges::copy(take_string(record), to).out;
     } else if (part.column == nullptr) {
-      append_value(part, doc, source);
+      append_value(part, doc, buffer);
+      copy_value(buffer);
     } else if (part.hole > Hole::kVector) {
-      source += print_number(part.hole, value.number, buffer);
+      to = print_number(part.hole, value.number, to);
     } else {
-      const size_t begin = source.size();
-      if (value.term.block == nullptr)
-        TermCache::append(*part.column, static_cast<uint32_t>(value.number), source);
-      else
-        part.column->terms.append_term(value.term, source);
+      const bool is_located = value.term.block != nullptr;
+      if (is_located) part.column->terms.append_term(value.term, buffer);
+      const std::string_view term =
+          is_located ? buffer : TermCache::get(*part.column, static_cast<uint32_t>(value.number), buffer);
       if (part.hole == Hole::kIpv4)
-        source.replace(begin, std::string::npos, print_ipv4(std::string_view(source).substr(begin), buffer));
+        to = print_ipv4(term, to);
+      else
+        copy_value(term);
     }
   }
-  source.append(text_, done);
-  return source;
+  copy_text(text_.size() - kTextPiece);
+  out.resize(static_cast<size_t>(to - out.data()));
 }
 
 }  // namespace diagon

@@ -87,7 +87,8 @@ class SourceShape {
   size_t value_count() const noexcept { return parts_.size(); }
   // Writes value_count() values for each of at most kMaxDocs documents.
   void read_values(std::span<const uint32_t> docs, Value* out) const;
-  std::string rebuild(uint32_t doc, std::string_view record, const Value* values) const;
+  // Replaces `out` by the source. `buffer` is scratch space.
+  void rebuild(uint32_t doc, std::string_view record, const Value* values, std::string& buffer, std::string& out) const;
 
  private:
   struct Part {
@@ -104,7 +105,7 @@ class SourceShape {
   void append_value(const Part& part, uint32_t doc, std::string& out) const;
 
   const std::vector<NestedDocuments>& nested_;
-  std::string text_;  // with the values of columns that have only one
+  std::string text_;  // with the values of columns that have only one, and with padding
   std::vector<Part> parts_;
   bool is_whole_, needs_record_;
 };

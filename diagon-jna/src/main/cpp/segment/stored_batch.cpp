@@ -11,13 +11,13 @@ namespace {
 
 // If `read` would wait for the disk, the reads of all values of the document start first.
 template <typename F>
-auto with_parallel_reads(const SourceShape& shape, uint32_t doc, F&& read) {
+void with_parallel_reads(const SourceShape& shape, uint32_t doc, F&& read) {
   try {
     const NoDiskWait scope;
-    return read();
+    read();
   } catch (const WorkerThreadRequired&) {
     shape.start_reads(doc);
-    return read();
+    read();
   }
 }
 
@@ -48,14 +48,13 @@ SourceBatch::SourceBatch(const StoredFieldsReader& stored, std::span<const uint3
   }
 }
 
-std::string SourceBatch::source(size_t i) {
+void SourceBatch::read(size_t i, std::string& source) {
   const AllocationGuard guard(AllocationGuard::Work::kEssential);  // a forged shape may repeat a long term
   const SourceShape& shape = *rows_[i].shape;
   const std::string_view record = shape.needs_record() ? records_.record(docs_[i]) : std::string_view();
-  std::string source = with_parallel_reads(
-      shape, docs_[i], [&] { return shape.rebuild(docs_[i], record, values_.data() + rows_[i].first_value); });
+  with_parallel_reads(shape, docs_[i],
+                      [&] { shape.rebuild(docs_[i], record, values_.data() + rows_[i].first_value, buffer_, source); });
   records_.release_large_block();
-  return source;
 }
 
 StoredBatch::StoredBatch(const StoredFieldsReader& stored, std::span<const uint32_t> docs, Wanted wanted)
@@ -64,17 +63,17 @@ StoredBatch::StoredBatch(const StoredFieldsReader& stored, std::span<const uint3
   if (wanted.source) sources_.emplace(stored, docs);
 }
 
-StoredDocument StoredBatch::document(size_t i) {
-  const auto [seq_no, version, primary_term] = with_numbers_ ? stored_.numbers(docs_[i]) : DocNumbers{};
-  StoredDocument document{stored_.ids().id(ids_[i]),
-                          stored_.routing(docs_[i]),
-                          sources_ ? sources_->source(i) : std::string(),
-                          {},
-                          version,
-                          seq_no,
-                          primary_term};
+void StoredBatch::read(size_t i, StoredDocument& document) {
+  const DocNumbers numbers = with_numbers_ ? stored_.numbers(docs_[i]) : DocNumbers{};
+  document.version = numbers.version;
+  document.seq_no = numbers.seq_no;
+  document.primary_term = numbers.primary_term;
+  stored_.ids().read(ids_[i], document.id);
+  document.routing = stored_.routing(docs_[i]);
+  document.source.clear();
+  document.stored_fields.clear();
+  if (sources_) sources_->read(i, document.source);
   split_stored_fields(document.source, document.stored_fields);
-  return document;
 }
 
 }  // namespace diagon

@@ -19,8 +19,8 @@ class SourceBatch {
   // The documents may have any order, and ascending ones are fastest. The arguments must outlive this.
   SourceBatch(const StoredFieldsReader& stored, std::span<const uint32_t> docs);
 
-  // Of docs[i].
-  std::string source(size_t i);
+  // Replaces `source` by that of docs[i].
+  void read(size_t i, std::string& source);
 
  private:
   struct Row {
@@ -33,6 +33,7 @@ class SourceBatch {
   std::forward_list<SourceShape> uncached_;
   std::array<Row, kMaxDocs> rows_;
   std::vector<SourceShape::Value> values_;
+  std::string buffer_;
 };
 
 // The same for whole documents. It applies no rule of a user.
@@ -44,7 +45,8 @@ class StoredBatch {
 
   StoredBatch(const StoredFieldsReader& stored, std::span<const uint32_t> docs, Wanted wanted);
 
-  StoredDocument document(size_t i);
+  // Reuses the memory of `document`.
+  void read(size_t i, StoredDocument& document);
 
  private:
   const StoredFieldsReader& stored_;

@@ -99,7 +99,7 @@ StoredFieldsReader::~StoredFieldsReader() = default;
 std::string StoredFieldsReader::routing(uint32_t doc) const {
   const Column* column = has_routings_ ? fields_.stored_column("_routing") : nullptr;
   const bool has_routing = column != nullptr && column->kind == Column::Kind::kOrdinal && column->has_value(doc);
-  return has_routing ? column->term(column->first_value(doc)) : "";
+  return has_routing ? column->term(column->first_value(doc)) : std::string();
 }
 
 std::string_view StoredFieldsReader::shape(size_t number) const {
@@ -122,7 +122,11 @@ void StoredFieldsReader::touch(uint32_t doc, size_t part, bool with_source) cons
   }
 }
 
-std::string StoredFieldsReader::source(uint32_t doc) const { return SourceBatch(*this, {&doc, 1}).source(0); }
+std::string StoredFieldsReader::source(uint32_t doc) const {
+  std::string source;
+  SourceBatch(*this, {&doc, 1}).read(0, source);
+  return source;
+}
 
 const SourceShape& StoredFieldsReader::bound_shape(size_t number, std::forward_list<SourceShape>& uncached) const {
   const Lazy<CachedShape>& cached = bound_shapes_[number];

@@ -1,6 +1,9 @@
 #include "search/fetcher.h"
 
+#include <random>
+
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -62,6 +65,27 @@ TEST(FetcherTest, AHitKeepsNothingOfTheOneBeforeIt) {
   EXPECT_EQ(fetched.documents(0).fields_size(), 1);
   EXPECT_EQ(fetched.documents(1).fields_size(), 0);
   EXPECT_EQ(fetched.profile().steps_size(), 2);
+}
+
+TEST(FetcherTest, HitsOfSeveralSegmentsEqualThoseFetchedAlone) {
+  std::mt19937 random(test_seed());
+  SearchFixture fixture;
+  for (int id = 0; id < 120; ++id) {
+    const std::string tag(random() % 300, 'x'),
+        source = R"({"tag":")" + tag + R"(","number":)" + std::to_string(id) + "}";
+    fixture.index(std::to_string(id), random() % 5 == 0 ? "{}" : source, random() % 3 == 0 ? tag : "");
+    if (id % 30 == 29) fixture.shard().refresh();
+  }
+  std::vector<uint32_t> docs(300);
+  for (uint32_t& doc : docs) doc = random() % 120;
+  v1::FetchSpec spec;
+  spec.set_source(true);
+  v1::FetchSpec with_steps = spec;
+  with_steps.add_docvalue_fields()->set_field("price");  // no document has it
+  std::string alone;
+  for (uint32_t doc : docs) alone += fetch(*fixture.shard().snapshot(), with_steps.SerializeAsString(), &doc, 1);
+  for (const v1::FetchSpec& each : {spec, with_steps})
+    EXPECT_EQ(fetch(*fixture.shard().snapshot(), each.SerializeAsString(), docs.data(), docs.size()), alone);
 }
 
 }  // namespace

@@ -1,8 +1,11 @@
 #include <gtest/gtest.h>
 
+#include <charconv>
+#include <cmath>
 #include <map>
 #include <random>
 
+#include "segment/printed_values.h"
 #include "segment/stored_batch.h"
 #include "shard/commits.h"
 #include "shard/shard.h"
@@ -123,8 +126,9 @@ class SourceTest : public ::testing::Test {
     size_t at = pick(segment.max_doc()), step = pick(3) == 0 ? segment.max_doc() : 3;
     for (uint32_t& doc : docs) doc = static_cast<uint32_t>((at += pick(step)) % segment.max_doc());
     StoredBatch batch(segment.core()->stored(), docs, {.source = true, .numbers = false});
+    StoredDocument found;
     for (size_t i = 0; i < docs.size(); ++i) {
-      const StoredDocument found = batch.document(i);
+      batch.read(i, found);
       ASSERT_EQ(found.id, segment.id_of(docs[i]));
       if (segment.is_live(docs[i])) {
         ASSERT_EQ(found.source, sources_[found.id]);
@@ -213,6 +217,26 @@ TEST_F(SourceTest, AFullShardRefusesDocuments) {
   write(40);
   EXPECT_EQ(shard_->snapshot()->segment(0).max_doc() + shard_->snapshot()->segment(1).max_doc(), 50u);
   expect_all_sources();
+}
+
+// Released files have cut the decimals that the standard library prints.
+TEST(PrintedValuesTest, PricesAndTheirNeighboursPrintAsShortestDecimals) {
+  auto check = [](auto number, Hole plain, Hole with_point) {
+    Printed buffer;
+    char* const out = buffer.data();
+    std::string expected(out, std::to_chars(out, out + buffer.size(), number).ptr);
+    ASSERT_EQ(std::string(out, print_number(plain, to_sortable(number), out)), expected);
+    if (expected.find_first_of(".e") == std::string::npos) expected += ".0";
+    ASSERT_EQ(std::string(out, print_number(with_point, to_sortable(number), out)), expected);
+  };
+  std::mt19937 random(test_seed());
+  for (int cents = -100; cents < 1'100'000 && !HasFailure();
+       cents += 1 + random() % (std::abs(cents % 999'900) / 1000 + 1)) {
+    const double price = cents / 100.0;
+    const auto single = static_cast<float>(price);
+    for (double each : {price, std::nextafter(price, 0.0)}) check(each, Hole::kDouble, Hole::kDoubleWithPoint);
+    for (float each : {single, std::nextafter(single, 0.0f)}) check(each, Hole::kFloat, Hole::kFloatWithPoint);
+  }
 }
 
 }  // namespace
