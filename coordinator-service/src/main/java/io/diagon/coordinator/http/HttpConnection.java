@@ -4,6 +4,7 @@ import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -247,6 +248,10 @@ final class HttpConnection extends ChannelDuplexHandler {
                         rejection,
                         response,
                         context().channel().eventLoop());
+    }
+
+    ByteBuf newBuffer(int bytes) {
+        return context().alloc().ioBuffer(bytes);
     }
 
     ChannelFuture write(HttpObject part) {

@@ -2,6 +2,7 @@ package io.diagon.coordinator.http;
 
 import io.diagon.error.Attempt;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -20,7 +21,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.zip.Deflater;
@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpResponseStream extends OutputStream {
     private static final int GZIP_BUFFER_BYTES = 4 << 10;
     private static final int PART_BYTES = 256 << 10;
+    private static final int GROWTH = 6;
     private static final Pattern ACCEPTS_GZIP = Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0(\\.0*)?\\s*(,|$))");
     /** A shorter response fits into one packet, so compression would only cost time. */
     private static final int MIN_COMPRESSED_BYTES = 1400;
@@ -53,8 +54,9 @@ final class HttpResponseStream extends OutputStream {
             DefaultHttpHeadersFactory.headersFactory().newHeaders();
     private boolean keepAlive;
     private int status = HttpResponseStatus.OK.code();
-    private byte[] bytes = {};
-    private int size;
+    /** From the pool of the connection, which sends it without a copy. {@link #finish} or {@link #abort} returns it. */
+    private ByteBuf part = Unpooled.EMPTY_BUFFER;
+
     private @Nullable ChannelFuture lastPart;
 
     /** Null unless the response is compressed. */
@@ -79,9 +81,10 @@ final class HttpResponseStream extends OutputStream {
         return lastPart != null;
     }
 
-    /** Discards what was written. Allowed only if {@link #hasStarted} is false. */
+    /** Discards the bytes that are not sent yet. */
     void reset() {
-        size = 0;
+        part.release();
+        part = Unpooled.EMPTY_BUFFER;
     }
 
     @Override
@@ -93,17 +96,23 @@ final class HttpResponseStream extends OutputStream {
     public void write(byte[] source, int offset, int length) throws IOException {
         int done = 0;
         while (done < length) {
-            if (size == PART_BYTES) {
+            if (part.writerIndex() == PART_BYTES) {
                 sendPart();
             }
-            int more = Math.min(length - done, PART_BYTES - size);
-            if (size + more > bytes.length) {
-                bytes = Arrays.copyOf(bytes, Math.min(PART_BYTES, Math.max(size + more, 2 * bytes.length)));
+            int more = Math.min(length - done, PART_BYTES - part.writerIndex());
+            if (more > part.writableBytes()) {
+                grow(part.writerIndex() + more);
             }
-            System.arraycopy(source, offset + done, bytes, size, more);
-            size += more;
+            part.writeBytes(source, offset + done, more);
             done += more;
         }
+    }
+
+    private void grow(int needed) {
+        int size = hasStarted() ? PART_BYTES : Math.clamp((long) GROWTH * part.capacity(), needed, PART_BYTES);
+        ByteBuf larger = connection.newBuffer(size).writeBytes(part);
+        part.release();
+        part = larger;
     }
 
     private void sendPart() throws IOException {
@@ -120,15 +129,13 @@ final class HttpResponseStream extends OutputStream {
         } else {
             awaitClient(before);
         }
-        lastPart = connection.write(new DefaultHttpContent(written(false)));
-        bytes = new byte[PART_BYTES];
-        size = 0;
+        lastPart = connection.write(new DefaultHttpContent(takePart(false)));
     }
 
-    private void awaitClient(ChannelFuture part) throws IOException {
+    private void awaitClient(ChannelFuture sent) throws IOException {
         try {
             long waited = 0;
-            while (!part.await(SHORT_WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            while (!sent.await(SHORT_WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 waited += SHORT_WRITE_TIMEOUT_SECONDS;
                 if (waited >= WRITE_TIMEOUT_SECONDS || connection.isMemoryShort()) {
                     throw new IOException("the client does not read the response");
@@ -138,8 +145,8 @@ final class HttpResponseStream extends OutputStream {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", interrupted);
         }
-        if (!part.isSuccess()) {
-            throw new IOException("the client has closed the connection", part.cause());
+        if (!sent.isSuccess()) {
+            throw new IOException("the client has closed the connection", sent.cause());
         }
     }
 
@@ -149,7 +156,9 @@ final class HttpResponseStream extends OutputStream {
     }
 
     private void chooseEncoding() {
-        String accepted = size < MIN_COMPRESSED_BYTES ? null : request.headers().get(HttpHeaderNames.ACCEPT_ENCODING);
+        String accepted = part.writerIndex() < MIN_COMPRESSED_BYTES
+                ? null
+                : request.headers().get(HttpHeaderNames.ACCEPT_ENCODING);
         if (accepted != null
                 && ACCEPTS_GZIP.matcher(accepted).find()
                 && !headers.contains(HttpHeaderNames.CONTENT_ENCODING)) {
@@ -158,10 +167,12 @@ final class HttpResponseStream extends OutputStream {
         }
     }
 
-    private ByteBuf written(boolean isLast) {
-        return gzip == null
-                ? Unpooled.wrappedBuffer(bytes, 0, size)
-                : Unpooled.wrappedBuffer(gzip.compress(bytes, size, isLast));
+    private ByteBuf takePart(boolean isLast) {
+        ByteBuf content = gzip == null
+                ? part.retain()
+                : Unpooled.wrappedBuffer(gzip.compress(ByteBufUtil.getBytes(part), isLast));
+        reset();
+        return content;
     }
 
     /**
@@ -172,7 +183,7 @@ final class HttpResponseStream extends OutputStream {
         private final ByteArrayOutputStream compressed = new ByteArrayOutputStream();
         private @Nullable GZIPOutputStream stream;
 
-        byte[] compress(byte[] part, int length, boolean isLast) {
+        byte[] compress(byte[] part, boolean isLast) {
             try {
                 if (stream == null) {
                     stream = new GZIPOutputStream(compressed, GZIP_BUFFER_BYTES) {
@@ -181,7 +192,7 @@ final class HttpResponseStream extends OutputStream {
                         }
                     };
                 }
-                stream.write(part, 0, length);
+                stream.write(part);
                 if (isLast) {
                     stream.close();
                 }
@@ -197,12 +208,12 @@ final class HttpResponseStream extends OutputStream {
     /** Sends the rest of the response. */
     void finish() {
         if (hasStarted()) {
-            connection.finish(new DefaultLastHttpContent(written(true)), keepAlive);
+            connection.finish(new DefaultLastHttpContent(takePart(true)), keepAlive);
             return;
         }
         HttpUtil.setKeepAlive(headers, request.protocolVersion(), keepAlive);
         chooseEncoding();
-        ByteBuf content = written(true);
+        ByteBuf content = takePart(true);
         headers.set(HttpHeaderNames.CONTENT_LENGTH, content.readableBytes());
         connection.finish(
                 new DefaultFullHttpResponse(
@@ -216,6 +227,7 @@ final class HttpResponseStream extends OutputStream {
 
     /** Closes the connection, so that the client notices that the response is incomplete. */
     void abort() {
+        reset();
         connection.close();
     }
 }
