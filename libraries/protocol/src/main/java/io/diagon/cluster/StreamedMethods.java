@@ -17,6 +17,7 @@ public final class StreamedMethods {
     private static final Set<String> NAMES = Set.of(
             ShardSearchServiceGrpc.getQueryMethod().getFullMethodName(),
             ShardSearchServiceGrpc.getFetchMethod().getFullMethodName(),
+            ShardSearchServiceGrpc.getScrollPositionMethod().getFullMethodName(),
             ShardWriteServiceGrpc.getGetMethod().getFullMethodName(),
             ShardWriteServiceGrpc.getBulkMethod().getFullMethodName());
 

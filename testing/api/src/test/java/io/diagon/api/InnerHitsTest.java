@@ -158,7 +158,7 @@ class InnerHitsTest extends SharedClusterTest {
         }
     }
 
-    /** With {@code human}, each hit is decoded and written value by value. */
+    /** A hit with a version is decoded as a whole. */
     @Test
     void copiedHitsHaveTheBytesOfDecodedHits() throws Exception {
         List<String> ids = List.of("a", "b", "%22", "c", "%C3%A9", "d".repeat(200), "e", "f", "g");
@@ -170,7 +170,8 @@ class InnerHitsTest extends SharedClusterTest {
         }
         send("POST", "/plain/_refresh", "");
         for (String options : List.of("q=t:a", "sort=n:desc,_doc", "sort=n,_id", "_source=n")) {
-            String decoded = send("GET", "/plain/_search?human=true&" + options, "{}");
+            String decoded =
+                    send("GET", "/plain/_search?version=true&" + options, "{}").replace("\"_version\":1,", "");
             assertThat(send("GET", "/plain/_search?" + options, "{}"))
                     .endsWith(decoded.substring(decoded.indexOf("\"hits\"")));
         }

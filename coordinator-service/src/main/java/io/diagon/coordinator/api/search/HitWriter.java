@@ -1,8 +1,12 @@
 package io.diagon.coordinator.api.search;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
 import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.core.search.SourceFiltering;
+import io.diagon.coordinator.core.search.model.EncodedDocument.Parts;
+import io.diagon.coordinator.core.search.model.EncodedFields;
 import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.search.model.Suggestion;
@@ -23,6 +27,7 @@ import io.diagon.protocol.search.SortField;
 import io.diagon.protocol.search.SortKey;
 import io.diagon.protocol.search.SortValue;
 import io.diagon.protocol.search.TopHits;
+import java.io.IOException;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -47,7 +52,8 @@ final class HitWriter {
     private final SortValueWriter sortValues;
     private final FieldValueWriter fieldValues;
     private final @Nullable SourceFiltering filtering;
-    private final List<HitWriter> innerHits;
+    private final List<HitWriter> innerHits = new ArrayList<>();
+    private SerializableString lastIndex = new SerializedString("");
 
     HitWriter(SearchBody body, SearchResponseWriter.Style style, JsonGenerator json) {
         this(
@@ -75,29 +81,18 @@ final class HitWriter {
         this.sortValues = new SortValueWriter(sort, json);
         this.fieldValues = new FieldValueWriter(json);
         this.filtering = filtering;
-        this.innerHits = fetch.getInnerHitsList().stream()
-                .map(hits -> new HitWriter(hits, style, json))
-                .toList();
-    }
-
-    /** Writes the member {@code hits} with the hits of a search. */
-    void writePage(List<SearchHit> hits) {
-        json.writeArrayPropertyStart("hits");
-        boolean needsFilter = filtering != null && !fetch.hasSourceFilter();
-        if (hits.isEmpty() || needsFilter || !PlainHits.canWrite(fetch, sortValues.fields, json)) {
-            hits.forEach(this::write);
-        } else {
-            new PlainHits(sortValues.fields.size(), json).write(hits, this::write);
+        for (InnerHits hits : fetch.getInnerHitsList()) {
+            innerHits.add(new HitWriter(hits, style, json));
         }
-        json.writeEndArray();
     }
 
     void write(SearchHit hit) {
+        List<ByteString> sortKeys = hit.shardResult().sortKeys();
         write(
-                hit.document(),
+                hit.parts(),
                 hit.shardResult().shard().id().getIndexName(),
                 hit.score(),
-                hit.sortKey(),
+                sortKeys.isEmpty() ? null : sortKeys.get(hit.position()),
                 hit.shardResult().response().getTopHits(),
                 hit);
     }
@@ -118,10 +113,10 @@ final class HitWriter {
         for (int i = from; i < Math.min(hits.getDocumentsCount(), from + size); i++) {
             FetchedDocument document = hits.getDocuments(i);
             write(
-                    document,
+                    Parts.of(document),
                     index.isEmpty() ? document.getIndexName() : index,
                     i < top.getScoresCount() ? top.getScores(i) : Float.NaN,
-                    i < top.getSortKeysCount() ? top.getSortKeys(i) : null,
+                    i < top.getSortKeysCount() ? top.getSortKeys(i).toByteString() : null,
                     top,
                     null);
         }
@@ -130,25 +125,30 @@ final class HitWriter {
     }
 
     /**
+     * @param sortKey an encoded {@link SortKey}
      * @param top the hits that the sort key comes from
      * @param hit null for a hit within a hit or a bucket
      */
     private void write(
-            FetchedDocument document,
+            Parts parts,
             String index,
             float score,
-            @Nullable SortKey sortKey,
+            @Nullable ByteString sortKey,
             TopHits top,
             @Nullable SearchHit hit) {
+        FetchedDocument document = parts.others();
         json.writeStartObject();
         if (document.hasExplanation() && hit != null) {
             ShardId shard = hit.shardResult().shard().id();
             json.writeStringProperty("_shard", ShardKey.describe(shard));
             json.writeStringProperty("_node", hit.shardResult().node().getId());
         }
-        json.writeName(INDEX).writeString(index);
+        if (!index.equals(lastIndex.getValue())) {
+            lastIndex = new SerializedString(index);
+        }
+        json.writeName(INDEX).writeString(lastIndex);
         if (!fetch.getWithoutIds()) {
-            json.writeName(ID).writeString(document.getId());
+            json.writeName(ID).writeString(parts.id());
         }
         if (document.getNestedCount() > 0) {
             writeNested(document.getNestedList());
@@ -161,7 +161,7 @@ final class HitWriter {
         if (document.getIgnoredFieldsCount() > 0 && !fetch.getWithoutIds()) {
             JsonMembers.writeTexts(json, "_ignored", document.getIgnoredFieldsList());
         }
-        writeSource(document, fetch.hasSourceFilter() || (hit != null && hit.isEdited()));
+        writeSource(parts.source(), fetch.hasSourceFilter() || (hit != null && hit.isEdited()));
         fieldValues.write(document.getFieldsList());
         writeHighlights(document);
         if (sortKey != null) {
@@ -234,7 +234,7 @@ final class HitWriter {
         writeVersion(document);
         JsonMembers.writeIfAny(json, "_routing", document.getRouting());
         json.writeNumberProperty("_score", suggestion.option().getScore());
-        writeSource(document, false);
+        writeSource(document.getSource(), false);
         if (suggestion.option().getContextsCount() > 0) {
             json.writeObjectPropertyStart("contexts");
             suggestion
@@ -256,9 +256,8 @@ final class HitWriter {
         }
     }
 
-    private void writeSource(FetchedDocument document, boolean isFiltered) {
-        if (fetch.getSource() && !document.getSource().isEmpty()) {
-            ByteString source = document.getSource();
+    private void writeSource(ByteString source, boolean isFiltered) {
+        if (fetch.getSource() && !source.isEmpty()) {
             RawJson.write(json.writeName(SOURCE), filtering == null || isFiltered ? source : filtering.apply(source));
         }
     }
@@ -277,6 +276,7 @@ final class HitWriter {
     /** Writes {@code sort}: the sort values of a hit, in the format that {@code search_after} accepts. */
     private static final class SortValueWriter {
         private final List<SortField> fields;
+        private final boolean[] isFormatted;
         /** By shard, because a field can have different types in different indices. */
         private final IdentityHashMap<TopHits, List<ValueFormatter>> texts = new IdentityHashMap<>();
 
@@ -284,26 +284,37 @@ final class HitWriter {
 
         SortValueWriter(List<SortField> fields, JsonGenerator json) {
             this.fields = fields;
+            this.isFormatted = new boolean[fields.size()];
+            for (int i = 0; i < isFormatted.length; i++) {
+                isFormatted[i] = !fields.get(i).getFormat().isEmpty();
+            }
             this.json = json;
         }
 
         /**
-         * @param key it may have more values than the sort of the user
+         * @param key an encoded {@link SortKey}. It may have more values than the sort of the user
          * @param hits the hits of the shard that the key comes from
          */
-        void write(SortKey key, TopHits hits) {
-            if (fields.isEmpty()) {
+        void write(ByteString key, TopHits hits) {
+            if (isFormatted.length == 0) {
                 return;
             }
-            List<ValueFormatter> formats = texts.computeIfAbsent(hits, this::formats);
             json.writeName(SORT).writeStartArray();
-            for (int i = 0; i < Math.min(key.getValuesCount(), fields.size()); i++) {
-                write(
-                        key.getValues(i),
-                        formats.get(i),
-                        !fields.get(i).getFormat().isEmpty());
+            CodedInputStream input = key.newCodedInput();
+            try {
+                for (int i = 0; i < isFormatted.length && input.readTag() != 0; i++) {
+                    int outer = input.pushLimit(input.readRawVarint32());
+                    writeValue(input, i, hits);
+                    input.popLimit(outer);
+                }
+            } catch (IOException failure) {
+                throw EncodedFields.malformed(failure);
             }
             json.writeEndArray();
+        }
+
+        private ValueFormatter text(int field, TopHits hits) {
+            return texts.computeIfAbsent(hits, this::formats).get(field);
         }
 
         private List<ValueFormatter> formats(TopHits hits) {
@@ -316,21 +327,25 @@ final class HitWriter {
             return formats;
         }
 
-        private void write(SortValue value, ValueFormatter text, boolean formatted) {
-            switch (value.getKindCase()) {
-                case LONG_VALUE -> {
-                    if (formatted) {
-                        json.writeString(text.text(value.getLongValue()));
+        private void writeValue(CodedInputStream value, int field, TopHits hits) throws IOException {
+            switch (WireFormat.getTagFieldNumber(value.readTag())) {
+                case SortValue.LONG_VALUE_FIELD_NUMBER -> {
+                    if (isFormatted[field]) {
+                        json.writeString(text(field, hits).text(value.readSInt64()));
                     } else {
-                        json.writeNumber(value.getLongValue());
+                        json.writeNumber(value.readSInt64());
                     }
                 }
-                case DOUBLE_VALUE -> json.writeNumber(value.getDoubleValue());
-                case STRING_VALUE ->
-                    json.writeString(text.text(value.getStringValue().toByteArray()));
-                case UNSIGNED_LONG_VALUE -> json.writeNumber(Long.toUnsignedString(value.getUnsignedLongValue()));
-                case SCORE -> json.writeNumber(value.getScore());
-                case NULL_VALUE, KIND_NOT_SET -> json.writeNull();
+                case SortValue.DOUBLE_VALUE_FIELD_NUMBER -> json.writeNumber(value.readDouble());
+                case SortValue.STRING_VALUE_FIELD_NUMBER ->
+                    json.writeString(text(field, hits).text(value.readByteArray()));
+                case SortValue.UNSIGNED_LONG_VALUE_FIELD_NUMBER ->
+                    json.writeNumber(Long.toUnsignedString(value.readUInt64()));
+                case SortValue.SCORE_FIELD_NUMBER -> json.writeNumber(value.readFloat());
+                default -> {
+                    value.skipRawBytes(value.getBytesUntilLimit());
+                    json.writeNull();
+                }
             }
         }
     }

@@ -7,10 +7,10 @@ import io.diagon.coordinator.core.search.SearchContexts.Kind;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.SearchOptions;
-import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
@@ -42,8 +42,10 @@ class ScrollEndpoint implements RestEndpoint {
     public void register(RestRoutes routes) {
         ParameterSet parameters = ParameterSet.of(
                 SCROLL_IDS, SearchParameters.SCROLL, SearchParameters.TOTAL_AS_INTEGER, SearchParameters.TYPED_KEYS);
-        routes.getOrPost("/_search/scroll", Action.SCROLL, this::next, parameters);
-        routes.getOrPost("/_search/scroll/{scroll_id}", Action.SCROLL, this::next, parameters);
+        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
+            routes.onNonBlocking(method, "/_search/scroll", Action.SCROLL, this::next, parameters);
+            routes.onNonBlocking(method, "/_search/scroll/{scroll_id}", Action.SCROLL, this::next, parameters);
+        }
         routes.delete("/_search/scroll", Action.CLEAR_SCROLL, this::clear, SCROLL_IDS);
         routes.delete("/_search/scroll/{scroll_id}", Action.CLEAR_SCROLL, this::clear);
     }
@@ -65,8 +67,9 @@ class ScrollEndpoint implements RestEndpoint {
         Long millis = keepAlive.isEmpty() ? null : TimeValues.millis(keepAlive, "scroll");
         boolean totalAsInteger = request.get(SearchParameters.TOTAL_AS_INTEGER, false);
         boolean typedKeys = request.get(SearchParameters.TYPED_KEYS, false);
-        SearchResponse page = searches.nextPage(caller, id, millis, SearchOptions.DEFAULT);
-        return SearchResponseWriter.render(page, new SearchResponseWriter.Style(totalAsInteger, typedKeys, id), false);
+        SearchResponseWriter.Style style = new SearchResponseWriter.Style(totalAsInteger, typedKeys, id);
+        return new RestResponse.PendingResponse(searches.nextPage(caller, id, millis, SearchOptions.DEFAULT)
+                .then(page -> SearchResponseWriter.render(page, style, false)));
     }
 
     private static SearchException unknownMember(String name, Json value) {

@@ -121,7 +121,7 @@ final class SearchResponseWriter {
         }
         boolean hasPage = response.plan().body().getShard().getSize() > 0;
         writeScore(hasPage ? response.hits().maxScore() : Float.NaN, json.writeName("max_score"));
-        writer.writePage(response.hits().hits());
+        JsonMembers.writeArray(json, "hits", response.hits().hits(), writer::write);
         json.writeEndObject();
     }
 

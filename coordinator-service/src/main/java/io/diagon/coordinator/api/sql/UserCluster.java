@@ -160,10 +160,11 @@ final class UserCluster implements Cluster, AutoCloseable {
     public Page nextPage(String scrollId) {
         return page(
                 searches.nextPage(
-                        nextCaller(),
-                        scrollId,
-                        setting(QuerySettings.CURSOR_KEEP_ALIVE).toMillis(),
-                        OPTIONS),
+                                nextCaller(),
+                                scrollId,
+                                setting(QuerySettings.CURSOR_KEEP_ALIVE).toMillis(),
+                                OPTIONS)
+                        .finish(),
                 scrollId);
     }
 

@@ -24,6 +24,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -249,10 +250,16 @@ public final class NodeClient {
 
     /** Sends one write or maintenance request to one node. Fails if the call fails. */
     public <Q, R> R call(Node node, MethodDescriptor<Q, R> method, Q request, Duration limit) {
-        return switch (outcome(guard(node, request).write(() -> start(node, method, request, limit)))) {
+        return send(node, method, request, limit).finish();
+    }
+
+    /** Like {@link #call}, but returns without waiting. */
+    public <Q, R> PendingResult<R> send(Node node, MethodDescriptor<Q, R> method, Q request, Duration limit) {
+        NodeCall<R> call = guard(node, request).write(() -> start(node, method, request, limit));
+        return PendingResult.afterAll(List.of(call), () -> switch (outcome(call)) {
             case Answered<R> answered -> answered.response();
             case Failed<R> failed -> throw failed.failure();
-        };
+        });
     }
 
     private static <R> Outcome<R> outcome(NodeCall<R> call) {

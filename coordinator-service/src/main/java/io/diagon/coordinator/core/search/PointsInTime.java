@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.search.fanout.Deadline;
 import io.diagon.coordinator.core.search.fanout.PlannedShard;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
@@ -237,21 +238,17 @@ public final class PointsInTime {
     }
 
     /** The sort values after which the next page of a scroll starts. */
-    SortKey scrollPosition(SearchContext scroll) {
-        try {
-            return SortKey.parseFrom(scrollPosition(scroll, ScrollPositionRequest.newBuilder()));
-        } catch (InvalidProtocolBufferException malformed) {
-            throw new SearchException(ErrorCode.INTERNAL, "a data node has a malformed scroll position", malformed);
-        }
+    PendingResult<SortKey> scrollPosition(SearchContext scroll) {
+        return scrollPosition(scroll, ScrollPositionRequest.newBuilder());
     }
 
-    void setScrollPosition(SearchContext scroll, SortKey last) {
-        scrollPosition(scroll, ScrollPositionRequest.newBuilder().setPosition(last.toByteString()));
+    PendingResult<SortKey> setScrollPosition(SearchContext scroll, SortKey last) {
+        return scrollPosition(scroll, ScrollPositionRequest.newBuilder().setPosition(last.toByteString()));
     }
 
-    private ByteString scrollPosition(SearchContext scroll, ScrollPositionRequest.Builder request) {
+    private PendingResult<SortKey> scrollPosition(SearchContext scroll, ScrollPositionRequest.Builder request) {
         if (scroll.getReadersCount() == 0) {
-            return ByteString.EMPTY; // the scroll has no shards
+            return PendingResult.done(SortKey.getDefaultInstance()); // the scroll has no shards
         }
         SearchContext.Reader first = scroll.getReadersList().stream()
                 .filter(reader -> !reader.getNodeId().isEmpty())
@@ -261,12 +258,19 @@ public final class PointsInTime {
         if (node == null) {
             throw SearchException.noSearchContext(first.getReaderId());
         }
-        return client.call(
+        return client.send(
                         node,
                         ShardSearchServiceGrpc.getScrollPositionMethod(),
                         request.setReaderId(first.getReaderId()).build(),
                         TIMEOUT)
-                .getPosition();
+                .then(response -> {
+                    try {
+                        return SortKey.parseFrom(response.getPosition());
+                    } catch (InvalidProtocolBufferException malformed) {
+                        throw new SearchException(
+                                ErrorCode.INTERNAL, "a data node has a malformed scroll position", malformed);
+                    }
+                });
     }
 
     /** Closes the readers of all scrolls in the cluster. */

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.search;
 
 import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.ScrollPage;
 import io.diagon.coordinator.core.search.model.SearchHits;
@@ -56,7 +57,8 @@ final class Scrolls {
                 .getShardBuilder()
                 .clearAggregations();
         try {
-            SearchResponse first = page(request, context, keepAliveMillis, SortKey.getDefaultInstance());
+            SearchResponse first = page(request, context, keepAliveMillis, SortKey.getDefaultInstance())
+                    .finish();
             if (!first.timedOut() && first.failures().isEmpty()) {
                 next.setTotalHits(first.hits().total());
             }
@@ -69,8 +71,8 @@ final class Scrolls {
     }
 
     /** @param request carries the timeout and the memory; its body and targets are replaced by those of the scroll */
-    SearchResponse next(SearchRequest request, SearchContext context, long keepAliveMillis) {
-        return page(request, context, keepAliveMillis, pointsInTime.scrollPosition(context));
+    PendingResult<SearchResponse> next(SearchRequest request, SearchContext context, long keepAliveMillis) {
+        return pointsInTime.scrollPosition(context).thenStart(after -> page(request, context, keepAliveMillis, after));
     }
 
     /** For a caller that keeps the position itself: the sort key of the last hit. Only the first page has a total. */
@@ -79,17 +81,22 @@ final class Scrolls {
         if (after.getValuesCount() > 0) {
             body.getShardBuilder().clearTrackTotalHitsUpTo();
         }
-        return search(request, readers.toBuilder().setBody(body).build(), keepAliveMillis, after);
+        return search(request, readers.toBuilder().setBody(body).build(), keepAliveMillis, after)
+                .finish();
     }
 
-    private SearchResponse search(SearchRequest request, SearchContext context, long keepAliveMillis, SortKey after) {
+    private PendingResult<SearchResponse> search(
+            SearchRequest request, SearchContext context, long keepAliveMillis, SortKey after) {
         SearchBody.Builder body = context.getBody().toBuilder().setPitKeepAliveMillis(keepAliveMillis);
         body.getShardBuilder().clearSearchAfter().addAllSearchAfter(after.getValuesList());
         if (context.hasTotalHits()) {
             body.getShardBuilder().clearTrackTotalHitsUpTo();
         }
-        SearchResponse response = phases.start(request.part(body.build()), paged -> pointsInTime.plan(paged, context))
-                .finish();
+        return phases.start(request.part(body.build()), paged -> pointsInTime.plan(paged, context))
+                .then(Scrolls::requireReaders);
+    }
+
+    private static SearchResponse requireReaders(SearchResponse response) {
         if (response.failures().stream().anyMatch(failure -> failure.code() == ErrorCode.SEARCH_CONTEXT_MISSING)) {
             // All later pages would lack this shard too.
             throw new SearchPhaseException("query", "Partial shards failure", response.failures());
@@ -97,14 +104,16 @@ final class Scrolls {
         return response;
     }
 
-    private SearchResponse page(SearchRequest request, SearchContext context, long keepAliveMillis, SortKey after) {
-        SearchResponse response = search(request, context, keepAliveMillis, after);
-        List<SearchHit> hits = response.hits().hits();
-        SortKey last = hits.isEmpty() ? null : hits.getLast().sortKey();
-        if (last != null) {
-            pointsInTime.setScrollPosition(context, last);
-        }
-        return asRequested(response, context);
+    private PendingResult<SearchResponse> page(
+            SearchRequest request, SearchContext context, long keepAliveMillis, SortKey after) {
+        return search(request, context, keepAliveMillis, after).thenStart(response -> {
+            List<SearchHit> hits = response.hits().hits();
+            SortKey last = hits.isEmpty() ? null : hits.getLast().sortKey();
+            SearchResponse page = asRequested(response, context);
+            return last == null
+                    ? PendingResult.done(page)
+                    : pointsInTime.setScrollPosition(context, last).then(_ -> page);
+        });
     }
 
     private static SearchBody.Builder withTieBreaker(SearchBody body) {
@@ -130,8 +139,7 @@ final class Scrolls {
         List<SearchHit> hits = page.hits();
         if (!context.getScoresWanted() && sort.stream().anyMatch(SortField::getScore)) {
             hits = hits.stream()
-                    .map(hit -> new SearchHit(
-                            hit.shardResult(), hit.position(), Float.NaN, hit.sortKey(), hit.decoder(), hit.group()))
+                    .map(hit -> new SearchHit(hit.shardResult(), hit.position(), Float.NaN, hit.decoder(), hit.group()))
                     .toList();
         }
         return response.with(

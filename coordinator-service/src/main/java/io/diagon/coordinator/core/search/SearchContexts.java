@@ -1,5 +1,7 @@
 package io.diagon.coordinator.core.search;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -60,6 +62,15 @@ public final class SearchContexts {
      */
     private final byte[] ownSecret = new byte[32];
 
+    /** Each page of an export sends the same id. The weight is the length of an id. */
+    private final Cache<KnownId, SearchContext> decoded = Caffeine.newBuilder()
+            .maximumWeight(128 << 10)
+            .<KnownId, SearchContext>weigher((known, _) -> known.id.length())
+            .executor(Runnable::run)
+            .build();
+
+    private record KnownId(String id, Kind kind, ByteString secret) {}
+
     public SearchContexts(Supplier<ByteString> clusterSecret) {
         this.clusterSecret = clusterSecret;
         random.nextBytes(ownSecret);
@@ -92,6 +103,10 @@ public final class SearchContexts {
 
     /** @throws SearchException ILLEGAL_ARGUMENT if {@link #encode} did not create the id for this kind and cluster */
     public SearchContext decode(String id, Kind kind) {
+        return decoded.get(new KnownId(id, kind, clusterSecret.get()), _ -> decrypt(id, kind));
+    }
+
+    private SearchContext decrypt(String id, Kind kind) {
         try {
             if (id.length() > MAX_ID_LENGTH) {
                 throw new IllegalArgumentException("too long");

@@ -162,7 +162,7 @@ public final class Searches {
     }
 
     /** @param keepAliveMillis null: the default of the cluster */
-    public SearchResponse nextPage(
+    public PendingResult<SearchResponse> nextPage(
             Caller caller, String scrollId, @Nullable Long keepAliveMillis, SearchOptions options) {
         SearchContext context = contexts.decode(scrollId, Kind.SCROLL);
         SearchRequest page = new SearchRequest(caller, List.of(), context.getBody(), options);

@@ -20,6 +20,7 @@ public final class HandlerExecutors implements ServerCallExecutorSupplier {
             ShardSearchServiceGrpc.getQueryMethod().getFullMethodName(),
             ShardSearchServiceGrpc.getFetchMethod().getFullMethodName(),
             ShardSearchServiceGrpc.getCollectStatisticsMethod().getFullMethodName(),
+            ShardSearchServiceGrpc.getScrollPositionMethod().getFullMethodName(),
             ShardWriteServiceGrpc.getGetMethod().getFullMethodName());
 
     private final Executor virtualThreads;

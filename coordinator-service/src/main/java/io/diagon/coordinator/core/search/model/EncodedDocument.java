@@ -1,47 +1,68 @@
 package io.diagon.coordinator.core.search.model;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.protocol.search.FetchedDocument;
-import io.diagon.protocol.search.ProfiledPart;
 import io.diagon.protocol.search.ShardFetchResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * A {@link FetchedDocument} as the shard has sent it. It has a copy of its bytes, because the array of a large response
- * would waste memory while its documents are kept.
- *
- * @param bytes must not be changed
- */
-@SuppressWarnings("ArrayRecordComponent") // never compared
-public record EncodedDocument(byte[] bytes) implements Supplier<FetchedDocument> {
-    /** Reads a {@link ShardFetchResponse} up to the limit of the input, and adds its parts to the lists. */
-    public static void readAll(CodedInputStream input, List<EncodedDocument> documents, List<ProfiledPart> profiles)
-            throws IOException {
-        for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
-            switch (WireFormat.getTagFieldNumber(tag)) {
-                case ShardFetchResponse.DOCUMENTS_FIELD_NUMBER ->
-                    documents.add(new EncodedDocument(input.readByteArray()));
-                case ShardFetchResponse.PROFILE_FIELD_NUMBER -> profiles.add(ProfiledPart.parseFrom(input.readBytes()));
-                default -> input.skipField(tag);
-            }
+/** A {@link FetchedDocument} as the shard has sent it. */
+public record EncodedDocument(ByteString bytes) implements Supplier<FetchedDocument> {
+    /** @param others the other fields. It may lack the id and the source */
+    public record Parts(String id, ByteString source, FetchedDocument others) {
+        /** The parts of a decoded document. */
+        public static Parts of(FetchedDocument document) {
+            return new Parts(document.getId(), document.getSource(), document);
         }
+    }
+
+    /**
+     * Adds the documents of a {@link ShardFetchResponse} to the list, and returns the rest of it.
+     *
+     * @param copies whether each document gets its own bytes. The arrays of many responses would waste memory
+     */
+    public static ShardFetchResponse readAll(ByteString response, boolean copies, List<EncodedDocument> documents)
+            throws IOException {
+        ShardFetchResponse.Builder rest = ShardFetchResponse.newBuilder();
+        EncodedFields.split(
+                response,
+                rest,
+                (field, value) -> field == ShardFetchResponse.DOCUMENTS_FIELD_NUMBER
+                        && documents.add(new EncodedDocument(copies ? EncodedFields.copy(value) : value)));
+        return rest.build();
     }
 
     /** Decodes the document on every call. */
     @Override
     public FetchedDocument get() {
         try {
-            CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
-            input.enableAliasing(true);
-            return FetchedDocument.parseFrom(input);
-        } catch (IOException malformed) {
-            throw new SearchException(ErrorCode.INTERNAL, "document of the shard is malformed", malformed);
+            return FetchedDocument.parseFrom(EncodedFields.open(bytes));
+        } catch (IOException failure) {
+            throw EncodedFields.malformed(failure);
         }
+    }
+
+    /** Builds no message if the document has only an id and a source, as most do. */
+    Parts parts() {
+        CodedInputStream input = EncodedFields.open(bytes);
+        String id = "";
+        ByteString source = ByteString.EMPTY;
+        try {
+            while (!input.isAtEnd()) {
+                switch (WireFormat.getTagFieldNumber(input.readTag())) {
+                    case FetchedDocument.ID_FIELD_NUMBER -> id = input.readString();
+                    case FetchedDocument.SOURCE_FIELD_NUMBER -> source = input.readBytes();
+                    default -> {
+                        return Parts.of(get());
+                    }
+                }
+            }
+        } catch (IOException failure) {
+            throw EncodedFields.malformed(failure);
+        }
+        return new Parts(id, source, FetchedDocument.getDefaultInstance());
     }
 }

@@ -28,12 +28,22 @@ public record SearchHits(List<SearchHit> hits, long total, boolean totalIsLowerB
             ShardQueryResult shardResult,
             int position,
             float score,
-            @Nullable SortKey sortKey,
+
             @Nullable Supplier<FetchedDocument> decoder,
             List<SearchResponse> group) {
         /** The doc id, which is valid only in the shard reader that found the hit. */
         public int doc() {
             return shardResult.response().getTopHits().getDocs(position);
+        }
+
+        /** Decodes the key on every call. Null if the search has no sort. */
+        public @Nullable SortKey sortKey() {
+            return shardResult.sortKeys().isEmpty() ? null : shardResult.sortKey(position);
+        }
+
+        /** Like {@link #document}, but cheaper for most hits. */
+        public EncodedDocument.Parts parts() {
+            return decoder instanceof EncodedDocument encoded ? encoded.parts() : EncodedDocument.Parts.of(document());
         }
 
         /** May decode the document on every call. The hit must be fetched already. */
@@ -43,7 +53,7 @@ public record SearchHits(List<SearchHit> hits, long total, boolean totalIsLowerB
 
         /** A fetched copy of this hit. The supplier runs on every call of {@link #document}. */
         public SearchHit with(Supplier<FetchedDocument> document) {
-            return new SearchHit(shardResult, position, score, sortKey, document, group);
+            return new SearchHit(shardResult, position, score, document, group);
         }
 
         /** @param document its source is filtered already */
@@ -65,7 +75,7 @@ public record SearchHits(List<SearchHit> hits, long total, boolean totalIsLowerB
 
         /** A copy with the responses of the {@code GroupSearches} for this hit. */
         public SearchHit withGroup(List<SearchResponse> responses) {
-            return new SearchHit(shardResult, position, score, sortKey, decoder, responses);
+            return new SearchHit(shardResult, position, score, decoder, responses);
         }
     }
 

@@ -1,9 +1,16 @@
 package io.diagon.coordinator.core.search.model;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.search.fanout.PlannedShard;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.search.ShardSearchResponse;
+import io.diagon.protocol.search.SortKey;
+import io.diagon.protocol.search.TopHits;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -11,6 +18,7 @@ import java.util.List;
  *
  * @param encodedBytes size of the encoded response
  * @param readerGeneration the reader that the doc ids of the hits belong to
+ * @param sortKeys an encoded {@link SortKey} for each hit, if the search has a sort; {@code response} lacks them
  * @param documents that the shard has sent with its hits; {@code response} does not have them
  * @param documentBytes their part of {@code encodedBytes}
  */
@@ -20,8 +28,61 @@ public record ShardQueryResult(
         ShardSearchResponse response,
         int encodedBytes,
         long readerGeneration,
+        List<ByteString> sortKeys,
         List<EncodedDocument> documents,
         int documentBytes) {
+    /**
+     * Leaves the sort keys and the documents encoded. Some are not on the page, and most others are written without
+     * being decoded.
+     *
+     * @param isOnlyShard whether the result may keep the bytes of the whole response, and so needs no copies
+     */
+    public static ShardQueryResult decode(PlannedShard shard, Node node, ShardResult result, boolean isOnlyShard)
+            throws IOException {
+        ShardSearchResponse.Builder response = ShardSearchResponse.newBuilder();
+        List<ByteString> sortKeys = new ArrayList<>();
+        List<EncodedDocument> documents = new ArrayList<>();
+        int[] documentBytes = {0};
+        EncodedFields.split(result.getResponse(), response, (field, value) -> {
+            switch (field) {
+                case ShardSearchResponse.TOP_HITS_FIELD_NUMBER ->
+                    response.setTopHits(readHits(isOnlyShard ? value : EncodedFields.copy(value), sortKeys));
+                case ShardSearchResponse.FETCHED_FIELD_NUMBER -> {
+                    response.setFetched(EncodedDocument.readAll(value, !isOnlyShard, documents));
+                    documentBytes[0] = value.size();
+                }
+                default -> {
+                    return false;
+                }
+            }
+            return true;
+        });
+        return new ShardQueryResult(
+                shard,
+                node,
+                response.build(),
+                result.getResponse().size(),
+                result.getReaderGeneration(),
+                sortKeys,
+                documents,
+                documentBytes[0]);
+    }
+
+    private static TopHits readHits(ByteString encoded, List<ByteString> sortKeys) throws IOException {
+        TopHits.Builder hits = TopHits.newBuilder();
+        EncodedFields.split(
+                encoded, hits, (field, value) -> field == TopHits.SORT_KEYS_FIELD_NUMBER && sortKeys.add(value));
+        return hits.build();
+    }
+
+    /** Decodes the key on every call. The search must have a sort. */
+    public SortKey sortKey(int position) {
+        try {
+            return SortKey.parseFrom(sortKeys.get(position));
+        } catch (IOException failure) {
+            throw EncodedFields.malformed(failure);
+        }
+    }
 
     /**
      * Such documents are charged when they arrive. The others are charged once for all shards, which spares the
@@ -33,18 +94,15 @@ public record ShardQueryResult(
 
     /** A copy whose response and {@code encodedBytes} no longer include the aggregations. */
     public ShardQueryResult withoutAggregations() {
-        return with(response.toBuilder().clearAggregations().build());
+        return with(response.toBuilder().clearAggregations().build(), sortKeys);
     }
 
     /** A copy for the same shard and reader. Computes {@code encodedBytes} from the new response. */
-    public ShardQueryResult with(ShardSearchResponse other) {
-        return new ShardQueryResult(
-                shard,
-                node,
-                other,
-                other.getSerializedSize() + documentBytes,
-                readerGeneration,
-                documents,
-                documentBytes);
+    public ShardQueryResult with(ShardSearchResponse other, List<ByteString> keys) {
+        int bytes = other.getSerializedSize() + documentBytes;
+        for (ByteString key : keys) {
+            bytes += CodedOutputStream.computeBytesSize(TopHits.SORT_KEYS_FIELD_NUMBER, key);
+        }
+        return new ShardQueryResult(shard, node, other, bytes, readerGeneration, keys, documents, documentBytes);
     }
 }

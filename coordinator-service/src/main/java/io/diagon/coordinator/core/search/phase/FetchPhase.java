@@ -20,6 +20,7 @@ import io.diagon.memory.HeapArrays;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.NodeFetchRequest;
 import io.diagon.protocol.search.ProfiledPart;
+import io.diagon.protocol.search.ShardFetchResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,6 +46,7 @@ final class FetchPhase {
     private final List<SearchHit> hits;
     private final Deadline deadline;
     private final TrackedRequest tracked;
+    private final int fetchFrom;
     /** The documents that the shards have not sent with the hits, by the ordinal of the shard. */
     private final Map<Integer, ShardFetch> shards = new LinkedHashMap<>();
 
@@ -76,13 +78,16 @@ final class FetchPhase {
 
         ShardFetch add(ByteString response, RequestMemory memory) throws IOException {
             List<EncodedDocument> documents = new ArrayList<>();
-            EncodedDocument.readAll(response.newCodedInput(), documents, profiles);
+            ShardFetchResponse rest = EncodedDocument.readAll(response, true, documents);
+            if (rest.hasProfile()) {
+                profiles.add(rest.getProfile());
+            }
             if (documents.size() > missing().size()) {
                 throw new IOException("response has more documents than were requested");
             }
             long bytes = 0;
             for (EncodedDocument document : documents) {
-                bytes += HeapArrays.bytes(document.bytes().length) + OVERHEAD_BYTES;
+                bytes += HeapArrays.bytes(document.bytes().size()) + OVERHEAD_BYTES;
             }
             memory.add(bytes, "<fetch_results>");
             fetched.addAll(documents);
@@ -96,6 +101,7 @@ final class FetchPhase {
         this.hits = hits;
         this.deadline = deadline;
         this.tracked = tracked;
+        this.fetchFrom = hits.isEmpty() ? 0 : plan.requests().getFirst().getFetchFrom();
         for (SearchHit hit : hits) {
             if (fetchedByQuery(hit) == null) {
                 ShardQueryResult found = hit.shardResult();
@@ -136,7 +142,7 @@ final class FetchPhase {
                 group -> plan.request()
                         .cancellation()
                         .add(client.fetch(
-                                group.node(), request(group, specs.get(group.variant())), hasOtherCopies(group))),
+                                group.node(), request(group, specs.get(group.variant())), canSearchWithout(group))),
                 (shard, node, result) -> get(shard.ordinal())
                         .add(result.getResponse(), plan.request().memory()),
                 shard -> shard.withCopies(List.of(), false),
@@ -149,8 +155,8 @@ final class FetchPhase {
                 fetched -> fetched.missing().isEmpty());
     }
 
-    /** Whether the search could run again without this node. */
-    private boolean hasOtherCopies(NodeGroup group) {
+    /** Whether the search could run again without this node. Unlike a retry, it may use copies that it has tried. */
+    private boolean canSearchWithout(NodeGroup group) {
         return group.shards().stream()
                 .allMatch(shard -> get(shard.ordinal()).found().shard().copies().size() > 1);
     }
@@ -186,7 +192,7 @@ final class FetchPhase {
     /** The document that the shard has sent with the hit; null if it has not. */
     private @Nullable EncodedDocument fetchedByQuery(SearchHit hit) {
         List<EncodedDocument> documents = hit.shardResult().documents();
-        int index = hit.position() - plan.requests().getFirst().getFetchFrom();
+        int index = hit.position() - fetchFrom;
         return index >= 0 && index < documents.size() ? documents.get(index) : null;
     }
 

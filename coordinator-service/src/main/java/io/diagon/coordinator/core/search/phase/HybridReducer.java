@@ -1,11 +1,13 @@
 package io.diagon.coordinator.core.search.phase;
 
+import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.dsl.query.HybridQueries;
 import io.diagon.protocol.search.ScoreFusion;
 import io.diagon.protocol.search.ScoreFusion.Combination;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
+import io.diagon.protocol.search.SortKey;
 import io.diagon.protocol.search.SortValue;
 import io.diagon.protocol.search.TopHits;
 import java.util.ArrayList;
@@ -169,6 +171,7 @@ final class HybridReducer {
                 .sorted(Comparator.<Document>comparingDouble(document -> -document.score)
                         .thenComparingInt(document -> document.doc))
                 .toList();
+        List<ByteString> sortKeys = new ArrayList<>();
         TopHits.Builder hits = result.response().getTopHits().toBuilder();
         for (Document document : sorted) {
             hits.addDocs(document.doc).addScores(document.score).setMaxScore(sorted.getFirst().score);
@@ -176,7 +179,10 @@ final class HybridReducer {
                 hits.addCollapseValues(document.group);
             }
             if (request.getSortCount() > 0) {
-                hits.addSortKeysBuilder().addValues(SortValue.newBuilder().setScore(document.score));
+                sortKeys.add(SortKey.newBuilder()
+                        .addValues(SortValue.newBuilder().setScore(document.score))
+                        .build()
+                        .toByteString());
             }
         }
         if (request.getSortCount() > 0) {
@@ -186,6 +192,6 @@ final class HybridReducer {
             hits.setTotalHits(sorted.size()).setTotalIsLowerBound(false);
         }
         return result.with(
-                result.response().toBuilder().clearHybridHits().setTopHits(hits).build());
+                result.response().toBuilder().clearHybridHits().setTopHits(hits).build(), sortKeys);
     }
 }

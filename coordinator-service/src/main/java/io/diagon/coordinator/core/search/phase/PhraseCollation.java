@@ -97,7 +97,7 @@ final class PhraseCollation {
         for (ShardQueryResult shard : found.shardResults()) {
             Set<Phrase> ofShard = matching.get(shard.shard().ordinal());
             if (ofShard != null) {
-                results.add(shard.with(collated(search, shard.response(), ofShard)));
+                results.add(shard.with(collated(search, shard.response(), ofShard), shard.sortKeys()));
             }
         }
         List<ShardFailure> failures = new ArrayList<>(found.failures());

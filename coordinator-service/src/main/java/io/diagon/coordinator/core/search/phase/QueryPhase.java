@@ -1,8 +1,6 @@
 package io.diagon.coordinator.core.search.phase;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
 import io.diagon.coordinator.core.cluster.NodeCall;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.cluster.PendingResult;
@@ -10,26 +8,19 @@ import io.diagon.coordinator.core.cluster.Preference;
 import io.diagon.coordinator.core.cluster.TrackedRequest;
 import io.diagon.coordinator.core.search.fanout.Deadline;
 import io.diagon.coordinator.core.search.fanout.Hedging;
-import io.diagon.coordinator.core.search.fanout.PlannedShard;
 import io.diagon.coordinator.core.search.fanout.PlannedShard.NodeGroup;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.core.search.fanout.ShardFanOut;
-import io.diagon.coordinator.core.search.model.EncodedDocument;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.RequestShape;
-import io.diagon.protocol.cluster.Node;
+import io.diagon.memory.HeapArrays;
 import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.NodeResponse;
 import io.diagon.protocol.node.NodeStatisticsRequest;
-import io.diagon.protocol.node.ShardResult;
-import io.diagon.protocol.search.ProfiledPart;
 import io.diagon.protocol.search.ShardSearchRequest;
-import io.diagon.protocol.search.ShardSearchResponse;
 import io.diagon.protocol.search.TermStatistics;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -97,9 +88,11 @@ public final class QueryPhase {
                 },
                 (shard, node, result) -> {
                     plan.request().cancellation().cost().add(result);
-                    ShardQueryResult decoded = decode(shard, node, result);
+                    boolean isOnlyShard = plan.shards().size() == 1;
+                    ShardQueryResult decoded = ShardQueryResult.decode(shard, node, result, isOnlyShard);
                     if (decoded.hasLargeDocuments()) {
-                        plan.request().memory().add(decoded.documentBytes(), "<documents>");
+                        int bytes = decoded.documentBytes();
+                        plan.request().memory().add(isOnlyShard ? HeapArrays.bytes(bytes) : bytes, "<documents>");
                     }
                     return aggregations.take(decoded);
                 },
@@ -139,33 +132,6 @@ public final class QueryPhase {
             request.setRequestCache(cache);
         }
         return request.addAllTargets(group.targets());
-    }
-
-    /** Leaves the documents encoded. Some are not on the page, and most others are written without being decoded. */
-    private static ShardQueryResult decode(PlannedShard shard, Node node, ShardResult result) throws IOException {
-        ByteString encoded = result.getResponse();
-        CodedInputStream input = encoded.newCodedInput();
-        int start = 0;
-        for (int tag = input.readTag();
-                tag != 0 && WireFormat.getTagFieldNumber(tag) != ShardSearchResponse.FETCHED_FIELD_NUMBER;
-                tag = input.readTag()) {
-            input.skipField(tag);
-            start = input.getTotalBytesRead();
-        }
-        ShardSearchResponse.Builder response = ShardSearchResponse.newBuilder().mergeFrom(encoded.substring(0, start));
-        List<EncodedDocument> documents = new ArrayList<>();
-        int documentBytes = 0;
-        if (start < encoded.size()) {
-            List<ProfiledPart> profiles = new ArrayList<>();
-            documentBytes = input.readRawVarint32();
-            int limit = input.pushLimit(documentBytes);
-            EncodedDocument.readAll(input, documents, profiles);
-            input.popLimit(limit);
-            response.mergeFrom(input);
-            profiles.forEach(profile -> response.getFetchedBuilder().setProfile(profile));
-        }
-        return new ShardQueryResult(
-                shard, node, response.build(), encoded.size(), result.getReaderGeneration(), documents, documentBytes);
     }
 
     /**

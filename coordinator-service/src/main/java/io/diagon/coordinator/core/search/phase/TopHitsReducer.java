@@ -9,6 +9,7 @@ import io.diagon.dsl.SortKeyComparator;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.search.SortField;
+import io.diagon.protocol.search.SortKey;
 import io.diagon.protocol.search.SortValue;
 import io.diagon.protocol.search.TopHits;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the sorted hits of all shards and selects the requested page. Equal hits are ordered by the ordinal of their
@@ -75,10 +76,12 @@ public final class TopHitsReducer {
 
     /** The position of {@code _score} among the sort fields; -1 if the search does not sort by it. */
     private static int scoreKey(List<SortField> sort) {
-        return IntStream.range(0, sort.size())
-                .filter(key -> sort.get(key).getScore())
-                .findFirst()
-                .orElse(-1);
+        for (int key = 0; key < sort.size(); key++) {
+            if (sort.get(key).getScore()) {
+                return key;
+            }
+        }
+        return -1;
     }
 
     private static List<SearchHit> page(SearchPlan plan, List<Cursor> cursors) {
@@ -89,8 +92,10 @@ public final class TopHitsReducer {
             return page;
         }
         Comparator<Cursor> order = order(plan.body().getShard().getSortList());
-        int skipped =
-                cursors.stream().mapToInt(cursor -> cursor.top.getSkipped()).sum();
+        int skipped = 0;
+        for (Cursor cursor : cursors) {
+            skipped += cursor.top.getSkipped();
+        }
         boolean collapses = !plan.body().getShard().getCollapseField().isEmpty();
         Set<SortValue> groups = new HashSet<>();
         if (!collapses) {
@@ -151,7 +156,7 @@ public final class TopHitsReducer {
             byKey = (a, b) -> Float.compare(b.score(), a.score());
         } else {
             SortKeyComparator keys = new SortKeyComparator(sort);
-            byKey = (a, b) -> keys.compare(a.top.getSortKeys(a.position), b.top.getSortKeys(b.position));
+            byKey = (a, b) -> keys.compare(a.key(), b.key());
         }
         return byKey.thenComparingInt(cursor -> cursor.shardResult.shard().ordinal());
     }
@@ -161,6 +166,7 @@ public final class TopHitsReducer {
         private final TopHits top;
         private final int scoreKey;
         private int position;
+        private @Nullable SortKey key;
 
         Cursor(ShardQueryResult shardResult, TopHits top, int scoreKey) {
             this.shardResult = shardResult;
@@ -168,13 +174,18 @@ public final class TopHitsReducer {
             this.scoreKey = scoreKey;
         }
 
+        SortKey key() {
+            if (key == null) {
+                key = shardResult.sortKey(position);
+            }
+            return key;
+        }
+
         float score() {
             if (top.getScoresCount() > 0) {
                 return top.getScores(position);
             }
-            return scoreKey < 0
-                    ? Float.NaN
-                    : top.getSortKeys(position).getValues(scoreKey).getScore();
+            return scoreKey < 0 ? Float.NaN : key().getValues(scoreKey).getScore();
         }
 
         boolean isUnsigned(int sortField) {
@@ -188,17 +199,12 @@ public final class TopHitsReducer {
         }
 
         SearchHit hit() {
-            return new SearchHit(
-                    shardResult,
-                    position,
-                    score(),
-                    top.getSortKeysCount() == 0 ? null : top.getSortKeys(position),
-                    null,
-                    List.of());
+            return new SearchHit(shardResult, position, score(), null, List.of());
         }
 
         boolean advance(int hits) {
             position += hits;
+            key = hits == 0 ? key : null;
             return position < top.getDocsCount();
         }
     }

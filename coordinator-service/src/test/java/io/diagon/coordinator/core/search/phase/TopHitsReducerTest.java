@@ -64,6 +64,7 @@ class TopHitsReducerTest {
                 0,
                 0,
                 List.of(),
+                List.of(),
                 0);
     }
 
