@@ -142,7 +142,8 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
   if (results.has_mapping_update() && batch.origin() == v1::PRIMARY && !has_remote_segments_) {
     const auto exists = [&](const std::string& id) {
       const std::lock_guard state(state_mutex_);
-      return find_version_locked(id, 0).exists;
+      // A segment may have moved to a bucket since. A failed read would lose the results, and so fail the shard.
+      return has_remote_segments_ || find_version_locked(id, 0).exists;
     };
     add_later_fields(parsing.extended, {batch, results.results_size(), prepared, exists},
                      *results.mutable_mapping_update());
