@@ -45,21 +45,29 @@ void AsciiScan::read() {
   bits_ = classify(padded);
 }
 
-// Compares the first and the last byte of the word at 16 offsets at once.
-HWY_ATTR size_t find_folded(std::string_view text, std::string_view word, size_t from) noexcept {
+namespace {
+
+// Compares the first and the last byte of the word at 16 offsets at once, and with kHasNext the second byte after it.
+template <bool kHasNext>
+HWY_ATTR size_t scan_folded(std::string_view text, std::string_view word, char next, size_t from) noexcept {
   namespace hn = hwy::HWY_NAMESPACE;
   const hn::FixedTag<uint8_t, 16> d;
-  const size_t last = word.size() - 1, end = text.size() - std::min(last, text.size());
+  const size_t last = word.size() - 1, end = text.size() - std::min(last + (kHasNext ? 2 : 0), text.size());
   const auto* bytes = reinterpret_cast<const uint8_t*>(text.data());
   const auto fold = hn::Set(d, 0x20), head = hn::Set(d, static_cast<uint8_t>(word[0] | 0x20)),
              tail = hn::Set(d, static_cast<uint8_t>(word[last] | 0x20));
   for (; end >= 16 && from < end; from += 16) {
     const size_t at = std::min(from, end - 16);  // the last vector overlaps the one before
+    auto alike = hn::And(hn::Eq(hn::Or(hn::LoadU(d, bytes + at), fold), head),
+                         hn::Eq(hn::Or(hn::LoadU(d, bytes + at + last), fold), tail));
+    if constexpr (kHasNext) {
+      const auto after = hn::Or(hn::LoadU(d, bytes + at + last + 2), fold);
+      const auto is_letter = hn::Eq(hn::Min(hn::Max(after, hn::Set(d, 'a')), hn::Set(d, 'z')), after);
+      const auto is_next = hn::Eq(after, hn::Set(d, static_cast<uint8_t>(next | 0x20)));
+      alike = hn::AndNot(hn::AndNot(is_next, is_letter), alike);
+    }
     uint64_t bits = 0;
-    hn::StoreMaskBits(d,
-                      hn::And(hn::Eq(hn::Or(hn::LoadU(d, bytes + at), fold), head),
-                              hn::Eq(hn::Or(hn::LoadU(d, bytes + at + last), fold), tail)),
-                      reinterpret_cast<uint8_t*>(&bits));
+    hn::StoreMaskBits(d, alike, reinterpret_cast<uint8_t*>(&bits));
     for (; bits != 0; bits &= bits - 1) {
       const size_t found = at + static_cast<size_t>(std::countr_zero(bits));
       if (found >= from && starts_with_folded(text.substr(found), word)) return found;
@@ -67,6 +75,16 @@ HWY_ATTR size_t find_folded(std::string_view text, std::string_view word, size_t
   }
   while (from < end && !starts_with_folded(text.substr(from), word)) ++from;
   return from < end ? from : text.size();
+}
+
+}  // namespace
+
+size_t find_folded(std::string_view text, std::string_view word, size_t from) noexcept {
+  return scan_folded<false>(text, word, 0, from);
+}
+
+size_t find_folded_before(std::string_view text, std::string_view word, char next, size_t from) noexcept {
+  return scan_folded<true>(text, word, next, from);
 }
 
 }  // namespace diagon

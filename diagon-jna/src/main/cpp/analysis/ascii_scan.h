@@ -61,7 +61,7 @@ class AsciiScan {
   Bits bits_{};
 };
 
-// These two compare bytes without the bit that tells the case of an ASCII letter. So they also confuse a few other
+// These three compare bytes without the bit that tells the case of an ASCII letter. So they also confuse a few other
 // bytes, and only select candidates for an analyzer.
 inline bool starts_with_folded(std::string_view text, std::string_view word) noexcept {
   if (text.size() < word.size()) return false;
@@ -72,6 +72,9 @@ inline bool starts_with_folded(std::string_view text, std::string_view word) noe
 }
 // Returns the first offset of the word from `from` on, or the size of the text. The word is not empty.
 size_t find_folded(std::string_view text, std::string_view word, size_t from) noexcept;
+// The same, but may skip the word unless a gap and then the letter or digit `next` follow it. A gap is one or more
+// bytes that are neither.
+size_t find_folded_before(std::string_view text, std::string_view word, char next, size_t from) noexcept;
 
 // Extends the bytes [begin, end) of a text to the spaces around them.
 inline std::string_view between_spaces(std::string_view text, size_t begin, size_t end) {

@@ -32,7 +32,7 @@ TextPhrase::TextPhrase(const FieldDef& field, const std::vector<std::vector<std:
   }
   // The tokenizer ends a longer word anywhere.
   is_last_word_whole_ = terms.back().size() == 1 && words_.back().size() < kMaxTokenLength;
-  if (!has_words) words_.clear();
+  if (!has_words || words_.size() < 2 || words_[0].size() >= kMaxTokenLength) words_.clear();
 }
 
 bool TextPhrase::is_in(std::span<const std::string_view> texts) {
@@ -58,7 +58,7 @@ bool TextPhrase::is_in_tokens(std::span<const std::string_view> texts) {
 
 bool TextPhrase::is_in_bytes(std::string_view text) {
   size_t analyzed = 0;
-  for (size_t at = 0; (at = find_folded(text, words_[0], at)) < text.size(); ++at) {
+  for (size_t at = 0; (at = find_folded_before(text, words_[0], words_[1][0], at)) < text.size(); ++at) {
     const size_t end = end_of_words(text, at);
     if (end <= analyzed) continue;
     const std::string_view part = between_spaces(text, at, end);
