@@ -6,6 +6,7 @@
 #include "columns/column_writer.h"
 #include "postings/inverted_writer.h"
 #include "segment/field_buffer.h"
+#include "segment/stored_offsets.h"
 
 namespace diagon {
 namespace {
@@ -240,13 +241,15 @@ void merge_vectors(std::string_view field, const FieldInputs& inputs, const DocM
 
 }  // namespace
 
-void merge_fields(const FieldInputs& inputs, const DocMap& doc_map, const Schema* schema, SectionWriter& out) {
+void merge_fields(const FieldInputs& inputs, const DocMap& doc_map, const Schema* schema, bool has_offsets,
+                  SectionWriter& out) {
   std::set<std::string_view> names, vectors;
   for (const SegmentFields* input : inputs) {
     names.insert(input->inverted_names().begin(), input->inverted_names().end());
     names.insert(input->column_names().begin(), input->column_names().end());
     vectors.insert(input->vector_names().begin(), input->vector_names().end());
   }
+  if (has_offsets) names.erase(StoredOffsets::kField);
   for (std::string_view name : names) {
     out.check_stopped();
     FieldMerger(name, inputs, doc_map, out).run(schema == nullptr ? nullptr : schema->find(name));

@@ -5,6 +5,8 @@
 namespace diagon {
 
 // Writes the dictionaries, postings, columns and vectors of all fields of the inputs. The schema may be null.
-void merge_fields(const FieldInputs& inputs, const DocMap& doc_map, const Schema* schema, SectionWriter& out);
+// has_offsets: the StoredOffsets are written already.
+void merge_fields(const FieldInputs& inputs, const DocMap& doc_map, const Schema* schema, bool has_offsets,
+                  SectionWriter& out);
 
 }  // namespace diagon

@@ -7,6 +7,7 @@
 #include "base/memory.h"
 #include "segment/doc_reorder.h"
 #include "segment/field_merger.h"
+#include "segment/offsets_upgrade.h"
 #include "segment/term_table.h"
 
 namespace diagon {
@@ -98,7 +99,8 @@ void merge_stored(const std::vector<Segment>& inputs, const DocMap& doc_map, Rec
   stored.finish();
 }
 
-void merge_nested(const std::vector<Segment>& inputs, const DocMap& doc_map, const Schema* schema, SectionWriter& out) {
+void merge_nested(const std::vector<Segment>& inputs, const DocMap& doc_map, const Schema* schema,
+                  OffsetsUpgrade& offsets, SectionWriter& out) {
   std::map<std::string, DocMap, std::less<>> doc_maps;  // by path, in ascending order
   for (const Segment& input : inputs) {
     for (const NestedDocuments& documents : input.core()->nested()) doc_maps[documents.path];
@@ -119,7 +121,7 @@ void merge_nested(const std::vector<Segment>& inputs, const DocMap& doc_map, con
     nested_map = DocMap(documents, *outer, parents);
     if (parents.empty()) continue;
     begin_nested_documents(written++, path, parents, out);
-    merge_fields(fields, nested_map, schema, out);
+    merge_fields(fields, nested_map, schema, offsets.try_write(path, fields, nested_map), out);
   }
 }
 
@@ -137,8 +139,10 @@ DocMap merge_segments(const std::vector<Segment>& inputs, const MergeOptions& op
     reorder_by_terms(inputs, doc_map);
   merge_stored(inputs, doc_map, options.records, out);
   merge_ids(inputs, doc_map, out);
-  merge_fields(fields_of(inputs), doc_map, options.schema.get(), out);
-  merge_nested(inputs, doc_map, options.schema.get(), out);
+  OffsetsUpgrade offsets(inputs, options.schema.get(), out);
+  const FieldInputs fields = fields_of(inputs);
+  merge_fields(fields, doc_map, options.schema.get(), offsets.try_write("", fields, doc_map), out);
+  merge_nested(inputs, doc_map, options.schema.get(), offsets, out);
   SegmentCore::write_size(doc_map.max_doc(), out);
   return doc_map;
 }

@@ -14,7 +14,7 @@ struct MergeOptions {
   IndexSort sort;
   // Place documents with similar terms next to each other. Ignored if there is a sort.
   bool reorder = false;
-  // Tells which columns get an index. Null: none.
+  // Tells which columns get an index, and which texts offsets. Null: none.
   std::shared_ptr<const Schema> schema = nullptr;
 };
 

@@ -12,8 +12,10 @@ constexpr uint32_t kLengthBits = 6, kLengthMask = (1 << kLengthBits) - 1;
 constexpr size_t kBytesPerLookup = 128;
 
 bool has_offsets(const FieldDef& field, std::string_view text) {
-  return field.positions && (field.offsets || field.term_vectors) && text.size() >= 8 * kBytesPerLookup;
+  return StoredOffsets::are_wanted(field) && text.size() >= StoredOffsets::kMinTextBytes;
 }
+
+}  // namespace
 
 std::vector<uint32_t> positions_in(const InvertedField* field, std::string_view term, uint32_t doc) {
   std::vector<uint32_t> positions;
@@ -23,8 +25,6 @@ std::vector<uint32_t> positions_in(const InvertedField* field, std::string_view 
   }
   return positions;
 }
-
-}  // namespace
 
 std::string StoredOffsets::term_of(const FieldDef& field, std::string_view text) {
   const uint64_t hash = XXH3_64bits(text.data(), text.size()) ^ XXH3_64bits(field.name.data(), field.name.size());

@@ -22,7 +22,9 @@ namespace diagon {
 //                                           the position has no token, or tokens that this form cannot describe
 struct StoredOffsets {
   static constexpr const char* kField = "_offsets.";
+  static constexpr size_t kMinTextBytes = 1024;  // a shorter text is analyzed as fast as a few terms are looked up
 
+  static bool are_wanted(const FieldDef& field) { return field.positions && (field.offsets || field.term_vectors); }
   static std::string term_of(const FieldDef& field, std::string_view text);
   // Returns the numbers for a text, or none if its offsets are not stored. They are at most `limit`.
   static std::vector<uint32_t> encode(const FieldDef& field, std::string_view text, const TokenStream& tokens,
@@ -36,5 +38,8 @@ struct StoredOffsets {
   const SegmentReader* segment = nullptr;  // null: the document is in no index
   uint32_t doc = 0;
 };
+
+// The positions of a term in a document; none if the field is null.
+std::vector<uint32_t> positions_in(const InvertedField* field, std::string_view term, uint32_t doc);
 
 }  // namespace diagon

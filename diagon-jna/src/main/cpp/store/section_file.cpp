@@ -212,13 +212,15 @@ SectionFile::~SectionFile() {
   if (mapping_ != nullptr) ::munmap(mapping_, bytes_.size());
 }
 
+uint32_t SectionFile::version() const noexcept { return read<uint32_t>(bytes_, bytes_.size() - kFooterBytes + 24); }
+
 void SectionFile::open(const std::string& what, Pages::Storage storage, bool is_trusted) {
   what_ = what;
   if (bytes_.size() < kFooterBytes) corrupt("file is truncated", std::to_string(bytes_.size()));
   const size_t footer = bytes_.size() - kFooterBytes;
   Pages::fetch(storage, bytes_.substr(footer));
   if (read<uint32_t>(bytes_, footer + 28) != kSectionFileMagic) corrupt("file has no footer", "magic");
-  require_known_version(read<uint32_t>(bytes_, footer + 24), what_);
+  require_known_version(version(), what_);
   const auto at = read<uint64_t>(bytes_, footer), size = read<uint64_t>(bytes_, footer + 8);
   body_size_ = at + size;
   if (at > footer || size > footer - at || body_size_ + Pages::count(body_size_) * sizeof(uint32_t) != footer)

@@ -36,7 +36,8 @@ struct BlobRange;
 // Everything from the small sections on is the head. Readers of fields open with the head alone, which a single request
 // fetches from a bucket.
 inline constexpr uint32_t kOldestFileVersion = 9, kNewestFileVersion = 10;
-// From this version on, columns may have a ValueIndex, and dictionaries an index of trigrams.
+// From this version on, columns may have a ValueIndex, and dictionaries an index of trigrams. A merge into it adds
+// StoredOffsets.
 inline constexpr uint32_t kIndexesFileVersion = 10;
 inline constexpr uint32_t kSectionFileMagic = 0x4E474944;  // "DIGN"
 inline constexpr size_t kFooterBytes = 32;
@@ -185,6 +186,7 @@ class SectionFile {
   std::shared_ptr<const SectionFile> with_prefix(std::string_view prefix) const;
 
   std::string_view bytes() const noexcept { return bytes_; }
+  uint32_t version() const noexcept;
   uint64_t head_bytes() const noexcept { return head_bytes_; }
   // Null for a local file.
   const BlobRange* remote() const noexcept;
