@@ -1,4 +1,5 @@
 // Compares the fast ways through texts with the plain ones.
+#include <deque>
 #include <random>
 #include <set>
 
@@ -52,6 +53,8 @@ class TextShortcutsTest : public testing::TestWithParam<const char*>, protected 
     text(mapping.add_properties(), "line");
     text(mapping.add_properties(), "copy");
     text(define(mapping.add_properties(), "log", v1::OBJECT)->add_properties(), "line");
+    define(define(mapping.add_properties(), "part", v1::NESTED)->add_properties(), "line", v1::TEXT)
+        ->set_index_options("offsets");
   }
 
   std::string quoted() { return '"' + text(1 + pick(12)) + '"'; }
@@ -129,19 +132,91 @@ TEST_P(TextShortcutsTest, StoredOffsetsAndSearchedWordsGiveTheTokensOfTheWholeTe
   EXPECT_EQ(stored > 0, GetParam() != std::string("keyword"));
 }
 
-TEST_P(TextShortcutsTest, AWriteOfLevelOneStoresNoOffsets) {
-  v1::WriteBatch batch;
-  batch.set_primary_term(1);
-  batch.set_feature_level(1);
-  batch.add_operations()->set_id("1");
-  batch.mutable_operations(0)->set_source("{\"line\":\"" + text(400) + "\"}");
-  fixture_.shard().write(batch);
-  fixture_.shard().refresh();
-  EXPECT_EQ(fixture_.shard().snapshot()->segment(0).inverted(StoredOffsets::kField), nullptr);
+TEST_P(TextShortcutsTest, WritesOfLevelOneGainOffsetsInAMergeOfLevelTwo) {
+  std::array<std::string, 3> texts;
+  for (std::string& each : texts) std::erase(each = text(300) + " fox", '\\');
+  Shard& shard = fixture_.shard();
+  auto write = [&](const char* id, uint32_t level) {
+    v1::WriteBatch batch;
+    batch.set_primary_term(1);
+    batch.set_feature_level(level);
+    batch.add_operations()->set_id(id);
+    batch.mutable_operations(0)->set_source(R"({"line":["a b",")" + texts[0] + R"("],"part":[{"line":")" + texts[1] +
+                                            R"("},{"line":")" + texts[2] + "\"}]}");
+    shard.write(batch);
+    shard.refresh();
+  };
+  set_written_file_version(kOldestFileVersion);
+  for (const char* id : {"deleted", "old"}) write(id, 1);
+  shard.force_merge(1, false);
+  EXPECT_EQ(shard.snapshot()->segment(0).inverted(StoredOffsets::kField), nullptr);
+  write("between", 2);
+  set_written_file_version(kNewestFileVersion);
+  v1::IndexMapping mapping = shard.snapshot()->schema().mapping();
+  mapping.set_version(2);
+  for (auto& field : *mapping.mutable_properties()) {
+    if (field.name() == "line") (*field.add_fields() = v1::FieldMapping(field.fields(0))).set_name("late");
+  }
+  shard.apply_mapping(mapping);
+  write("new", 2);
+  fixture_.remove("deleted");
+  shard.force_merge(1, false);
+
+  const auto snapshot = shard.snapshot();
+  snapshot->segments()[0].core()->verify();
+  auto offsets = [&](const char* path, const char* field, size_t text, uint32_t doc) {
+    return positions_in(snapshot->nested(path)->segment(0).inverted(StoredOffsets::kField),
+                        StoredOffsets::term_of(*snapshot->schema().find(field), texts[text]), doc);
+  };
+  ASSERT_FALSE(offsets("", "line.full", 0, 2).empty() || offsets("part", "part.line", 2, 5).empty());
+  for (uint32_t doc : {0, 1}) {
+    for (const char* field : {"line.full", "copy.full"})
+      EXPECT_EQ(offsets("", field, 0, doc), offsets("", field, 0, 2));
+    for (uint32_t i : {0, 1})
+      EXPECT_EQ(offsets("part", "part.line", 1 + i, 2 * doc + i), offsets("part", "part.line", 1 + i, 4 + i));
+    EXPECT_TRUE(offsets("", "line.late", 0, doc).empty()) << "the field has no postings of the document";
+  }
+}
+
+TEST_P(TextShortcutsTest, PlainFragmentsAroundMatchesAreThoseOfTheWholeText) {
+  const auto snapshot = fixture_.shard().snapshot();
+  HighlightSource near{snapshot->schema().find("line")->analyzer, {{"owl", "yak"}, {}}}, whole = near;
+  whole.terms.phrases.push_back({{{"no"}, {"match"}}, {0, 1}});
+  for (int round = 0; round < test_volume(30, 1000); ++round) {
+    std::string value;
+    while (value.size() < 2000) {
+      value += text(1 + pick(1 + pick(250))) + " " + std::string(pick(8) == 0 ? pick(400) : 0, *any({" ", "-", "x"}));
+      value += any({" owl ", " Yak, ", " fowl ", ""});
+    }
+    HighlightOptions options;
+    options.fragment_size = pick(150);
+    options.simple_fragments = pick(2) == 0;
+    ASSERT_EQ(highlight_plain({value}, {near}, options), highlight_plain({value}, {whole}, options)) << value;
+  }
 }
 
 INSTANTIATE_TEST_SUITE_P(Analyzers, TextShortcutsTest,
                          testing::Values("standard", "english", "whitespace", "simple", "keyword"));
+
+TEST(RecordScanTest, AThreadReadsRecordsOfSeveralDictionaries) {
+  RandomText random;
+  std::vector<std::string> records;
+  for (size_t i = 0; i < 60; ++i) records.push_back(random.text(i == 50 ? 9000 : 600));
+  std::vector<std::shared_ptr<const SectionFile>> files;
+  std::deque<RecordReader> readers;
+  for (size_t dictionary : {0, 0, 1}) {
+    SectionWriter out;
+    const RecordOptions options{.dictionary = records[dictionary].substr(0, 1000)};
+    RecordWriter writer(out, options, UINT32_MAX);
+    for (const std::string& record : records) writer.add(record);
+    writer.finish();
+    readers.emplace_back(*files.emplace_back(SectionFile::of_written(out)), records.size());
+  }
+  for (size_t reader : {0, 1, 2, 1, 0}) {
+    for (uint32_t doc = 0; doc < records.size(); ++doc)
+      ASSERT_EQ(RecordCursor(readers[reader], RecordCursor::Cache::kBypass).record(doc), records[doc]);
+  }
+}
 
 TEST(LocalBoundariesTest, AreThoseOfAPassOverTheText) {
   RandomText random;

@@ -136,9 +136,13 @@ bool TermMatches::at(uint32_t position) const noexcept {
          });
 }
 
-TokenStream candidate_tokens(std::string_view text, const HighlightSource& source) {
+bool can_search_words(const Analyzer& analyzer, size_t terms) {
   // The search for so many terms takes about as long as the analysis.
   constexpr size_t kMaxSearchedTerms = 16;
+  return terms <= kMaxSearchedTerms && analyzer.is_native() && analyzer.chain()->splits_at_spaces();
+}
+
+TokenStream candidate_tokens(std::string_view text, const HighlightSource& source) {
   constexpr size_t kShortText = 128;
   TokenStream tokens;
   const auto& [analyzer, terms, offsets] = source;
@@ -152,8 +156,7 @@ TokenStream candidate_tokens(std::string_view text, const HighlightSource& sourc
     std::sort(all.begin(), all.end());
     all.erase(std::unique(all.begin(), all.end()), all.end());
     if (offsets.read(text, all, tokens)) return tokens;
-    if (!needs_positions && all.size() <= kMaxSearchedTerms && analyzer->is_native() &&
-        analyzer->chain()->splits_at_spaces())
+    if (!needs_positions && can_search_words(*analyzer, all.size()))
       text = blanked = blank_other_words(text, *analyzer->chain(), all);
   }
   analyzer->analyze(text, tokens);

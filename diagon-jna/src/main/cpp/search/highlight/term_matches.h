@@ -51,6 +51,9 @@ class TextMatches {
   std::vector<TermMatches> matches_;  // by term
 };
 
+// Whether it pays to search a text for the bytes of so many terms, and to analyze only the words that have them.
+bool can_search_words(const Analyzer& analyzer, size_t terms);
+
 // Returns at least those tokens of the text that can match. They come from stored offsets, or from the words that look
 // like terms, or else from the whole text. Their distances are exact if the query has phrases or spans.
 TokenStream candidate_tokens(std::string_view text, const HighlightSource& source);
