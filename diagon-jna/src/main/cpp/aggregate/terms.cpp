@@ -249,16 +249,20 @@ class TermsAggregator final : public StreamingAggregator {
     sub_aggregators_.collect(with.docs, matched_buckets_.data());
   }
 
-  // For significant_text: the keys of a document's tokens, ascending.
+  // For significant_text: the distinct keys of a document's tokens.
   std::vector<int64_t> keys_of_texts(uint32_t doc, uint32_t owner) {
     std::vector<int64_t> found;
     for (std::string_view text : texts_->of(doc)) {
       analyze_indexed(*source_.field(), text, tokens_);
       if (duplicates_) duplicates_->drop_repeats(tokens_, owner);
       if (found.empty()) found.reserve(tokens_.size());
-      for (size_t i = 0; i < tokens_.size(); ++i) found.push_back(keys_.number(tokens_[i].text));
+      for (size_t i = 0; i < tokens_.size(); ++i) {
+        const auto key = static_cast<uint32_t>(keys_.number(tokens_[i].text));
+        if (key >= is_in_text_.size()) make_room(is_in_text_, 2 * key, context_);
+        if (std::exchange(is_in_text_[key], 1) == 0) found.push_back(key);
+      }
     }
-    std::ranges::sort(found);
+    for (int64_t key : found) is_in_text_[key] = 0;
     return found;
   }
 
@@ -425,6 +429,7 @@ class TermsAggregator final : public StreamingAggregator {
   std::optional<DuplicateTextFilter> duplicates_;
   std::optional<FieldTexts> texts_;
   TokenStream tokens_;
+  std::vector<uint8_t> is_in_text_;  // by key; all 0 between documents
   size_t segment_ = 0;
   const Column* column_ = nullptr;
   uint32_t max_doc_ = 0;
