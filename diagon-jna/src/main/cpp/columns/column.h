@@ -21,7 +21,7 @@ namespace diagon {
 // An index of the values of a column, which a query builds on first use.
 class ColumnIndex {
  public:
-  enum Kind { kShapes, kRanges, kTermHashes, kTermLengths, kDocsByOrdinal, kKinds };
+  enum Kind { kShapes, kRanges, kTermHashes, kTermLengths, kDocsByOrdinal, kOrdinalsByDoc, kDocsByKind, kKinds };
 
   virtual ~ColumnIndex() = default;
 };

@@ -36,10 +36,14 @@ class JoinSide {
   void read_any_keys(size_t segment, std::span<const uint32_t> docs, uint32_t* keys) const;
   // Leaves out kNoKey.
   DocSet key_set(std::span<const uint32_t> keys) const;
+  // The documents of a side with one kind; null if there are none.
+  std::unique_ptr<Scorer> scorer(size_t segment) const;
   // Passes the live matches of a query, segment by segment, until the timeout. It matches only documents of this side.
   void for_each_match(const Weight& query, bool scores, const Consumer& use) const;
-  // Passes the live documents of this side that have one of the keys, and match the query unless that is null. It looks
-  // at no other documents, and has no timeout: the hits of a search that has timed out get all their inner hits.
+  // The live documents of this side that have one of the keys.
+  DocSet docs_with(size_t segment, const DocSet& keys) const;
+  // Passes those of them that match the query, unless that is null. It looks at no other documents, and has no timeout:
+  // the hits of a search that has timed out get all their inner hits.
   void for_each_match(const DocSet& keys, const Weight* query, bool scores, const Consumer& use) const;
   // How many documents this has looked at for their keys.
   uint64_t related_count() const noexcept { return related_count_; }
@@ -47,14 +51,13 @@ class JoinSide {
  private:
   struct Part {
     const Column *ids, *kinds;
-    std::vector<uint8_t> is_wanted;  // by the ordinal of the kind; empty: the segment has no document of this side
+    std::vector<uint32_t> wanted;  // the ordinals of the kinds; empty: the segment has no document of this side
   };
 
   const GlobalOrdinals& ordinals() const;
-  // The documents of both sides with these keys.
-  DocSet related_docs(size_t segment, const DocSet& keys) const;
-  // Keeps the live documents of this side.
-  uint32_t keep_own(size_t segment, uint32_t* docs, uint32_t count) const;
+  // Both add the live documents of one kind that have one of the keys. The first is for few keys.
+  void search_keys(size_t segment, const DocSet& keys, const DocSet& kind, DocSet& out) const;
+  void scan_keys(size_t segment, const DocSet& keys, Scorer& kind, DocSet& out) const;
 
   void pass(size_t segment, uint32_t* docs, double* scores, uint32_t count, const Consumer& use) const;
 

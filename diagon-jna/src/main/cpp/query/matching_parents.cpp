@@ -1,5 +1,7 @@
 #include "query/matching_parents.h"
 
+#include <cmath>
+
 #include "query/clauses/clauses.h"
 
 namespace diagon {
@@ -11,25 +13,17 @@ MatchingParents::MatchingParents(const QueryContext& context, const JoinSide& si
     : context_(context), mode_(mode), keys_(side.key_limit()) {
   reserve(side.key_limit() / 8);
   const bool scores = mode != NestedQuery::SCORE_NONE, is_limited = limits.min > 1 || limits.max < UINT32_MAX;
-  if (scores || is_limited) pages_.resize(side.key_limit() / kPage + 1);
-  auto add_all = [&](const JoinSide::Batch& batch) {
-    keys_.add({batch.keys, batch.docs.size()});
-    for (size_t i = 0; i < batch.docs.size() && !pages_.empty(); ++i)
-      add(batch.keys[i], scores ? static_cast<float>(batch.scores[i]) : 0);
-  };
+  if (scores) scores_.resize(side.key_limit() / kPage + 1);
+  if (is_limited || mode == NestedQuery::SCORE_AVG) counts_.resize(side.key_limit() / kPage + 1);
+  auto add_all = [this](const JoinSide::Batch& batch) { add(batch); };
   among == nullptr ? side.for_each_match(query, scores, add_all) : side.for_each_match(*among, &query, scores, add_all);
   keys_.finish();
   if (!is_limited) return;
   const DocSet all = std::exchange(keys_, DocSet(side.key_limit()));
   for (uint32_t key = all.next(0); key != kNoMoreDocs; key = all.next(key + 1)) {
-    if (match(key).count >= limits.min && match(key).count <= limits.max) keys_.add(key);
+    if (count(key) >= limits.min && count(key) <= limits.max) keys_.add(key);
   }
   keys_.finish();
-}
-
-float MatchingParents::score(uint32_t parent) const noexcept {
-  const Match& found = match(parent);
-  return static_cast<float>(mode_ == NestedQuery::SCORE_AVG ? found.score / found.count : found.score);
 }
 
 void MatchingParents::reserve(uint64_t bytes) {
@@ -37,15 +31,26 @@ void MatchingParents::reserve(uint64_t bytes) {
   reserved_ += bytes;
 }
 
-void MatchingParents::add(uint32_t parent, double score) {
-  std::unique_ptr<Page>& page = pages_[parent / kPage];
-  if (page == nullptr) {
-    reserve(sizeof(Page));
-    page = std::make_unique<Page>();
+template <typename T>
+inline T& MatchingParents::slot_of(uint32_t parent, Pages<T>& pages, T initial) {
+  auto& page = pages[parent / kPage];
+  if (page == nullptr) [[unlikely]] {
+    reserve(kPage * sizeof(T));
+    page = std::make_unique_for_overwrite<T[]>(kPage);
+    std::fill_n(page.get(), kPage, initial);
   }
-  Match& found = (*page)[parent % kPage];
-  found.score = combine_scores(mode_, found.score, found.count, score);
-  ++found.count;
+  return page[parent % kPage];
+}
+
+void MatchingParents::add(const JoinSide::Batch& batch) {
+  const std::span keys(batch.keys, batch.docs.size());
+  keys_.add(keys);
+  for (size_t i = 0; i < keys.size() && !counts_.empty(); ++i) ++slot_of(keys[i], counts_, 0u);
+  const float neutral = mode_ == NestedQuery::SCORE_MIN ? INFINITY : mode_ == NestedQuery::SCORE_MAX ? -INFINITY : 0;
+  for (size_t i = 0; i < keys.size() && !scores_.empty(); ++i) {
+    float& combined = slot_of(keys[i], scores_, neutral);
+    combined = static_cast<float>(combine_scores(mode_, combined, 1, static_cast<float>(batch.scores[i])));
+  }
 }
 
 }  // namespace diagon

@@ -26,26 +26,30 @@ class MatchingParents {
   const DocSet& keys() const noexcept { return keys_; }
   bool contains(uint32_t parent) const noexcept { return parent != JoinSide::kNoKey && keys_.contains(parent); }
   // Only for parents that are contained.
-  float score(uint32_t parent) const noexcept;
+  float score(uint32_t parent) const noexcept {
+    const float combined = scores_[parent / kPage][parent % kPage];
+    return mode_ == v1::NestedQuery::SCORE_AVG ? combined / static_cast<float>(count(parent)) : combined;
+  }
 
  private:
-  struct Match {
-    double score = 0;
-    uint32_t count = 0;
-  };
-  // Most queries match few parents, so only pages with matches take memory.
-  static constexpr uint32_t kPage = 256;
-  using Page = std::array<Match, kPage>;
+  // A number for each parent. Most queries match few parents, so only pages with matches take memory.
+  static constexpr uint32_t kPage = 1024;
+  template <typename T>
+  using Pages = std::vector<std::unique_ptr<T[]>>;
 
-  const Match& match(uint32_t parent) const noexcept { return (*pages_[parent / kPage])[parent % kPage]; }
+  template <typename T>
+  T& slot_of(uint32_t parent, Pages<T>& pages, T initial);
+  uint32_t count(uint32_t parent) const noexcept { return counts_[parent / kPage][parent % kPage]; }
   void reserve(uint64_t bytes);
-  void add(uint32_t parent, double score);
+  void add(const JoinSide::Batch& batch);
 
   const QueryContext& context_;
   v1::NestedQuery::ScoreMode mode_;
   DocSet keys_;  // see JoinSide
   uint64_t reserved_ = 0;
-  std::vector<std::unique_ptr<Page>> pages_;  // empty if neither counts nor scores are needed
+  // Each is empty unless it is needed. As in Lucene, scores are summed as floats.
+  Pages<float> scores_;
+  Pages<uint32_t> counts_;
 };
 
 }  // namespace diagon

@@ -19,12 +19,12 @@ using v1::NestedQuery;
 // list them, it runs that query on the whole shard. To test candidates, it runs it on their relatives.
 class JoinWeight final : public Weight {
  public:
-  // from: the kinds of documents that the query is for; to: those of the documents that are found.
-  JoinWeight(Compiler& outer, const JoinDef::Relation& relation, std::vector<std::string> from,
+  // from: the kind of documents that the query is for; to: the kinds of the documents that are found.
+  JoinWeight(Compiler& outer, const JoinDef::Relation& relation, const std::string& from,
              const std::vector<std::string>& to, const v1::Query& query, NestedQuery::ScoreMode mode,
              MatchingParents::Limits limits, float boost)
       : context_(outer.context().without_statistics()),
-        from_(context_, relation, from),
+        from_(context_, relation, {from}),
         to_(context_, relation, to),
         mode_(mode),
         limits_(limits),
@@ -32,7 +32,8 @@ class JoinWeight final : public Weight {
     Compiler inner(context_, has_scores());
     BoolClauses clauses;
     clauses.must.push_back(inner.compile(query, 1));
-    clauses.filter.push_back(term_in_set_weight(inner, *context_.schema().join()->field, std::move(from), 0));
+    clauses.filter.push_back(filter_weight([this](size_t segment) { return from_.scorer(segment); }));
+    clauses.filter.back()->set_description(context_.schema().join()->field->name + ":" + from);
     query_ = bool_weight(inner, std::move(clauses));
   }
 
@@ -124,11 +125,10 @@ class JoinWeight final : public Weight {
   const DocSet& docs(size_t segment) const {
     if (!docs_.empty()) return docs_[segment];
     std::vector<DocSet> found;
-    for (size_t i = 0; i < context_.snapshot.segment_count(); ++i)
-      context_.memory->reserve(found.emplace_back(context_.snapshot.segment(i).max_doc()).max_doc() / 8, "join");
-    to_.for_each_match(all().keys(), nullptr, false,
-                       [&](const JoinSide::Batch& batch) { found[batch.segment].add(batch.docs); });
-    for (DocSet& each : found) each.finish();
+    for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) {
+      context_.memory->reserve(context_.snapshot.segment(i).max_doc() / 8, "join");
+      found.push_back(to_.docs_with(i, all().keys()));
+    }
     return (docs_ = std::move(found))[segment];
   }
   // Of documents that were listed.
@@ -168,12 +168,12 @@ class JoinWeight final : public Weight {
   mutable double tested_ = 0;
 };
 
-WeightPtr join_weight(Compiler& compiler, const JoinDef::Relation& relation, std::vector<std::string> from,
+WeightPtr join_weight(Compiler& compiler, const JoinDef::Relation& relation, const std::string& from,
                       const std::vector<std::string>& to, const v1::Query& query, NestedQuery::ScoreMode mode,
                       MatchingParents::Limits limits, float boost) {
   if (compiler.context().nested != nullptr) return match_none_weight();
   if (!compiler.scores()) mode = NestedQuery::SCORE_NONE;
-  auto weight = std::make_unique<JoinWeight>(compiler, relation, std::move(from), to, query, mode, limits, boost);
+  auto weight = std::make_unique<JoinWeight>(compiler, relation, from, to, query, mode, limits, boost);
   if (mode != NestedQuery::SCORE_NONE) return weight;
   return constant_score_weight(std::move(weight), boost);
 }
@@ -199,14 +199,14 @@ WeightPtr compile_has_child(Compiler& compiler, const v1::HasChildQuery& query, 
   const auto* relation = find_relation(compiler, "has_child", query.type(), false, query.ignore_unmapped());
   if (relation == nullptr) return match_none_weight();
   MatchingParents::Limits limits{query.min_children(), query.has_max_children() ? query.max_children() : UINT32_MAX};
-  return join_weight(compiler, *relation, {query.type()}, {relation->parent}, query.query(), query.score_mode(), limits,
+  return join_weight(compiler, *relation, query.type(), {relation->parent}, query.query(), query.score_mode(), limits,
                      boost);
 }
 
 WeightPtr compile_has_parent(Compiler& compiler, const v1::HasParentQuery& query, float boost) {
   const auto* relation = find_relation(compiler, "has_parent", query.parent_type(), true, query.ignore_unmapped());
   if (relation == nullptr) return match_none_weight();
-  return join_weight(compiler, *relation, {relation->parent}, relation->children, query.query(),
+  return join_weight(compiler, *relation, relation->parent, relation->children, query.query(),
                      query.score() ? NestedQuery::SCORE_MAX : NestedQuery::SCORE_NONE, {}, boost);
 }
 
