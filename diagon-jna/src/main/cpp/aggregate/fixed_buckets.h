@@ -46,6 +46,15 @@ class FixedBuckets {
     for (size_t i = 0; i < kept; ++i) ++counts_[buckets_[i]];
     flush();
   }
+  // The same for the width 1. Owners are null in all calls or in none.
+  void add_all(std::span<const uint32_t> docs, const uint32_t* owners) {
+    if (owners == nullptr) root_counts()[0] += docs.size();
+    for (size_t i = 0; owners != nullptr && i < docs.size(); ++i) {
+      if (owners[i] >= counts_.size()) grow(owners[i]);
+      ++counts_[owners[i]];
+    }
+    sub_aggregators_.collect(docs, owners);
+  }
   // Adds a window to a slot of owner 0. Several slots may get the same range of documents only if prefers_windows().
   void add_window(const DocWindow& window, uint32_t slot) {
     root_counts()[slot] += window.count;

@@ -5,6 +5,7 @@
 #include "aggregate/fixed_buckets.h"
 #include "base/error.h"
 #include "mapping/schema.h"
+#include "query/nested_batches.h"
 
 namespace diagon {
 namespace {
@@ -25,19 +26,20 @@ class NestedAggregator final : public Aggregator {
 
   void begin_segment(size_t segment) override {
     parents_.emplace(context_.snapshot, segment, nested_, context_.nested);
-    last_ = next_ = 0;
     buckets_.begin_segment(segment);
   }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
+    if (std::ranges::adjacent_find(docs) == docs.end()) {
+      return for_each_nested(*parents_, docs, owners, nullptr, false, [&](const NestedBatch& batch) {
+        buckets_.add_all(batch.docs, owners == nullptr ? nullptr : batch.labels);
+      });
+    }
     for (size_t i = 0, next; i < docs.size(); i = next) {
       next = i + 1;
       while (next < docs.size() && docs[next] == docs[i]) ++next;  // the same document for other owners
-      if (docs[i] < last_) next_ = 0;
-      last_ = docs[i];
-      next_ = parents_->first_of(docs[i], next_);
-      for (uint32_t end = parents_->first_of(docs[i] + 1, next_); next_ < end; ++next_) {
-        for (size_t at = i; at < next; ++at) buckets_.add(next_, owner_at(owners, at), 0, kBatch);
+      for (auto [nested, end] = parents_->nested_of(docs[i]); nested < end; ++nested) {
+        for (size_t at = i; at < next; ++at) buckets_.add(nested, owner_at(owners, at), 0, kBatch);
       }
     }
     buckets_.flush();
@@ -50,7 +52,6 @@ class NestedAggregator final : public Aggregator {
   const AggregationContext& context_;
   const NestedDef& nested_;
   std::optional<NestedParents> parents_;
-  uint32_t last_ = 0, next_ = 0;  // the last document, and the first nested document behind its own
   const AggregationContext level_;
   FixedBuckets buckets_;
 };
@@ -66,21 +67,22 @@ class ReverseNestedAggregator final : public Aggregator {
 
   void begin_segment(size_t segment) override {
     parents_.emplace(context_.snapshot, segment, *context_.nested, to_);
-    std::fill(last_.begin(), last_.end(), UINT32_MAX);
+    std::ranges::fill(ends_, 0);
     buckets_.begin_segment(segment);
   }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
+    docs_.resize(docs.size());
+    owners_.resize(docs.size());
+    // In a loop of their own, the cache misses overlap.
+    for (size_t i = 0; i < docs.size(); ++i) docs_[i] = parents_->parent_of(docs[i]);
+    size_t kept = 0;
     for (size_t i = 0; i < docs.size(); ++i) {
-      uint32_t owner = owner_at(owners, i), parent = parents_->parent_of(docs[i]);
-      size_t known = last_.size();
-      make_room(last_, owner, context_);
-      if (last_.size() > known) std::fill(last_.begin() + static_cast<std::ptrdiff_t>(known), last_.end(), UINT32_MAX);
-      if (last_[owner] == parent) continue;
-      last_[owner] = parent;
-      buckets_.add(parent, owner, 0, kBatch);
+      const uint32_t owner = owners_[kept] = owner_at(owners, i), parent = docs_[kept] = docs_[i];
+      if (owner >= ends_.size()) make_room(ends_, owner, context_);
+      kept += std::exchange(ends_[owner], parent + 1) != parent + 1 ? 1 : 0;
     }
-    buckets_.flush();
+    buckets_.add_all({docs_.data(), kept}, owners_.data());
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override { buckets_.result(owner, *out.mutable_filters()); }
@@ -90,8 +92,9 @@ class ReverseNestedAggregator final : public Aggregator {
   const AggregationContext& context_;
   const NestedDef* to_;
   std::optional<NestedParents> parents_;
-  // By owner: the last document of this segment in its bucket. The documents ascend, so each is counted once.
-  std::vector<uint32_t> last_;
+  // By owner: 1 + the last document of this segment in its bucket. The documents ascend, so each is counted once.
+  std::vector<uint32_t> ends_;
+  std::vector<uint32_t> docs_, owners_;  // of the current batch
   const AggregationContext level_;
   FixedBuckets buckets_;
 };

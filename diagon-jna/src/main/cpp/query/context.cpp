@@ -120,36 +120,10 @@ TermStatistics term_statistics(const Snapshot& snapshot, std::string_view field,
 }
 
 NestedParents::NestedParents(const Snapshot& snapshot, size_t segment, const NestedDef& inner, const NestedDef* outer) {
-  for (const NestedDef* at = &inner; at != outer; at = at->outer)
-    levels_.push_back(snapshot.nested(at->path)->segment(segment).parents());
-}
-
-uint32_t NestedParents::first_of(uint32_t parent, uint32_t from) const {
-  if (levels_.empty()) return parent;
-  auto size = static_cast<uint32_t>(levels_.front().size());
-  // Searches ascend, so the next one is mostly near. Counting in a cache line has no branches to mispredict.
-  constexpr uint32_t kLine = 16, kNearLines = 32;
-  for (uint32_t i = 0; i < kNearLines && levels_.size() == 1 && uint64_t{from} + kLine <= size; ++i, from += kLine) {
-    const uint32_t* line = &levels_.front()[from];
-    if (line[kLine - 1] < parent) continue;
-    for (uint32_t k = 0; k < kLine; ++k) from += line[k] < parent ? 1 : 0;
-    return from;
+  for (const NestedDef* at = &inner; at != outer; at = at->outer) {
+    const SegmentReader& level = snapshot.nested(at->path)->segment(segment);
+    levels_.push_back({level.parents(), level.nested_starts()});
   }
-  // Doubles the step until the parent is passed, then bisects.
-  uint32_t low = from, step = 1;
-  while (low < size && step < size - low && parent_of(low + step) < parent) {
-    low += step;
-    step *= 2;
-  }
-  uint32_t high = low >= size ? size : low + std::min(step, size - low);
-  while (low < high) {
-    uint32_t middle = low + (high - low) / 2;
-    if (parent_of(middle) < parent)
-      low = middle + 1;
-    else
-      high = middle;
-  }
-  return low;
 }
 
 void check_id_fielddata(const QueryContext& context, std::string_view field) {

@@ -122,14 +122,26 @@ class NestedParents {
   NestedParents(const Snapshot& snapshot, size_t segment, const NestedDef& inner, const NestedDef* outer);
 
   uint32_t parent_of(uint32_t nested) const {
-    for (auto parents : levels_) nested = parents[nested];
+    for (const Level& level : levels_) nested = level.parents[nested];
     return nested;
   }
-  // The first nested document that belongs to this parent or to a later one. All before `from` belong to earlier ones.
-  uint32_t first_of(uint32_t parent, uint32_t from = 0) const;
+  struct Range {
+    uint32_t begin, end;
+  };
+  // The nested documents of one parent, or of a range of parents.
+  Range nested_of(uint32_t parent) const { return nested_of({parent, parent + 1}); }
+  Range nested_of(Range docs) const {
+    for (auto level = levels_.rbegin(); level != levels_.rend(); ++level)
+      docs = level->starts.empty() ? Range{} : Range{level->starts[docs.begin], level->starts[docs.end]};
+    return docs;
+  }
 
  private:
-  std::vector<std::span<const uint32_t>> levels_;  // parents by document, from the inside out
+  struct Level {
+    std::span<const uint32_t> parents, starts;
+  };
+
+  std::vector<Level> levels_;  // from the inside out
 };
 
 // Fails with kIllegalArgument if the field has no doc values, which aggregations, sorts and docvalue_fields read. Loads

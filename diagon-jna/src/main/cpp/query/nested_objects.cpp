@@ -38,12 +38,12 @@ void NestedObjects::identify(size_t segment, uint32_t doc, v1::FetchedDocument& 
   for (size_t i = 0; i < levels_.size(); ++i) out.add_nested();
   for (size_t i = levels_.size(); i-- > 0;) {
     const std::string& path = levels_[i]->path;
-    auto parents = snapshot_.nested(path)->segment(segment).parents();
-    auto first = std::lower_bound(parents.begin(), parents.end(), parents[doc]);
+    const SegmentReader& level = snapshot_.nested(path)->segment(segment);
+    const uint32_t parent = level.parents()[doc];
     v1::NestedIdentity& identity = *out.mutable_nested(static_cast<int>(i));
     identity.set_field(i == 0 ? path : path.substr(levels_[i - 1]->path.size() + 1));
-    identity.set_offset(doc - static_cast<uint32_t>(first - parents.begin()));
-    doc = parents[doc];
+    identity.set_offset(doc - level.nested_starts()[parent]);
+    doc = parent;
   }
 }
 

@@ -63,7 +63,7 @@ class DistanceComparator final : public FieldComparator {
       for (size_t i = 0; i < docs.size(); ++i) {
         distances.clear();
         if (nested_ != nullptr) {
-          nested_->read(docs[i], points);
+          nested_->read(docs.subspan(i), points);
           std::for_each(points.begin(), points.end(), add);
         } else if (values) {
           values->each_value(docs[i], add);

@@ -5,9 +5,9 @@
 #include <map>
 #include <numeric>
 
-#include "query/candidate_filter.h"
 #include "query/clauses/clauses.h"
 #include "query/join_side.h"
+#include "query/nested_batches.h"
 
 namespace diagon {
 namespace {
@@ -21,33 +21,22 @@ class NestedHits final : public InnerHitsFetcher {
  protected:
   void collect(const std::vector<Hit>& hits) override {
     if (!inner_.nested->is_within(outer_.nested)) return;
-    std::optional<CandidateFilter> matches;
-    uint32_t from = 0;
-    std::optional<NestedParents> parents;
-    for (size_t i = 0; i < hits.size(); ++i) {
-      const Hit& hit = hits[i];
-      if (i == 0 || hit.segment != hits[i - 1].segment) {
-        matches.emplace(*weight_, hit.segment);
-        from = 0;
-        parents.emplace(inner_.snapshot, hit.segment, *inner_.nested, outer_.nested);
-        collector_.begin_segment(hit.segment);
+    for (size_t i = 0; i < hits.size();) {
+      const size_t segment = hits[i].segment;
+      std::vector<uint32_t> docs, owners;
+      for (; i < hits.size() && hits[i].segment == segment; ++i) {
+        docs.push_back(hits[i].doc);
+        owners.push_back(hits[i].owner);
       }
-      from = parents->first_of(hit.doc, from);
-      for (uint32_t at = from, to = parents->first_of(hit.doc + 1, from); at < to; at += kBatch) {
-        uint32_t count = std::min(kBatch, to - at);
-        std::iota(docs_.begin(), docs_.begin() + count, at);
-        count = matches->keep_matches(docs_.data(), scores_.data(), count);
-        owners_.assign(count, hit.owner);
-        collector_.collect({docs_.data(), count}, scores_.data(), owners_.data());
-      }
+      CandidateFilter matches(*weight_, segment);
+      collector_.begin_segment(segment);
+      for_each_nested({inner_.snapshot, segment, *inner_.nested, outer_.nested}, docs, owners.data(), &matches, true,
+                      [this](const NestedBatch& batch) { collector_.collect(batch.docs, batch.scores, batch.labels); });
     }
   }
 
  private:
   std::unique_ptr<Weight> weight_;
-  std::array<uint32_t, kBatch> docs_;
-  std::array<double, kBatch> scores_;
-  std::vector<uint32_t> owners_;
 };
 
 // Children of parents, or the other way round.

@@ -132,7 +132,7 @@ class NumberKeys final : public SegmentSortKeys {
     } else if (nested_ != nullptr || conversion_ != nullptr) {
       std::vector<int64_t> values;
       for (size_t i = 0; i < docs.size(); ++i) {
-        read(docs[i], values);
+        read(docs.subspan(i), values);
         std::sort(values.begin(), values.end(),
                   [&](int64_t a, int64_t b) { return ordered(order_.kind, a) < ordered(order_.kind, b); });
         out[i] = values.empty() ? missing : order_.key(order_.pick(values.size(), [&](size_t v) { return values[v]; }));
@@ -209,12 +209,13 @@ class NumberKeys final : public SegmentSortKeys {
   }
 
  private:
-  void read(uint32_t doc, std::vector<int64_t>& out) const {
+  // Reads the values of docs[0].
+  void read(std::span<const uint32_t> docs, std::vector<int64_t>& out) const {
     if (nested_ != nullptr) {
-      nested_->read(doc, out);
+      nested_->read(docs, out);
     } else {
       out.clear();
-      for (auto [from, to] = column_->indexes_of(doc); from < to; ++from) out.push_back(column_->value_at(from));
+      for (auto [from, to] = column_->indexes_of(docs[0]); from < to; ++from) out.push_back(column_->value_at(from));
     }
     if (conversion_ == nullptr) return;
     for (int64_t& value : out) value = (*conversion_)(value);

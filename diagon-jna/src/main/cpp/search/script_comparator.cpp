@@ -74,8 +74,8 @@ void select_nested(const NestedSort& sort, std::vector<std::vector<uint32_t>>& d
     sort.context()->memory->reserve(sort.context()->snapshot.segment(segment).max_doc() * sizeof(uint32_t), "script");
     NestedSelector selector = sort.selector(segment);
     std::vector<uint32_t> children;
-    for (uint32_t doc : docs[segment]) {
-      const auto all = selector.of(doc);
+    for (std::span rest(docs[segment]); !rest.empty(); rest = rest.subspan(1)) {
+      const auto all = selector.of(rest);
       std::copy_n(all.begin(), std::min<size_t>(all.size(), sort.max_children()), std::back_inserter(children));
     }
     docs[segment] = std::move(children);

@@ -1,6 +1,9 @@
 #include "search/sort_values.h"
 
+#include <numeric>
+
 #include "query/compiler.h"
+#include "query/nested_batches.h"
 
 namespace diagon {
 
@@ -9,28 +12,43 @@ void NestedSelector::add_level(NestedParents parents, const Weight* filter, size
   if (filter != nullptr) levels_.back().filter.emplace(*filter, segment);
 }
 
-std::span<const uint32_t> NestedSelector::of(uint32_t doc) {
-  if (doc == last_) return docs_;
-  docs_.assign(1, doc);
-  for (Level& level : levels_) {
-    if (doc < last_) level.next = 0;
-    outer_.swap(docs_);
-    docs_.clear();
-    for (uint32_t parent : outer_) {
-      uint32_t at = level.parents.first_of(parent, level.next);
-      for (level.next = level.parents.first_of(parent + 1, at); at < level.next; ++at) docs_.push_back(at);
-    }
-    if (level.filter)
-      docs_.resize(level.filter->keep_matches(docs_.data(), nullptr, static_cast<uint32_t>(docs_.size())));
-  }
-  last_ = doc;
-  return docs_;
+std::span<const uint32_t> NestedSelector::of(std::span<const uint32_t> docs) {
+  if (current_ < loaded_.size() && loaded_[current_] != docs[0]) ++current_;
+  if (current_ == loaded_.size() || loaded_[current_] != docs[0]) load(docs);
+  return {selected_.data() + starts_[current_], selected_.data() + starts_[current_ + 1]};
 }
 
-void NestedValues::read(uint32_t doc, std::vector<int64_t>& out) const {
+void NestedSelector::load(std::span<const uint32_t> docs) {
+  loaded_.clear();
+  for (size_t i = 0, size = 0; i < docs.size() && size < kBatch; ++i) {
+    if (i > 0 && docs[i] == docs[i - 1]) continue;
+    NestedParents::Range range{loaded_.emplace_back(docs[i]), docs[i] + 1};
+    for (const Level& level : levels_) {
+      range = level.parents.nested_of(range);
+      size += 1 + range.end - range.begin;
+    }
+  }
+  selected_ = loaded_;
+  std::vector<uint32_t> owners(loaded_.size());  // of the selected documents, in loaded_
+  std::iota(owners.begin(), owners.end(), 0);
+  for (Level& level : levels_) {
+    const std::vector<uint32_t> outer = std::exchange(selected_, {}), labels = std::exchange(owners, {});
+    CandidateFilter* filter = level.filter ? &*level.filter : nullptr;
+    for_each_nested(level.parents, outer, labels.data(), filter, false, [&](const NestedBatch& batch) {
+      selected_.insert(selected_.end(), batch.docs.begin(), batch.docs.end());
+      owners.insert(owners.end(), batch.labels, batch.labels + batch.docs.size());
+    });
+  }
+  starts_.assign(loaded_.size() + 1, 0);
+  for (uint32_t owner : owners) ++starts_[owner + 1];
+  std::partial_sum(starts_.begin(), starts_.end(), starts_.begin());
+  current_ = 0;
+}
+
+void NestedValues::read(std::span<const uint32_t> docs, std::vector<int64_t>& out) const {
   out.clear();
   uint32_t children = 0;
-  for (uint32_t child : selector_.of(doc)) {
+  for (uint32_t child : selector_.of(docs)) {
     if (children == max_children_) return;
     if (values_.each_value(child, [&](int64_t value) { out.push_back(value); })) ++children;
   }

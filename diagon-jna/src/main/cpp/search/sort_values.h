@@ -17,19 +17,22 @@ class NestedSelector {
  public:
   // The levels go from the outside in. filter: may be null.
   void add_level(NestedParents parents, const Weight* filter, size_t segment);
-  // Valid until the next call.
-  std::span<const uint32_t> of(uint32_t doc);
+  // Those of docs[0], until the next call. The other documents are those of the next calls; it selects for many at
+  // once.
+  std::span<const uint32_t> of(std::span<const uint32_t> docs);
 
  private:
   struct Level {
     NestedParents parents;
     std::optional<CandidateFilter> filter{};
-    uint32_t next = 0;  // the nested documents before it belong to last_ or earlier documents
   };
 
+  void load(std::span<const uint32_t> docs);
+
   std::vector<Level> levels_;
-  std::vector<uint32_t> docs_, outer_;
-  uint32_t last_ = kNoMoreDocs;
+  std::vector<uint32_t> loaded_, selected_;  // documents, and their nested ones
+  std::vector<uint32_t> starts_;             // in selected_: for each loaded document, and the end
+  size_t current_ = 0;                       // in loaded_
 };
 
 // Reads the values that the nested documents of each document of a segment have in a column.
@@ -39,8 +42,9 @@ class NestedValues {
   NestedValues(const Column& column, NestedSelector selector, uint32_t max_children)
       : values_(column), selector_(std::move(selector)), max_children_(max_children) {}
 
-  // Replaces `out` by the values of the first max_children nested documents that have one.
-  void read(uint32_t doc, std::vector<int64_t>& out) const;
+  // Replaces `out` by the values of the first max_children nested documents of docs[0] that have one. See
+  // NestedSelector::of.
+  void read(std::span<const uint32_t> docs, std::vector<int64_t>& out) const;
 
  private:
   mutable ColumnCursor values_;

@@ -53,7 +53,7 @@ class StringKeys final : public SegmentSortKeys {
     if (column_ != nullptr && nested_ != nullptr) {
       std::vector<int64_t> values;
       for (size_t i = 0; i < docs.size(); ++i) {
-        nested_->read(docs[i], values);
+        nested_->read(docs.subspan(i), values);
         auto [low, high] = std::minmax_element(values.begin(), values.end());
         out[i] = values.empty() ? missing_ : key_of_ordinal(order_.use_max ? *high : *low);
       }

@@ -124,6 +124,9 @@ class NestedSegment final : public SegmentReader {
   std::span<const uint32_t> parents() const override {
     return documents_ == nullptr ? std::span<const uint32_t>() : documents_->parents();
   }
+  std::span<const uint32_t> nested_starts() const override {
+    return documents_ == nullptr ? std::span<const uint32_t>() : documents_->starts();
+  }
 
  private:
   const NestedDocuments* documents_;

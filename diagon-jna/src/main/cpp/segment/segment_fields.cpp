@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <mutex>
+#include <numeric>
 
 #include "base/error.h"
 #include "base/memory.h"
@@ -127,19 +128,31 @@ NestedDocuments::NestedDocuments(std::string its_path, std::shared_ptr<const Sec
     : path(std::move(its_path)),
       parents_(file->section("parents")),
       parent_count_(parent_count),
-      are_parents_checked_(std::make_unique<std::atomic<bool>>(parents_.is_trusted())) {
+      state_(std::make_unique<State>()) {
   if (parents_.size() / sizeof(uint32_t) > kMaxDocs) fail_corrupt("too many nested documents [" + path + "]");
   fields = SegmentFields(std::move(file), static_cast<uint32_t>(parents_.size() / sizeof(uint32_t)));
 }
 
 std::span<const uint32_t> NestedDocuments::parents() const {
   const std::span all(reinterpret_cast<const uint32_t*>(parents_.data()), fields.max_doc());
-  if (*are_parents_checked_) return all;
+  if (parents_.is_trusted() || state_->are_parents_checked) return all;
   parents_.keep();
   if (!std::ranges::is_sorted(all) || (!all.empty() && all.back() >= parent_count_))
     fail_corrupt("nested documents have no valid parents [" + path + "]");
-  *are_parents_checked_ = true;
+  state_->are_parents_checked = true;
   return all;
+}
+
+std::span<const uint32_t> NestedDocuments::starts() const {
+  auto build = [this] {
+    auto built = std::make_unique<Starts>();
+    built->docs.resize(parent_count_ + size_t{1});
+    for (uint32_t parent : parents()) ++built->docs[parent + 1];
+    std::partial_sum(built->docs.begin(), built->docs.end(), built->docs.begin());
+    built->held.set(built->docs.size() * sizeof(uint32_t));
+    return built;
+  };
+  return state_->starts.get(build).docs;
 }
 
 std::vector<NestedDocuments> open_nested_documents(const SectionFile& file, uint32_t max_doc) {

@@ -81,14 +81,26 @@ class NestedDocuments {
 
   // The first call reads and checks all of them.
   std::span<const uint32_t> parents() const;
+  // The first nested document of each possible parent or of a later one, and then the number of all. The first call
+  // builds them, and they stay in memory as long as the segment.
+  std::span<const uint32_t> starts() const;
 
   std::string path;
   SegmentFields fields;
 
  private:
+  struct Starts {
+    std::vector<uint32_t> docs;
+    TrackedMemory held{MemoryCategory::kOrdinals};
+  };
+  struct State {
+    std::atomic<bool> are_parents_checked;
+    Lazy<Starts> starts{};
+  };
+
   Section parents_;
   uint32_t parent_count_;
-  std::unique_ptr<std::atomic<bool>> are_parents_checked_;
+  std::unique_ptr<State> state_;
 };
 
 // Writes the sections of the nested documents, except their fields. Fields that are written next belong to them.

@@ -77,6 +77,8 @@ class SegmentReader {
   virtual const StoredFieldsReader* stored_fields() const { return nullptr; }
   // Only nested documents: the parent of each, ascending. See NestedDocuments.
   virtual std::span<const uint32_t> parents() const { return {}; }
+  // Only nested documents: see NestedDocuments::starts.
+  virtual std::span<const uint32_t> nested_starts() const { return {}; }
 };
 
 // Which shard the documents are in. Empty if they are not those of an index.

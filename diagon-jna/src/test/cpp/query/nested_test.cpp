@@ -119,7 +119,19 @@ void NestedTest::check() const {
   sort.mutable_missing_value()->set_long_value(0);
   sort.mutable_nested()->set_path("comments");
   *sort.mutable_nested()->mutable_filter() = term("comments.author", "b");
-  const v1::TopHits hits = fixture.search(sorted).top_hits();
+  auto& all = *sorted.add_aggregations();
+  all.mutable_nested()->set_path("comments.replies");
+  all.add_sub_aggregations()->mutable_nested()->set_reverse(true);
+  const v1::ShardSearchResponse response = fixture.search(sorted);
+  uint64_t replies = 0, with_replies = 0;
+  for (const auto& [id, comments] : model) {
+    const uint64_t before = replies;
+    for (const Comment& comment : comments) replies += comment.replies.size();
+    with_replies += replies > before;
+  }
+  EXPECT_EQ(response.aggregations(0).filters().doc_counts(0), replies);
+  EXPECT_EQ(response.aggregations(0).filters().sub_aggregations(0).filters().doc_counts(0), with_replies);
+  const v1::TopHits& hits = response.top_hits();
   for (int i = 0; i < hits.docs_size(); ++i) {
     int sum = 0;
     for (const Comment& comment : model.at(fixture.id_of(hits.docs(i))))
@@ -141,6 +153,7 @@ void NestedTest::find_in_random_documents() {
     if (i % 7 == 0) remove("d" + std::to_string(random() % 4000));
     if (i % 1500 == 0) fixture.shard().refresh();
   }
+  put("larger than a batch", Comments(5000, {"b", 4, {"c"}}));
   fixture.shard().refresh();
   ASSERT_GT(fixture.shard().snapshot()->segment_count(), 1u);
   check();

@@ -66,8 +66,8 @@ WeightPtr ids_weight(Compiler& compiler, std::vector<std::string> ids, float boo
                                  for (const std::string& id : ids) {
                                    auto doc = documents.find_id(id);
                                    if (!doc) continue;
-                                   const uint32_t end = parents ? parents->first_of(*doc + 1) : *doc + 1;
-                                   for (uint32_t each = parents ? parents->first_of(*doc) : *doc; each < end; ++each)
+                                   const NestedParents::Range own{*doc, *doc + 1};
+                                   for (auto [each, end] = parents ? parents->nested_of(own) : own; each < end; ++each)
                                      found->add(each);
                                  }
                                  found->finish();

@@ -2,9 +2,9 @@
 #include <array>
 #include <bit>
 
-#include "query/candidate_filter.h"
 #include "query/clauses/clauses.h"
 #include "query/explain.h"
+#include "query/nested_batches.h"
 #include "query/scorers/batch.h"
 
 namespace diagon {
@@ -44,9 +44,8 @@ class NestedScorer final : public Scorer {
   uint64_t cost() const override { return matches_->cost(); }
   Work work() const override {
     const Work inner = matches_->work();
-    const auto matches = static_cast<double>(std::min<uint64_t>(cost(), max_nested_));
-    return {inner.setup, inner.list + matches * 4 * kPostingWork,
-            3 * kLookupWork + inner.test * max_nested_ / max_doc_};
+    const Work own = own_work();
+    return {inner.setup, inner.list + own.list, inner.test * max_nested_ / max_doc_ + own.test};
   }
 
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
@@ -70,7 +69,9 @@ class NestedScorer final : public Scorer {
 
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
     DIAGON_ASSERT(is_batch(docs, count));
-    if (runs_scripts() || chooser_.should_test(work(), docs, count, kBatch, max_doc_))
+    // In a test, the inner query still lists its matches if that is cheaper.
+    if (runs_scripts() || WayChooser().should_test(own_work(), docs, count, kBatch, max_doc_) ||
+        chooser_.should_test(work(), docs, count, kBatch, max_doc_))
       return test(occur, docs, scores, count);
     return keep_if(docs, scores, count, [&](uint32_t i) {
       load(docs[i]);
@@ -96,32 +97,26 @@ class NestedScorer final : public Scorer {
   }
 
  private:
+  // Without that of the inner query.
+  Work own_work() const {
+    return {.list = static_cast<double>(std::min<uint64_t>(cost(), max_nested_)) * 6 * kPostingWork,
+            .test = (6 + 2.0 * max_nested_ / max_doc_) * kPostingWork};
+  }
+
   uint32_t test(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
     struct Found {
       double score = 0;
       uint32_t count = 0;
     };
     std::vector<Found> found(count);
-    std::array<uint32_t, kBatch> nested;
-    std::array<double, kBatch> buffer;
-    double* const nested_scores = scores == nullptr || mode_ == NestedQuery::SCORE_NONE ? nullptr : buffer.data();
-    uint32_t size = 0, owner = 0;
-    auto flush = [&] {
-      for (uint32_t i = 0, kept = filter_.keep_matches(nested.data(), nested_scores, std::exchange(size, 0)); i < kept;
-           ++i) {
-        for (const uint32_t doc = parents_.parent_of(nested[i]); docs[owner] != doc;) ++owner;
-        Found& each = found[owner];
-        if (nested_scores != nullptr) each.score = combine_scores(mode_, each.score, each.count, nested_scores[i]);
+    const bool has_scores = scores != nullptr && mode_ != NestedQuery::SCORE_NONE;
+    for_each_nested(parents_, {docs, count}, nullptr, &filter_, has_scores, [&](const NestedBatch& batch) {
+      for (size_t i = 0; i < batch.docs.size(); ++i) {
+        Found& each = found[batch.labels[i]];
+        if (has_scores) each.score = combine_scores(mode_, each.score, each.count, batch.scores[i]);
         ++each.count;
       }
-    };
-    for (uint32_t i = 0, at = 0; i < count; ++i) {
-      for (at = parents_.first_of(docs[i], at); at < max_nested_ && parents_.parent_of(at) == docs[i]; ++at) {
-        nested[size++] = at;
-        if (size == kBatch) flush();
-      }
-    }
-    flush();
+    });
     return keep_if(docs, scores, count, [&](uint32_t i) {
       const bool hit = found[i].count != 0;
       if (scores != nullptr && hit) scores[i] += static_cast<float>(final_score(found[i].score, found[i].count));
@@ -143,16 +138,15 @@ class NestedScorer final : public Scorer {
     window_ = doc & ~63u;
     window_to_ = std::min(window_ + kBatch, max_doc_);
     words_.fill(0);
-    const uint32_t from = parents_.first_of(window_, nested_to_);
-    nested_to_ = parents_.first_of(window_to_, from);
-    const uint32_t limit = reads_ahead_ ? max_nested_ : nested_to_;
+    const auto [from, to] = parents_.nested_of({window_, window_to_});
+    const uint32_t limit = reads_ahead_ ? max_nested_ : to;
     for (read_to_ = std::max(read_to_, from);; read_to_ = std::min(read_to_, limit)) {
       uint32_t i = next_;
-      for (; i < count_ && nested_[i] < nested_to_; ++i) {
+      for (; i < count_ && nested_[i] < to; ++i) {
         if (nested_[i] >= from) add(parents_.parent_of(nested_[i]) - window_, nested_scores_[i]);
       }
       next_ = i;
-      if (next_ < count_ || read_to_ >= nested_to_) return;
+      if (next_ < count_ || read_to_ >= to) return;
       count_ = matches_->next_batch(read_to_, limit, nested_.data(),
                                     mode_ == NestedQuery::SCORE_NONE ? nullptr : nested_scores_.data());
       next_ = 0;
@@ -184,7 +178,6 @@ class NestedScorer final : public Scorer {
   uint32_t max_doc_, max_nested_;
   bool reads_ahead_;  // matches are rare, so they tell which windows to skip
   uint32_t window_ = 0, window_to_ = 0;
-  uint32_t nested_to_ = 0;  // the nested documents before this one belong to this window or earlier ones
   // The matches before read_to_ are read. Those at [next_, count_) belong to later windows.
   uint32_t read_to_ = 0, next_ = 0, count_ = 0;
   std::array<uint32_t, kBatch> nested_;
@@ -217,8 +210,7 @@ class NestedWeight final : public Weight {
     if (!out.match()) return Weight::explain(segment, doc, out);
     NestedParents parents(inner_.snapshot, segment, *inner_.nested, outer_.nested);
     BestMatch best;
-    for (uint32_t at = parents.first_of(doc), end = parents.first_of(doc + 1); at < end; ++at)
-      best.add(*query_, segment, at);
+    for (auto [at, end] = parents.nested_of(doc); at < end; ++at) best.add(*query_, segment, at);
     best.explain("nested", mode_, out);
   }
 

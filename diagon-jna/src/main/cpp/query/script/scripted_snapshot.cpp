@@ -98,6 +98,7 @@ class ScriptedSnapshot::Reader final : public SegmentReader {
   int64_t seq_no_of(uint32_t doc) const override { return plain_.seq_no_of(doc); }
   StoredDocument document(uint32_t doc, bool with_source) const override { return plain_.document(doc, with_source); }
   std::span<const uint32_t> parents() const override { return plain_.parents(); }
+  std::span<const uint32_t> nested_starts() const override { return plain_.nested_starts(); }
 
  private:
   const SegmentReader& plain_;

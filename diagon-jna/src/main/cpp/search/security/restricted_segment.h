@@ -38,6 +38,7 @@ class RestrictedSegment final : public SegmentReader {
   StoredDocument document(uint32_t doc, bool with_source) const override;
   const StoredFieldsReader* stored_fields() const override { return all_.stored_fields(); }
   std::span<const uint32_t> parents() const override { return all_.parents(); }
+  std::span<const uint32_t> nested_starts() const override { return all_.nested_starts(); }
 
  private:
   bool is_hidden(std::string_view field) const;
