@@ -3,8 +3,8 @@
 #include <memory>
 #include <span>
 
+#include "query/candidate_filter.h"
 #include "query/context.h"
-#include "query/scorer.h"
 
 namespace diagon {
 
@@ -15,7 +15,7 @@ class LazyMatches {
   // The weight and the deadline must outlive it.
   LazyMatches(const Weight& weight, const Snapshot& snapshot, size_t segment, const Deadline& deadline);
 
-  bool runs_scripts() const { return scorer_ != nullptr && scorer_->runs_scripts(); }
+  bool runs_scripts() const { return runs_scripts_; }
   // Lets `get` answer for these documents, until the next call. They are at most kBatch, ascend, and may repeat.
   // Scripts run only for them, because they are slow and may fail for others.
   void load(std::span<const uint32_t> docs);
@@ -24,13 +24,12 @@ class LazyMatches {
   const uint64_t* load_all();
 
  private:
-  const Weight* weight_;
+  CandidateFilter filter_;
   const Deadline* deadline_;
-  size_t segment_;
   uint32_t max_doc_;
-  std::unique_ptr<Scorer> scorer_;
-  uint32_t next_ = 0;  // the scorer has passed the documents before it
-  bool has_all_ = false;
+  Work work_{.test = 1};
+  bool runs_scripts_ = false;
+  bool has_matches_ = false, has_all_ = false;
   WayChooser chooser_;
   std::unique_ptr<uint64_t[]> words_;  // only those of loaded documents are initialized
 };
