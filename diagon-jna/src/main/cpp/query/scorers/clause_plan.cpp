@@ -37,11 +37,18 @@ Work order_clauses(std::vector<RequiredClause>& clauses, const Scorer* prohibite
   auto rejected_share = [max_doc](const RequiredClause& clause) {
     return (max_doc + 1.0) / (max_doc + 1.0 + static_cast<double>(clause.scorer->cost()));
   };
-  std::ranges::stable_sort(clauses, {}, [&](const RequiredClause& c) { return c.work.test / rejected_share(c); });
+
   const Work excluding = prohibited == nullptr ? Work() : prohibited->work();
+  // Trying a lead takes a step for each clause. So only the leads with the least work of their own are tried.
+  constexpr ptrdiff_t kMaxLeads = 8;
+  if (std::ssize(clauses) > kMaxLeads) {
+    std::ranges::nth_element(clauses, clauses.begin() + kMaxLeads, {}, [&](const RequiredClause& c) {
+      return c.work.setup + c.work.list + static_cast<double>(c.scorer->cost()) * static_cast<double>(clauses.size());
+    });
+  }
   Work best;
   auto best_lead = clauses.begin();
-  for (auto lead = clauses.begin(); lead != clauses.end(); ++lead) {
+  for (auto lead = clauses.begin(); lead != clauses.end() && lead - clauses.begin() < kMaxLeads; ++lead) {
     const auto candidates = static_cast<double>(lead->scorer->cost());
     Work all = lead->work;
     auto add = [&](const Work& other) {
@@ -57,6 +64,8 @@ Work order_clauses(std::vector<RequiredClause>& clauses, const Scorer* prohibite
     best_lead = lead;
   }
   std::rotate(clauses.begin(), best_lead, best_lead + 1);
+  std::ranges::stable_sort(std::span(clauses).subspan(1), {},
+                           [&](const RequiredClause& c) { return c.work.test / rejected_share(c); });
   return best;
 }
 
