@@ -4,6 +4,7 @@
 #include <array>
 #include <functional>
 
+#include "base/also_avx2.h"
 #include "columns/code_kernels.h"
 
 namespace diagon {
@@ -13,6 +14,29 @@ namespace {
 constexpr uint64_t kAlwaysDenseKeys = 1 << 16;
 // Reading the term of a document takes as long as scanning this many counts of global ordinals.
 constexpr uint64_t kTermsPerLookup = 256;
+
+DIAGON_ALSO_AVX2 void narrow_codes(const uint32_t* codes, size_t count, uint8_t* __restrict bytes) noexcept {
+  for (size_t i = 0; i < count; ++i) bytes[i] = static_cast<uint8_t>(codes[i]);
+}
+
+DIAGON_ALSO_AVX2 void add_counts(const uint32_t* counts, size_t size, uint32_t* __restrict sums) noexcept {
+  for (size_t i = 0; i < size; ++i) sums[i] += counts[i];
+}
+
+// Returns the greatest count, and adds those of at least min_count to the sum.
+DIAGON_ALSO_AVX2 uint32_t scan_counts(std::span<const uint32_t> counts, uint32_t min_count, uint64_t& sum) noexcept {
+  uint32_t best = 0, narrow_sum = 0;
+  for (const uint32_t count : counts) {
+    best = std::max(best, count);
+    narrow_sum += count;
+  }
+  if (min_count <= 1 && best * counts.size() <= UINT32_MAX) {
+    sum += narrow_sum;
+  } else {
+    for (const uint32_t count : counts) sum += count >= min_count ? count : 0;
+  }
+  return best;
+}
 
 }  // namespace
 
@@ -132,7 +156,7 @@ bool KeyCounts::count_window(const Column* column, const DocWindow& window) {
   if (column->max_code < kFewCodes) {
     column->codes.read(window.from, window.size, codes.data());
     alignas(64) std::array<uint8_t, kBatch> bytes;
-    std::copy_n(codes.begin(), window.size, bytes.begin());
+    narrow_codes(codes.data(), window.size, bytes.data());
     std::array<uint32_t, kFewCodes> counts{};
     const auto values = static_cast<uint32_t>(column->max_code) + 1;
     code_kernels().count_few(bytes.data(), with.docs().words, window.size, values, counts.data());
@@ -158,13 +182,14 @@ void KeyCounts::count_segment(const Column* column, uint32_t max_doc) {
   for (uint64_t from = 0; from < column->terms.size(); from += kBatch) {
     const size_t size = std::min<uint64_t>(kBatch, column->terms.size() - from);
     column->terms.doc_freqs().read(from, size, counts.data());
-    for (size_t i = 0; i < size; ++i) counts_[map == nullptr ? from + i : map[from + i]] += counts[i];
+    if (map == nullptr) add_counts(counts.data(), size, &counts_[from]);
+    for (size_t i = 0; map != nullptr && i < size; ++i) counts_[map[from + i]] += counts[i];
   }
   add_missing(max_doc - column->docs_with_value);
 }
 
 KeyCounts::Top KeyCounts::top(size_t wanted, uint32_t min_count) const {
-  constexpr size_t kBlock = 64;
+  constexpr size_t kBlock = 128;
   Top top;
   std::vector<uint64_t> heap;      // count << 32 | ~slot, so that the greatest entry is the best; the worst is on top
   uint32_t worst = min_count - 1;  // a count has to be greater than this
@@ -173,15 +198,7 @@ KeyCounts::Top KeyCounts::top(size_t wanted, uint32_t min_count) const {
     size_t size = std::min(kBlock, counts_.size() - from);
     // This first pass does not touch the heap. Its maximum lets the second pass skip blocks without a competitive
     // count.
-    uint32_t best = 0;
-    uint64_t sum = 0;
-    for (size_t i = 0; i < size; ++i) {
-      bool counted = block[i] >= min_count;
-      best = std::max(best, block[i]);
-      sum += counted ? block[i] : 0;
-    }
-    top.documents += sum;
-    if (best <= worst || wanted == 0) continue;
+    if (scan_counts({block, size}, min_count, top.documents) <= worst || wanted == 0) continue;
     for (size_t i = 0; i < size; ++i) {
       // Keys ascend, so a key with an equal count loses the tie.
       if (block[i] <= worst) continue;

@@ -43,7 +43,18 @@ DIAGON_ALSO_AVX2 void widen(const uint32_t* __restrict low, const uint32_t* __re
                             uint64_t add, uint64_t* __restrict out) noexcept {
   const uint64_t shift = header.shift;
   const auto slope = static_cast<uint32_t>(header.slope);
-  if (high != nullptr) {
+  if (high != nullptr && shift == 0) {
+    // Interleaving the halves is cheaper than widening and shifting each.
+    std::array<uint32_t, 2 * kPackedBlock> halves;
+#pragma GCC unroll 4
+    for (size_t i = 0; i < kPackedBlock; ++i) halves[2 * i] = low[i], halves[2 * i + 1] = high[i];
+#pragma GCC unroll 8
+    for (size_t i = 0; i < kPackedBlock; ++i) {
+      uint64_t difference;
+      std::memcpy(&difference, &halves[2 * i], sizeof(difference));
+      out[i] = add + difference;
+    }
+  } else if (high != nullptr) {
     for (uint32_t i = 0; i < kPackedBlock; ++i) out[i] = add + ((uint64_t{high[i]} << 32 | low[i]) << shift);
   } else if (slope != 0) {
     for (uint32_t i = 0; i < kPackedBlock; ++i)
@@ -68,6 +79,11 @@ DIAGON_ALSO_AVX2 void add_line(uint32_t slope, uint32_t limit, uint32_t* values)
 }
 
 DIAGON_ALSO_AVX2 void limit_block(uint64_t limit, uint64_t* values) noexcept {
+  // Only forged values exceed the limit, and AVX2 has no minimum of 64 bits. Any such value sets the highest bit.
+  uint64_t bits = 0;
+#pragma GCC unroll 8
+  for (uint32_t i = 0; i < kPackedBlock; ++i) bits |= values[i] | (limit - values[i]);
+  if (bits <= INT64_MAX) return;
   for (uint32_t i = 0; i < kPackedBlock; ++i) values[i] = std::min(values[i], limit);
 }
 
@@ -163,7 +179,7 @@ PackedLongs::PackedLongs(Section section, uint64_t size, uint64_t limit, uint64_
 
 void PackedLongs::fail() { fail_corrupt("packed integers are inconsistent"); }
 
-void PackedLongs::decode(uint64_t number, uint32_t* out) const {
+[[gnu::always_inline]] inline void PackedLongs::decode(uint64_t number, uint32_t* out) const {
   const Block block = block_at(number);
   const auto add = static_cast<uint32_t>(block.header.base - subtrahend_), limit = static_cast<uint32_t>(limit_);
   const auto slope = static_cast<uint32_t>(block.header.slope);
@@ -192,14 +208,13 @@ void PackedLongs::read(uint64_t from, size_t count, T* out) const {
   for (const uint64_t end = from + count; from < end;) {
     const size_t skipped = from % kPackedBlock, taken = std::min(kPackedBlock - skipped, end - from);
     if (taken == kPackedBlock) {
-      decode(from / kPackedBlock, out);
-    } else {
-      std::array<T, kPackedBlock> values;
-      decode(from / kPackedBlock, values.data());
-      std::copy_n(values.begin() + skipped, taken, out);
+      for (; end - from >= kPackedBlock; from += kPackedBlock, out += kPackedBlock) decode(from / kPackedBlock, out);
+      continue;
     }
+    std::array<T, kPackedBlock> values;
+    decode(from / kPackedBlock, values.data());
+    out = std::copy_n(values.begin() + skipped, taken, out);
     from += taken;
-    out += taken;
   }
 }
 

@@ -66,10 +66,14 @@ template <uint32_t kBits>
 template <uint32_t... kBits>
 auto unpackers(std::integer_sequence<uint32_t, kBits...>) noexcept {
 #ifdef __x86_64__
+  __builtin_cpu_init();
   if (__builtin_cpu_supports("avx2")) return std::array{unpack_pairs<kBits>...};
 #endif
   return std::array{unpack_rows<kBits>...};
 }
+
+// As a static of a function, its guard would be checked for each block.
+const auto kUnpackersByBits = unpackers(std::make_integer_sequence<uint32_t, 33>());
 
 }  // namespace
 
@@ -112,8 +116,7 @@ void pack_interleaved(const uint32_t* values, uint32_t bits, std::vector<uint32_
 }
 
 void unpack_interleaved(const uint32_t* words, uint32_t bits, uint32_t add, uint32_t limit, uint32_t* out) noexcept {
-  static const auto by_bits = unpackers(std::make_integer_sequence<uint32_t, 33>());
-  by_bits[bits](words, add, limit, out);
+  kUnpackersByBits[bits](words, add, limit, out);
 }
 
 }  // namespace diagon
