@@ -261,7 +261,10 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
     search_usage.fetch_nanos = clock_nanos(CLOCK_MONOTONIC) - start - search_usage.query_nanos;
   }
   answer(response, {head, fetched.bytes});
-  add_usage(before, thread_usage());
+  // The CPU clock costs a system call, a tenth of the shortest searches. These have had no time to wait.
+  constexpr int64_t kShortNanos = 100'000;
+  const int64_t elapsed = clock_nanos(CLOCK_MONOTONIC) - start;
+  add_usage(before, elapsed < kShortNanos ? thread_usage(before.cpu_nanos + elapsed) : thread_usage());
 }
 
 void fetch(const Snapshot& snapshot, std::string_view bytes, const uint32_t* docs, size_t count,

@@ -25,9 +25,8 @@ inline int64_t clock_nanos(clockid_t clock) noexcept {
 }
 
 // The CPU time and the allocations of this thread since its start.
-inline SearchUsage thread_usage() noexcept {
-  return {.cpu_nanos = clock_nanos(CLOCK_THREAD_CPUTIME_ID),
-          .allocated_bytes = static_cast<int64_t>(thread_allocated_bytes())};
+inline SearchUsage thread_usage(int64_t cpu_nanos = clock_nanos(CLOCK_THREAD_CPUTIME_ID)) noexcept {
+  return {.cpu_nanos = cpu_nanos, .allocated_bytes = static_cast<int64_t>(thread_allocated_bytes())};
 }
 
 // Adds the work of a thread between two of its thread_usage() to the search of this thread.
