@@ -81,6 +81,7 @@ void at_least(const uint32_t* HWY_RESTRICT values, uint32_t least, uint64_t* HWY
   const size_t lanes = hn::Lanes(d);
   const auto wanted = hn::Set(d, least);
   out[0] = out[1] = 0;
+#pragma GCC unroll 16
   for (size_t i = 0; i < kPostingsBlock; i += lanes) {
     uint8_t bytes[8] = {};
     hn::StoreMaskBits(d, hn::Eq(hn::Max(hn::LoadU(d, values + i), wanted), hn::LoadU(d, values + i)), bytes);
@@ -104,14 +105,15 @@ void score(const uint32_t* HWY_RESTRICT freqs, const float* HWY_RESTRICT inverse
 #if HWY_ARCH_X86_64 && HWY_TARGET <= HWY_AVX2
 void deposit(const uint64_t* HWY_RESTRICT chosen, const uint64_t* HWY_RESTRICT words, uint32_t count,
              uint64_t* HWY_RESTRICT out) {
-  uint32_t place = 0;
-  for (uint32_t w = 0; w < count; ++w) {
-    uint64_t next = place >= 128  ? 0
-                    : place >= 64 ? chosen[1] >> (place - 64)
-                    : place == 0  ? chosen[0]
-                                  : chosen[0] >> place | chosen[1] << (64 - place);
-    out[w] = __builtin_ia32_pdep_di(next, words[w]);
-    place += static_cast<uint32_t>(__builtin_popcountll(words[w]));
+  uint64_t low = chosen[0], high = chosen[1];
+  for (size_t w = 0; w < count; ++w) {
+    out[w] = __builtin_ia32_pdep_di(low, words[w]);
+    if (const int used = __builtin_popcountll(words[w]); used == 64) [[unlikely]] {
+      low = high;
+    } else {
+      low = low >> used | high << 1 << (63 - used);
+      high >>= used;
+    }
   }
 }
 #else
@@ -151,6 +153,7 @@ void keep_above(const double* HWY_RESTRICT values, double least, uint32_t count,
   for (uint32_t w = 0; w < count; ++w) {
     if (words[w] == 0) continue;
     uint64_t above = 0;
+#pragma GCC unroll 16
     for (uint32_t i = 0; i < 64; i += static_cast<uint32_t>(hn::Lanes(d))) {
       uint8_t bits[8] = {};
       hn::StoreMaskBits(d, hn::Gt(hn::LoadU(d, values + w * 64 + i), wanted), bits);
@@ -170,6 +173,7 @@ void in_range(const T* HWY_RESTRICT codes, T first, T span, uint32_t count, uint
   uint32_t i = 0;
   for (; i + kMax <= count; i += kMax) {
     uint64_t found = 0;
+#pragma GCC unroll 8
     for (uint32_t k = 0; k < kMax; k += lanes) {
       const auto over = hn::Sub(hn::LoadU(d, codes + i + k), low);
       uint64_t bits = 0;
@@ -265,6 +269,7 @@ uint32_t count_below(const uint32_t* HWY_RESTRICT values, uint32_t bound) {
   const hn::CappedTag<uint32_t, 16> d;
   const auto least = hn::Set(d, bound);
   size_t count = 0;
+#pragma GCC unroll 16
   for (size_t i = 0; i < kPostingsBlock; i += hn::Lanes(d))
     count += hn::CountTrue(d, hn::Lt(hn::LoadU(d, values + i), least));
   return static_cast<uint32_t>(count);
@@ -285,18 +290,20 @@ void decode_few_positions(const uint32_t* HWY_RESTRICT differences, const uint32
 }
 
 void intersect_few_positions(uint32_t* HWY_RESTRICT positions, const uint32_t* HWY_RESTRICT others, uint32_t count,
-                             uint64_t* HWY_RESTRICT kept) {
+                             uint32_t slop, uint64_t* HWY_RESTRICT kept) {
   const hn::CappedTag<uint32_t, 16> d;
   const auto lanes = static_cast<uint32_t>(hn::Lanes(d));
-  const auto none = hn::Set(d, kNoPosition);
+  const auto none = hn::Set(d, kNoPosition), ahead = hn::Set(d, slop), width = hn::Set(d, 2 * slop);
   for (uint32_t from = 0; from < 4 * count; from += 64) {
     uint64_t word = 0;
     for (uint32_t i = 0; i < 64 && from + i < 4 * count; i += lanes) {
       const auto mine = hn::LoadU(d, positions + from + i), other = hn::LoadU(d, others + from + i);
       // A document has four lanes. `other` and its three rotations compare all 16 pairs of positions.
-      const auto found = hn::Or(hn::Or(hn::Eq(mine, other), hn::Eq(mine, hn::Shuffle0321(other))),
-                                hn::Or(hn::Eq(mine, hn::Shuffle1032(other)), hn::Eq(mine, hn::Shuffle2103(other))));
-      const auto left = hn::IfThenElse(found, mine, none);
+      const auto last = hn::Add(mine, ahead);
+      const auto nearest =
+          hn::Min(hn::Min(hn::Sub(last, other), hn::Sub(last, hn::Shuffle0321(other))),
+                  hn::Min(hn::Sub(last, hn::Shuffle1032(other)), hn::Sub(last, hn::Shuffle2103(other))));
+      const auto left = hn::IfThenElse(hn::Eq(hn::Min(nearest, width), nearest), mine, none);
       hn::StoreU(left, d, positions + from + i);
       uint8_t bytes[8] = {};
       uint64_t bits;

@@ -45,9 +45,11 @@ struct Kernels {
   void (*decode_few_positions)(const uint32_t* differences, const uint32_t* at, const uint32_t* freqs, uint32_t count,
                                uint32_t add, uint32_t* positions);
   // Intersects the positions of `count` documents, as decode_few_positions wrote them: replaces each position that is
-  // not in `others` for the same document by kNoPosition. Sets bit i of `kept` if positions[i] remains. Rounds the
-  // number of positions up to a multiple of kKernelPadding, for which the arrays have room.
-  void (*intersect_few_positions)(uint32_t* positions, const uint32_t* others, uint32_t count, uint64_t* kept);
+  // more than `slop` < 2^31 away from all `others` of the same document, modulo 2^32, by kNoPosition. Sets bit i of
+  // `kept` if positions[i] remains. Rounds the number of positions up to a multiple of kKernelPadding, for which the
+  // arrays have room.
+  void (*intersect_few_positions)(uint32_t* positions, const uint32_t* others, uint32_t count, uint32_t slop,
+                                  uint64_t* kept);
   // Prefix sums: sums[i] = base + differences[0] + ... + differences[i]. Rounds `count` up to a multiple of 4.
   void (*prefix_sums)(const uint32_t* differences, uint32_t count, uint32_t base, uint32_t* sums);
   // Moves the positions that are also in `others` to the front, and returns their number. Both arrays ascend, and

@@ -93,11 +93,13 @@ void decode_few_positions(const uint32_t* differences, const uint32_t* at, const
   }
 }
 
-void intersect_few_positions(uint32_t* positions, const uint32_t* others, uint32_t count, uint64_t* kept) {
+void intersect_few_positions(uint32_t* positions, const uint32_t* others, uint32_t count, uint32_t slop,
+                             uint64_t* kept) {
   for (uint32_t i = 0; i < count; ++i) {
     const uint32_t* begin = others + size_t{i} * kFewPositions;
     for (uint32_t k = i * kFewPositions; k < (i + 1) * kFewPositions; ++k) {
-      if (std::find(begin, begin + kFewPositions, positions[k]) == begin + kFewPositions) positions[k] = kNoPosition;
+      auto is_near = [&](uint32_t other) { return positions[k] + slop - other <= 2 * slop; };
+      if (std::none_of(begin, begin + kFewPositions, is_near)) positions[k] = kNoPosition;
       if (k % 64 == 0) kept[k / 64] = 0;
       kept[k / 64] |= uint64_t{positions[k] != kNoPosition} << (k % 64);
     }

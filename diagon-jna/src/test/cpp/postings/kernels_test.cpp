@@ -105,8 +105,8 @@ TEST(KernelsTest, PositionKernelsMatchTheScalarKernels) {
     ASSERT_EQ(positions, other_positions);
     for (uint32_t i = 0; i < docs * kFewPositions; ++i) against[i] = below(4) == 0 ? kNoPosition : below(20);
     uint64_t kept[4] = {}, other_kept[4] = {};
-    kernels().intersect_few_positions(positions.data(), against.data(), docs, kept);
-    scalar_kernels().intersect_few_positions(other_positions.data(), against.data(), docs, other_kept);
+    kernels().intersect_few_positions(positions.data(), against.data(), docs, round % 3, kept);
+    scalar_kernels().intersect_few_positions(other_positions.data(), against.data(), docs, round % 3, other_kept);
     positions.resize(docs * kFewPositions);
     other_positions.resize(positions.size());
     ASSERT_EQ(positions, other_positions);

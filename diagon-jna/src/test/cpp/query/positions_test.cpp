@@ -34,7 +34,7 @@ class PositionQueriesTest : public ::testing::Test {
     *request.mutable_query() = query;
     request.set_size(10'000);
     request.set_memory_limit_bytes(64 << 20);
-    auto response = fixture_.search(request);
+    auto response = fixture_.search_each_way(request);
     std::map<std::string, float> result;
     auto ids = fixture_.ids(response);
     for (size_t i = 0; i < ids.size(); ++i) result[ids[i]] = response.top_hits().scores(static_cast<int>(i));
@@ -120,7 +120,7 @@ TEST_F(PositionQueriesTest, IntervalsScoreTheShortestMatchesByTheirLength) {
   for (int round = 0; round < 40; ++round) {
     std::vector<std::string> wanted{"w0", "w1", "w2", "w3", "w4"};
     std::shuffle(wanted.begin(), wanted.end(), random_);
-    wanted.resize(static_cast<size_t>(2 + pick(3)));
+    wanted.resize(static_cast<size_t>(2 + pick(4)));
     bool ordered = pick(2) == 0;
     int max_gaps = pick(4) - 1;
     std::map<std::string, float> expected;
@@ -162,6 +162,11 @@ TEST_F(PositionQueriesTest, AdjacentSpansScoreLikeAPhrase) {
   }
   EXPECT_FALSE(scores(phrase).empty());
   EXPECT_EQ(scores(spans), scores(phrase));
+  for (int slop = 0; slop < 6; ++slop) {  // one of the ways evaluates all candidates
+    spans.mutable_span()->set_slop(slop);
+    spans.mutable_span()->set_in_order(slop % 3 != 0);
+    EXPECT_GT(scores(spans).size(), scores(phrase).size());
+  }
 }
 
 TEST_F(PositionQueriesTest, APatternFindsThePositionsOfManyRareTerms) {
@@ -171,13 +176,20 @@ TEST_F(PositionQueriesTest, APatternFindsThePositionsOfManyRareTerms) {
   near.set_mode(v1::IntervalsRule::ORDERED);
   near.add_intervals()->mutable_match()->set_query("w0");
   near.add_intervals()->mutable_prefix()->set_prefix("rare");
-  auto found = scores(query);
+  v1::Query phrase;
+  auto& prefix = *phrase.mutable_match_phrase();
+  prefix.set_field("body");
+  prefix.mutable_query()->set_string_value("w0 rare");
+  prefix.set_last_token_is_prefix(true);
+  prefix.set_max_expansions(100);
+  const auto found = scores(query), by_phrase = scores(phrase);
   size_t expected = 0;
   for (const auto& [id, words] : documents_) {
     bool matches = false;
     for (size_t i = 0; i + 1 < words.size(); ++i)
       matches = matches || (words[i] == "w0" && words[i + 1].starts_with("rare"));
     EXPECT_EQ(found.contains(id), matches) << id;
+    EXPECT_EQ(by_phrase.contains(id), matches) << id;
     expected += matches ? 1 : 0;
   }
   EXPECT_GT(expected, 10u);

@@ -1,5 +1,7 @@
 #include "query/positions/evaluator.h"
 
+#include "query/positions/small_array.h"
+
 namespace diagon {
 namespace {
 
@@ -39,13 +41,13 @@ void PositionEvaluator::compute(const PositionSource& source, PositionReader& re
     }
     return;
   }
-  std::vector<const Intervals*> inputs;
-  for (uint32_t input : source.inputs) {
-    const Intervals& found = evaluate(input, reader);
-    if (found.empty() && needs_all_inputs(source.op) && !(is_difference(source.op) && !inputs.empty())) return;
-    inputs.push_back(&found);
+  if (source.inputs.empty()) return;
+  SmallArray<const Intervals*> found(source.inputs.size());
+  for (size_t i = 0; i < source.inputs.size(); ++i) {
+    found[i] = &evaluate(source.inputs[i], reader);
+    if (found[i]->empty() && needs_all_inputs(source.op) && !(is_difference(source.op) && i > 0)) return;
   }
-  if (inputs.empty()) return;
+  const IntervalInputs inputs(&found[0], source.inputs.size());
   if (source.op == PositionOperator::kFilter) {
     std::vector<double> described;
     for (const Interval& each : *inputs[0])

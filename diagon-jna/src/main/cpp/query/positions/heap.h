@@ -2,7 +2,8 @@
 
 #include <cstddef>
 #include <utility>
-#include <vector>
+
+#include "query/positions/small_array.h"
 
 namespace diagon {
 
@@ -11,12 +12,12 @@ namespace diagon {
 template <typename T, typename Less>
 class PositionHeap {
  public:
-  explicit PositionHeap(Less less) : less_(std::move(less)) {}
+  PositionHeap(size_t capacity, Less less) : items_(capacity), less_(std::move(less)) {}
 
   T& top() noexcept { return items_[0]; }
   void push(T item) {
-    size_t at = items_.size();
-    items_.push_back(std::move(item));
+    size_t at = size_++;
+    items_[at] = std::move(item);
     for (; at > 0 && less_(items_[at], items_[(at - 1) / 2]); at = (at - 1) / 2)
       std::swap(items_[at], items_[(at - 1) / 2]);
   }
@@ -24,15 +25,16 @@ class PositionHeap {
   void update_top() {
     for (size_t at = 0;;) {
       size_t child = 2 * at + 1;
-      if (child + 1 < items_.size() && less_(items_[child + 1], items_[child])) ++child;
-      if (child >= items_.size() || !less_(items_[child], items_[at])) return;
+      if (child + 1 < size_ && less_(items_[child + 1], items_[child])) ++child;
+      if (child >= size_ || !less_(items_[child], items_[at])) return;
       std::swap(items_[at], items_[child]);
       at = child;
     }
   }
 
  private:
-  std::vector<T> items_;
+  SmallArray<T> items_;
+  size_t size_ = 0;
   Less less_;
 };
 

@@ -20,9 +20,8 @@ void any_of(IntervalInputs inputs, Intervals& out) {
   for (const Intervals* input : inputs) out.insert(out.end(), input->begin(), input->end());
   // In this order an interval follows all intervals that it contains. The kept starts ascend, so a comparison with the
   // last kept interval is enough.
-  std::stable_sort(out.begin(), out.end(), [](const Interval& a, const Interval& b) {
-    return a.end != b.end ? a.end < b.end : a.start > b.start;
-  });
+  auto before = [](const Interval& a, const Interval& b) { return a.end != b.end ? a.end < b.end : a.start > b.start; };
+  if (!std::ranges::is_sorted(out, before)) std::ranges::stable_sort(out, before);  // which allocates
   size_t kept = 0;
   for (const Interval& interval : out) {
     if (kept > 0 && interval.start <= out[kept - 1].start) continue;
@@ -33,7 +32,7 @@ void any_of(IntervalInputs inputs, Intervals& out) {
 }
 
 // Moves the inputs behind the first one forward until each begins after the end of the one before it.
-bool follow(IntervalInputs inputs, std::vector<size_t>& at) {
+bool follow(IntervalInputs inputs, SmallArray<size_t>& at) {
   for (size_t i = 1; i < inputs.size(); ++i) {
     int32_t end = (*inputs[i - 1])[at[i - 1]].end;
     while (at[i] < inputs[i]->size() && (*inputs[i])[at[i]].start <= end) ++at[i];
@@ -43,11 +42,11 @@ bool follow(IntervalInputs inputs, std::vector<size_t>& at) {
 }
 
 void ordered(IntervalInputs inputs, Intervals& out) {
-  std::vector<size_t> at(inputs.size());
+  SmallArray<size_t> at(inputs.size());
   const Intervals& first = *inputs.front();
   IntervalInputs others = inputs.first(inputs.size() - 1);
   while (at[0] < first.size() && follow(inputs, at)) {
-    const Interval& last = (*inputs.back())[at.back()];
+    const Interval& last = (*inputs.back())[at[inputs.size() - 1]];
     Interval best;
     do {  // the latest start for this end is the shortest
       int32_t start = first[at[0]].start, gaps = last.end - start + 1;
@@ -69,7 +68,7 @@ void unordered(IntervalInputs inputs, Intervals& out) {
   auto before = [](const Cursor& a, const Cursor& b) {
     return a.at->start != b.at->start ? a.at->start < b.at->start : a.at->end > b.at->end;
   };
-  PositionHeap<Cursor, decltype(before)> heap(before);
+  PositionHeap<Cursor, decltype(before)> heap(inputs.size(), before);
   int32_t end = -1, covered = 0;
   auto enter = [&](const Interval& interval) {
     end = std::max(end, interval.end);
@@ -108,7 +107,7 @@ void unordered(IntervalInputs inputs, Intervals& out) {
 }
 
 void phrase(IntervalInputs inputs, Intervals& out) {
-  std::vector<size_t> at(inputs.size());
+  SmallArray<size_t> at(inputs.size());
   for (const Interval& first : *inputs[0]) {
     int32_t end = first.end;
     bool all = true;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "query/positions/proximity.h"
 #include "query/scorers/conjunction.h"
 #include "query/scorers/disjunction.h"
 
@@ -101,7 +102,10 @@ std::unique_ptr<Scorer> PositionsQuery::scorer(const QueryContext& context, size
   SegmentTerms terms(context, segment, documents_, terms_);
   auto approximation = terms.scorer(root.documents);
   if (approximation == nullptr) return nullptr;
-  return std::make_unique<PositionsScorer>(sources_, root.source, terms.take_positions(), std::move(approximation),
+  auto positions = terms.take_positions();
+  if (auto near = near_terms_scorer(sources_, root.source, positions, context.snapshot.segment(segment).max_doc()))
+    approximation = std::move(near);
+  return std::make_unique<PositionsScorer>(sources_, root.source, std::move(positions), std::move(approximation),
                                            score);
 }
 

@@ -13,7 +13,7 @@ bool starts_before(const Interval& a, const Interval& b) noexcept {
 
 // Spans that do not overlap, in the order of the inputs. The width is the number of positions between them.
 void near_in_order(IntervalInputs inputs, int32_t slop, Intervals& out) {
-  std::vector<size_t> at(inputs.size());
+  SmallArray<size_t> at(inputs.size());
   for (const Interval& first : *inputs[0]) {
     int32_t end = first.end;
     int64_t width = 0;
@@ -37,7 +37,7 @@ void near(IntervalInputs inputs, int32_t slop, Intervals& out) {
     const Interval* end;
   };
   auto before = [](const Cursor& a, const Cursor& b) { return starts_before(*a.at, *b.at); };
-  PositionHeap<Cursor, decltype(before)> heap(before);
+  PositionHeap<Cursor, decltype(before)> heap(inputs.size(), before);
   int32_t end = -1;
   int64_t covered = 0;
   auto enter = [&](const Interval& span) {
@@ -106,7 +106,7 @@ void combine_spans(const PositionSource& source, IntervalInputs inputs, Interval
       return;
     case PositionOperator::kSpanOr:
       for (const Intervals* input : inputs) out.insert(out.end(), input->begin(), input->end());
-      std::stable_sort(out.begin(), out.end(), starts_before);
+      if (!std::ranges::is_sorted(out, starts_before)) std::ranges::stable_sort(out, starts_before);
       return;
     case PositionOperator::kSpanNear: return near(inputs, source.a, out);
     case PositionOperator::kSpanNearInOrder: return near_in_order(inputs, source.a, out);

@@ -60,10 +60,9 @@ void TermPositions::read(uint32_t doc, std::vector<uint32_t>& positions) {
   for (auto& term : terms_) {
     uint32_t freq = term->freqs[doc];
     if (freq == 0) continue;
-    size_t size = positions.size();
-    positions.resize(size + freq + kKernelPadding);
-    term->finder.read(term->starts[doc], freq, 0, positions.data() + size);
-    positions.resize(size + freq);
+    if (decoded_.size() < freq + kKernelPadding) decoded_.resize(freq + kKernelPadding);
+    term->finder.read(term->starts[doc], freq, 0, decoded_.data());
+    for (uint32_t i = 0; i < freq; ++i) positions.push_back(decoded_[i]);
     ++lists;
   }
   for (auto at = std::lower_bound(rest_.begin(), rest_.end(), std::pair(docs_[doc], 0u));

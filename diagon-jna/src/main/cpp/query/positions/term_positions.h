@@ -27,6 +27,8 @@ class TermPositions {
 
   // The documents with one of the terms; null if there are none. TermPositions must outlive the result.
   std::unique_ptr<Scorer> documents() const { return documents_.scorer(); }
+  // Null unless there is exactly one term.
+  const PostingsList* only_list() const { return terms_.size() == 1 ? &terms_[0]->finder.list() : nullptr; }
   // Chooses the documents to read, at most kBatch, in ascending order.
   void locate(const uint32_t* docs, uint32_t count);
   // Replaces `positions` by those in the document with this index, in ascending order.
@@ -47,6 +49,7 @@ class TermPositions {
   std::vector<std::unique_ptr<Term>> terms_;
   std::vector<std::pair<uint32_t, uint32_t>> rest_;  // documents and positions of all other terms, ascending
   std::array<uint32_t, kBatch> docs_;
+  std::vector<uint32_t> decoded_;  // the positions of one term in one document, with padding
   MemoryBudget& memory_;
   uint64_t bytes_ = 0;
 };

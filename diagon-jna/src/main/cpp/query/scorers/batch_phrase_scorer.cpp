@@ -5,6 +5,7 @@
 
 #include "postings/kernels.h"
 #include "postings/postings.h"
+#include "query/scorers/batch.h"
 #include "query/scorers/window_scorer.h"
 
 namespace diagon {
@@ -25,14 +26,26 @@ bool are_near(const uint32_t* a, uint32_t a_size, const uint32_t* b, uint32_t b_
 
 BatchPhraseScorer::BatchPhraseScorer(const std::vector<PhraseTerm>& terms, uint32_t slop, uint32_t max_doc,
                                      const uint8_t* norms, const Bm25& similarity, float weight)
-    : max_doc_(max_doc), norms_(norms), norm_inverse_(similarity.norm_inverse.data()), weight_(weight) {
+    : slop_(std::min<uint32_t>(slop, INT32_MAX)),
+      max_doc_(max_doc),
+      norms_(norms),
+      norm_inverse_(similarity.norm_inverse.data()),
+      weight_(weight) {
   if (slop > 0) sloppy_.emplace(std::vector<PhraseSlot>(terms.begin(), terms.end()), slop);
   uint32_t last_offset = 0;
   for (const PhraseTerm& term : terms) last_offset = std::max(last_offset, term.offset);
+  last_offset += std::min(slop, kBatch);  // so that the first positions are not near kNoPosition
   for (const PhraseTerm& term : terms) terms_.push_back(std::make_unique<Term>(term, last_offset));
   // Bit sets read the postings of all terms, while a lead looks up only its own documents. So bit sets need a frequent
   // lead and no far more frequent term. kBatch also excludes short lists, which have no blocks for into_bit_set.
   use_bit_sets_ = cost() >= kBatch && terms_.back()->finder.list().doc_freq / 32 <= cost();
+}
+
+std::unique_ptr<Scorer> BatchPhraseScorer::of_near_terms(const std::vector<PhraseTerm>& terms, uint32_t slop,
+                                                         uint32_t max_doc) {
+  auto scorer = std::make_unique<BatchPhraseScorer>(terms, slop, max_doc, nullptr, *Bm25::constant(), 0.0f);
+  scorer->sloppy_.reset();
+  return scorer;
 }
 
 void BatchPhraseScorer::Term::make_room(uint32_t count) {
@@ -204,7 +217,7 @@ uint32_t BatchPhraseScorer::keep_matches(uint32_t* docs, uint32_t count, float m
 uint32_t BatchPhraseScorer::keep_matches_of_first(size_t terms, uint32_t* docs, uint32_t count, float min_score) {
   std::array<uint32_t, kChunk> few, many, min_freqs, max_freqs;
   if (frequencies_.size() < count) frequencies_.resize(count);
-  if (sloppy_) return keep_sloppy_matches_of_first(terms, docs, count, min_score);
+  const bool prunes = min_score >= 0 && !sloppy_;
   for (uint32_t from = 0; from < count; from += kChunk) {
     uint32_t n = std::min(count - from, kChunk), few_count = 0, many_count = 0;
     std::copy_n(terms_[0]->freqs.get() + from, n, min_freqs.data());
@@ -220,7 +233,7 @@ uint32_t BatchPhraseScorer::keep_matches_of_first(size_t terms, uint32_t* docs, 
     for (uint32_t i = 0; i < n; ++i) {
       // Avoids a branch: both lists get the document, and at most one count moves past it.
       few[few_count] = many[many_count] = from + i;
-      uint32_t wanted = min_score < 0 || score_of(docs[from + i], min_freqs[i]) > min_score ? 1 : 0;
+      uint32_t wanted = !prunes || score_of(docs[from + i], min_freqs[i]) > min_score ? 1 : 0;
       uint32_t is_few = max_freqs[i] <= kFewPositions ? 1 : 0;
       few_count += wanted & is_few;
       many_count += wanted & ~is_few;
@@ -228,6 +241,10 @@ uint32_t BatchPhraseScorer::keep_matches_of_first(size_t terms, uint32_t* docs, 
     std::fill_n(frequencies_.data() + from, n, 0);
     if (few_count != 0) count_few_positions(terms, few.data(), few_count);
     for (uint32_t i = 0; i < many_count; ++i) frequencies_[many[i]] = count_many_positions(terms, many[i]);
+    if (!sloppy_ || terms < terms_.size()) continue;
+    for (uint32_t i = from; i < from + n; ++i) {
+      if (frequencies_[i] > 0) frequencies_[i] = sloppy_frequency(i, docs[i], min_score);
+    }
   }
   uint32_t kept = 0;
   for (uint32_t i = 0; i < count; ++i) {
@@ -238,34 +255,17 @@ uint32_t BatchPhraseScorer::keep_matches_of_first(size_t terms, uint32_t* docs, 
   return kept;
 }
 
-uint32_t BatchPhraseScorer::keep_sloppy_matches_of_first(size_t terms, uint32_t* docs, uint32_t count,
-                                                         float min_score) {
-  const bool has_all = terms == terms_.size();
-  auto frequency_of = [&](uint32_t i) -> float {
-    // Each match but the first moves one term to its next position.
-    uint32_t most = 1;
-    for (size_t t = 0; t < terms; ++t) most += terms_[t]->freqs[i] - 1;
-    if (has_all && min_score >= 0 && score_of(docs[i], most) <= min_score) return 0;
-    const uint32_t first = terms_[0]->read(i, many_);
-    for (size_t t = 1; t < terms; ++t) {
-      const uint32_t size = terms_[t]->read(i, other_many_);
-      if (!are_near(many_.data(), first, other_many_.data(), size, sloppy_->slop())) return 0;
-      if (has_all) sloppy_->positions(t).assign(other_many_.data(), other_many_.data() + size);
-    }
-    if (!has_all) return 1;
-    sloppy_->positions(0).assign(many_.data(), many_.data() + first);
-    for (size_t t = 0; t < terms; ++t) {
-      for (uint32_t& position : sloppy_->positions(t)) position -= terms_[t]->shift;
-    }
-    return sloppy_->frequency();
-  };
-  uint32_t kept = 0;
-  for (uint32_t i = 0; i < count; ++i) {
-    frequencies_[kept] = frequency_of(i);
-    docs[kept] = docs[i];
-    kept += frequencies_[kept] > 0 ? 1 : 0;
+float BatchPhraseScorer::sloppy_frequency(uint32_t i, uint32_t doc, float min_score) {
+  // Each match but the first moves one term to its next position.
+  uint32_t most = 1;
+  for (const auto& term : terms_) most += term->freqs[i] - 1;
+  if (min_score >= 0 && score_of(doc, most) <= min_score) return 0;
+  for (size_t t = 0; t < terms_.size(); ++t) {
+    const uint32_t size = terms_[t]->read(i, many_);
+    sloppy_->positions(t).clear();
+    for (uint32_t k = 0; k < size; ++k) sloppy_->positions(t).push_back(many_[k] - terms_[t]->shift);
   }
-  return kept;
+  return sloppy_->frequency();
 }
 
 void BatchPhraseScorer::count_few_positions(size_t terms, const uint32_t* which, uint32_t count) {
@@ -274,7 +274,7 @@ void BatchPhraseScorer::count_few_positions(size_t terms, const uint32_t* which,
     Term& term = *terms_[t];
     uint32_t* positions = t == 0 ? few_.data() : other_few_.data();
     term.finder.read_few(which, count, term.freqs.get(), term.starts.get(), term.shift, positions);
-    if (t != 0) kernels().intersect_few_positions(few_.data(), positions, count, kept.data());
+    if (t != 0) kernels().intersect_few_positions(few_.data(), positions, count, slop_, kept.data());
   }
   constexpr uint32_t kPerWord = 64 / kFewPositions;
   for (uint32_t w = 0; w * kPerWord < count; ++w) {
@@ -290,7 +290,10 @@ uint32_t BatchPhraseScorer::count_many_positions(size_t terms, uint32_t i) {
   for (size_t t = 1; t < terms && found != 0; ++t) {
     uint32_t count = terms_[t]->read(i, other_many_);
     std::fill_n(other_many_.data() + count, kKernelPadding, kNoPosition);
-    found = kernels().intersect_positions(many_.data(), found, other_many_.data());
+    if (slop_ == 0)
+      found = kernels().intersect_positions(many_.data(), found, other_many_.data());
+    else if (!are_near(many_.data(), found, other_many_.data(), count, slop_))
+      return 0;
   }
   return found;
 }
@@ -328,11 +331,7 @@ uint32_t BatchPhraseScorer::apply(Occur occur, uint32_t* docs, double* scores, u
 
 void BatchPhraseScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words) {
   DIAGON_ASSERT(from % 64 == 0);
-  std::array<uint32_t, kBatch> docs;
-  for (uint32_t at = from; at < to;) {
-    uint32_t count = next_matches(at, to, -1, docs.data());
-    for (uint32_t i = 0; i < count; ++i) words[(docs[i] - from) >> 6] |= uint64_t{1} << ((docs[i] - from) & 63);
-  }
+  batches_into_bit_set(*this, from, to, words);
 }
 
 uint32_t BatchPhraseScorer::advance(uint32_t target) {

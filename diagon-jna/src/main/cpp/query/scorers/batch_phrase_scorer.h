@@ -32,6 +32,8 @@ class BatchPhraseScorer final : public Scorer {
   // terms: at least two, the rarest first.
   BatchPhraseScorer(const std::vector<PhraseTerm>& terms, uint32_t slop, uint32_t max_doc, const uint8_t* norms,
                     const Bm25& similarity, float weight);
+  // A filter for at least the documents in which the terms are at most `slop` away from their offsets to the rarest.
+  static std::unique_ptr<Scorer> of_near_terms(const std::vector<PhraseTerm>& terms, uint32_t slop, uint32_t max_doc);
 
   uint32_t advance(uint32_t target) override;
   float score() override { return score_; }
@@ -83,10 +85,11 @@ class BatchPhraseScorer final : public Scorer {
   // Keeps the documents that contain the phrase and may score above min_score. All of them contain the two rarest
   // terms. Sets frequencies_.
   uint32_t keep_matches(uint32_t* docs, uint32_t count, float min_score);
-  // The same for the phrase of the first `terms` terms.
+  // The same for the phrase of the first `terms` terms. With a slop and not all terms, it only tests whether they are
+  // near enough.
   uint32_t keep_matches_of_first(size_t terms, uint32_t* docs, uint32_t count, float min_score);
-  // The same with a slop. For some of the terms, it only tests whether they are near enough.
-  uint32_t keep_sloppy_matches_of_first(size_t terms, uint32_t* docs, uint32_t count, float min_score);
+  // Runs the sloppy matcher on candidate i, unless it cannot score above min_score.
+  float sloppy_frequency(uint32_t i, uint32_t doc, float min_score);
   // Sets frequencies_ for the documents which[0, count), at most kChunk. Each term occurs at most kFewPositions times
   // in them.
   void count_few_positions(size_t terms, const uint32_t* which, uint32_t count);
@@ -98,7 +101,7 @@ class BatchPhraseScorer final : public Scorer {
   MaxScoreCache& max_score_cache(Term& term);
 
   std::vector<std::unique_ptr<Term>> terms_;
-  uint32_t max_doc_;
+  uint32_t slop_, max_doc_;
   const uint8_t* norms_;
   const float* norm_inverse_;
   float weight_;

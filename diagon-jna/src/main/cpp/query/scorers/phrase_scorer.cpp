@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <utility>
 
 namespace diagon {
 namespace {
@@ -15,6 +16,20 @@ uint32_t advance_cursor(PostingsCursor& cursor, uint32_t& block, uint32_t doc) {
 }
 
 }  // namespace
+
+uint32_t PhrasePosition::seek(uint32_t wanted) {
+  const bool moves_all = wanted < std::exchange(target, wanted);
+  if (!moves_all && doc >= wanted) return doc;
+  uint32_t least = kNoMoreDocs;
+  for (size_t i = 0, size = docs.size(); i < size; ++i) {
+    if (moves_all)
+      docs[i] = advance_cursor(*cursors[i], blocks[i], wanted);
+    else if (docs[i] < wanted)
+      docs[i] = cursors[i]->advance(wanted);
+    least = std::min(least, docs[i]);
+  }
+  return doc = least;
+}
 
 PhraseScorer::PhraseScorer(std::vector<PhrasePosition> positions, uint32_t slop, const uint8_t* norms,
                            const Bm25& similarity, float weight)
@@ -29,6 +44,7 @@ PhraseScorer::PhraseScorer(std::vector<PhrasePosition> positions, uint32_t slop,
     cost_ = std::min(cost_, position.cost);
     max_cost = std::max(max_cost, position.cost);
     position.blocks.assign(position.cursors.size(), 0);
+    position.docs.resize(position.cursors.size());
     work_.test += static_cast<double>(position.cursors.size()) * kLookupWork + kPositionsWork;
   }
   work_.list = static_cast<double>(cost_) * work_.test;
@@ -38,16 +54,10 @@ PhraseScorer::PhraseScorer(std::vector<PhrasePosition> positions, uint32_t slop,
 }
 
 uint32_t PhraseScorer::next_candidate(uint32_t target) {
-  auto seek = [](PhrasePosition& position, uint32_t wanted) {
-    uint32_t min_doc = kNoMoreDocs;
-    for (size_t i = 0; i < position.cursors.size(); ++i)
-      min_doc = std::min(min_doc, advance_cursor(*position.cursors[i], position.blocks[i], wanted));
-    return min_doc;
-  };
   for (;;) {
     bool agreed = true;
     for (PhrasePosition& position : positions_) {
-      uint32_t doc = seek(position, target);
+      uint32_t doc = position.seek(target);
       if (doc == kNoMoreDocs) return kNoMoreDocs;
       if (doc != target) {
         target = doc;
@@ -102,6 +112,7 @@ void PhraseScorer::candidates_into_bit_set(uint32_t from, uint32_t to, uint64_t*
   for (size_t i = 0; i < positions_.size(); ++i) {
     one.fill(0);
     PhrasePosition& position = positions_[i];
+    position.target = kNoMoreDocs;  // the cursors move
     for (size_t c = 0; c < position.cursors.size(); ++c) {
       uint32_t block = position.blocks[c];
       position.cursors[c]->into_bit_set(block, from, to, one.data());
@@ -129,10 +140,7 @@ void PhraseScorer::for_each_match(uint32_t& from, uint32_t limit, float min_scor
   for (uint32_t w = 0; w < words.size(); ++w) {
     for (uint64_t word = words[w]; word != 0; word &= word - 1) {
       doc_ = base + w * 64 + static_cast<uint32_t>(std::countr_zero(word));
-      for (PhrasePosition& position : positions_) {
-        for (size_t i = 0; i < position.cursors.size(); ++i)
-          advance_cursor(*position.cursors[i], position.blocks[i], doc_);
-      }
+      for (PhrasePosition& position : positions_) position.seek(doc_);
       if (matches(min_score) && !f()) {
         from = doc_ + 1;
         return;
@@ -156,10 +164,7 @@ uint32_t PhraseScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t* docs
 bool PhraseScorer::matches_at(uint32_t doc) {
   doc_ = doc;
   for (PhrasePosition& position : positions_) {
-    bool any = false;
-    for (size_t i = 0; i < position.cursors.size(); ++i)
-      any |= advance_cursor(*position.cursors[i], position.blocks[i], doc) == doc;
-    if (!any) return false;
+    if (position.seek(doc) != doc) return false;
   }
   return matches(-1);
 }

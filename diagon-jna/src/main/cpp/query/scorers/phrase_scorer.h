@@ -14,6 +14,13 @@ struct PhrasePosition : PhraseSlot {
   std::vector<std::unique_ptr<PostingsCursor>> cursors{};
   uint64_t cost = 0;               // documents that contain one of the terms
   std::vector<uint32_t> blocks{};  // by cursor: where the search for the next document starts
+  // The cursors are at their first documents >= target, which are `docs`. The least of these is `doc`.
+  uint32_t target = kNoMoreDocs, doc = 0;
+  std::vector<uint32_t> docs{};
+
+  // Returns the first document >= wanted with one of the terms. Going forward, it moves only the cursors that are
+  // behind.
+  uint32_t seek(uint32_t wanted);
 };
 
 // Documents that contain any phrase, also one with several alternatives at a position. BatchPhraseScorer does the
