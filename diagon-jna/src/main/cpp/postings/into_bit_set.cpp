@@ -1,14 +1,15 @@
 #include <algorithm>
-#include <cstring>
 
 #include "postings/postings.h"
 
+#include "base/also_avx2.h"
 #include "base/assertions.h"
+#include "postings/branchless.h"
 
 namespace diagon {
 namespace {
 
-void set_bits(const uint32_t* docs, uint32_t count, uint32_t from, uint64_t* words) {
+DIAGON_ALSO_BMI2 void set_bits(const uint32_t* docs, uint32_t count, uint32_t from, uint64_t* words) {
   auto set = [&](uint32_t doc) { words[(doc - from) >> 6] |= uint64_t{1} << (doc & 63); };
   // Neighbouring documents share a word, and each store would wait for the previous one. So four quarters take turns.
   uint32_t quarter = count / 4;
@@ -23,27 +24,31 @@ void set_bits(const uint32_t* docs, uint32_t count, uint32_t from, uint64_t* wor
 
 // Sets the bits of those documents that are in [from, to).
 void set_bits_within(const uint32_t* docs, uint32_t count, uint32_t from, uint32_t to, uint64_t* words) {
-  const uint32_t* end = docs + count;
-  const uint32_t* begin = docs[0] < from ? std::lower_bound(docs, end, from) : docs;
-  if (begin != end && end[-1] >= to) end = std::lower_bound(begin, end, to);
-  set_bits(begin, static_cast<uint32_t>(end - begin), from, words);
+  const uint32_t begin = count_in_block_before(docs, count, from), end = count_in_block_before(docs, count, to);
+  if (begin < end) set_bits(docs + begin, end - begin, from, words);
 }
 
 // Copies the bits in [from, to) of a block that is a bit set.
-void copy_bits(const PostingsList& list, uint32_t block, uint32_t from, uint32_t to, uint64_t* words) {
-  uint32_t base = list.bits_from(block), count = list.references[block].bit_words;
-  uint32_t i = base < from ? (from - base) / 64 : 0;
-  if (base + 64 * i >= to || i >= count) return;
-  words += (base + 64 * i - from) / 64;
-  // The number of words that are completely before `to`.
-  uint32_t whole = std::min(count, (to - base) / 64);
-  const uint32_t* data = list.data_of(block);
-  for (; i < whole; ++i) {
-    uint64_t word;
-    std::memcpy(&word, data + 2 * i, sizeof(word));
-    *words++ |= word;
+[[gnu::always_inline]] inline void copy_bits(const PostingsList& list, uint32_t block, uint32_t from, uint32_t to,
+                                             uint64_t* words) {
+  const uint32_t base = list.bits_from(block);
+  uint32_t first = 0, end = list.references[block].bit_words;
+  if (base < from || base + 64 * end > to) [[unlikely]] {
+    if (std::max(base, from) >= to) return;
+    first = (std::max(base, from) - base) / 64;
+    if (const uint32_t cut = (to - base) / 64; cut < end) {
+      if (to % 64 != 0) words[(to - from) / 64] |= list.bit_word(block, cut) & ((uint64_t{1} << to % 64) - 1);
+      end = cut;
+    }
+    if (first >= end) return;
   }
-  if (i < count && base + 64 * i < to) *words |= list.bit_word(block, i) & ((uint64_t{1} << (to - base) % 64) - 1);
+  words += (base + 64 * first - from) / 64;
+  // Two words at a time. Blocks have too few for a wider loop.
+  typedef uint64_t Pair __attribute__((vector_size(16), aligned(4), may_alias));
+  const Pair* pairs = reinterpret_cast<const Pair*>(list.data_of(block) + 2 * first);
+  const uint64_t last = list.bit_word(block, end - 1);
+  for (size_t i = 0; i < (end - first) / 2; ++i) reinterpret_cast<Pair*>(words)[i] |= pairs[i];
+  words[end - first - 1] |= last;
 }
 
 // Calls decode(block) for each block from `block` on that has documents before `to` and is not a bit set, and copies

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 
 #include "query/scorers/batch.h"
 #include "query/scorers/window_scorer.h"
@@ -105,6 +106,12 @@ uint32_t ConjunctionScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t*
   if (min_competitive_score_ >= 0 && scores != nullptr && !scoring_.empty())
     return next_competitive_batch(from, limit, docs, scores);
   RequiredClause& lead = required_[0];
+  // If the second clause rejects most candidates, bit sets save their scores and lookups.
+  if (scores != nullptr && use_bit_sets_ && required_[lead_].scoring && doc_ == kBeforeFirst && from < max_doc_ &&
+      required_.size() > 1 && required_[1].scorer->cost() < max_doc_ / 2) {
+    const uint32_t base = from & ~63u;
+    return next_batch_by_bit_sets(from, base + std::min(window_size_, limit - base), docs, scores);
+  }
   uint32_t count = lead.scorer->next_batch(from, limit, docs, lead.scoring ? scores : nullptr);
   if (scores != nullptr && !lead.scoring) std::fill_n(scores, count, 0.0);
   return apply_all(1, docs, scores, count);
@@ -215,7 +222,8 @@ uint32_t ConjunctionScorer::next_batch_by_optional(uint32_t& from, uint32_t end,
 
 uint32_t ConjunctionScorer::next_batch_by_bit_sets(uint32_t& from, uint32_t end, uint32_t* docs, double* scores) {
   uint32_t base = from & ~63u;
-  std::array<uint64_t, kMaxWindow / 64> words{};
+  std::array<uint64_t, kMaxWindow / 64> words;
+  std::fill_n(words.begin(), window_size_ / 64, 0);
   required_into_bit_set(base, end, words.data());
   words[0] &= ~uint64_t{0} << (from - base);
   uint32_t count = count_bits(words.data(), (end - base + 63) / 64);
@@ -239,7 +247,7 @@ uint32_t ConjunctionScorer::next_batch_by_bit_sets(uint32_t& from, uint32_t end,
   std::fill_n(scores, count, 0.0);
   from = end;
   if (lead.scoring) {
-    lead.scorer->apply(Occur::kMust, docs, scores, count);
+    lead.scorer->apply(Occur::kShould, docs, scores, count);  // all of them match
     count = drop_non_competitive(min_competitive_score_ - max_score_from_[0], docs, scores, count);
   }
   return apply_others(true, docs, scores, count);
@@ -250,6 +258,7 @@ void ConjunctionScorer::required_into_bit_set(uint32_t from, uint32_t to, uint64
   std::array<uint64_t, kMaxWindow / 64> one;
   required_[0].scorer->into_bit_set(from, to, words);
   for (size_t i = 1; i < required_.size(); ++i) {
+    if (std::all_of(words, words + count, std::logical_not())) return;
     std::fill_n(one.begin(), count, 0);
     required_[i].scorer->into_bit_set(from, to, one.data());
     for (uint32_t w = 0; w < count; ++w) words[w] &= one[w];
@@ -261,7 +270,9 @@ void ConjunctionScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words
   if (use_bit_sets_ && prohibited_.is_listed) {
     while (from < to) {
       uint32_t end = from + std::min(window_size_, to - from), count = (end - from + 63) / 64;
-      std::array<uint64_t, kMaxWindow / 64> all{}, excluded{};
+      std::array<uint64_t, kMaxWindow / 64> all, excluded;
+      std::fill_n(all.begin(), count, 0);
+      std::fill_n(excluded.begin(), count, 0);
       required_into_bit_set(from, end, all.data());
       if (prohibited_.scorer != nullptr) prohibited_.scorer->into_bit_set(from, end, excluded.data());
       for (uint32_t w = 0; w < count; ++w) words[w] |= all[w] & ~excluded[w];

@@ -31,10 +31,13 @@ DisjunctionScorer::DisjunctionScorer(std::vector<std::unique_ptr<Scorer>> clause
     can_reread_window_ = can_reread_window_ && clause->can_reread_window();
   }
   max_score_sums_.resize(clauses_.size());
-  if (minimum_should_match_ > 2 && can_reread_window_) counting_gain_ = kBatch;
+  if (can_reread_window_) counting_gain_ = kBatch;
 }
 
-Work DisjunctionScorer::work() const { return sum_of_work(clauses_); }
+Work DisjunctionScorer::work() const {
+  if (!work_ || work_->setup != 0) work_ = sum_of_work(clauses_);  // a setup changes the work of its clause
+  return *work_;
+}
 
 uint32_t DisjunctionScorer::advance(uint32_t target) {
   DIAGON_ASSERT(before(target));
@@ -98,8 +101,14 @@ uint32_t DisjunctionScorer::apply(Occur occur, uint32_t* docs, double* scores, u
   bool scoring = scores != nullptr && occur != Occur::kMustNot;
   if (occur == Occur::kShould && !scoring) return count;
   if (count == 0) return 0;
+  std::vector<double> sums(count, 0);
+  if (occur == Occur::kShould && minimum_should_match_ == 1) {
+    for (auto& clause : clauses_) clause->apply(Occur::kShould, docs, sums.data(), count);
+    for (uint32_t i = 0; i < count; ++i) scores[i] += static_cast<float>(sums[i]);
+    return count;
+  }
   std::vector<uint32_t> matching(count, 0), matched(count);
-  std::vector<double> sums(count, 0), added(count);
+  std::vector<double> added(count);
   for (auto& clause : clauses_) {
     std::copy_n(docs, count, matched.begin());
     if (scoring) added.assign(count, 0);
@@ -137,10 +146,10 @@ void DisjunctionScorer::into_bit_set(uint32_t from, uint32_t to, uint64_t* words
 }
 
 void DisjunctionScorer::minimum_should_match_into_bit_set(uint32_t base, uint32_t to, uint64_t* words) {
-  MatchCounts counts(clauses_.size());
-  MatchCounts::Window one;
+  MatchCounts& counts = match_counts_ ? *match_counts_ : match_counts_.emplace(clauses_.size());
+  counts.clear();
+  alignas(32) MatchCounts::Window one{};
   for (auto& clause : clauses_) {
-    one.fill(0);
     clause->into_bit_set(base, to, one.data());
     counts.add(one);
   }
@@ -204,15 +213,13 @@ uint32_t DisjunctionScorer::apply_non_essential(size_t clauses, uint32_t* docs, 
   std::array<uint32_t, kBatch> hits;
   std::array<double, kBatch> added;
   for (size_t c = clauses; c-- > 0 && count != 0;) {
+    const double needed = min_competitive_score_ - max_score_of_first(c + 1);
     uint32_t kept = 0;
     for (uint32_t i = 0; i < count; ++i) {
       docs[kept] = docs[i];
       scores[kept] = scores[i];
       matching[kept] = matching[i];
-      kept +=
-          scores[i] > min_competitive_score_ - max_score_of_first(c + 1) && matching[i] + c + 1 >= minimum_should_match_
-              ? 1
-              : 0;
+      kept += (scores[i] > needed) & (matching[i] + c + 1 >= minimum_should_match_);
     }
     count = kept;
     std::copy_n(docs, count, hits.begin());
@@ -242,14 +249,18 @@ uint32_t DisjunctionScorer::next_batch_by_counting(uint32_t& from, uint32_t to, 
   if (scores == nullptr) return count;
   std::fill_n(scores, count, 0.0);
   counting_gain_ += static_cast<int64_t>(cost_ * (to - base) / max_doc_ - count * clauses_.size() * kApplyCost);
-  return apply(Occur::kMust, docs, scores, count);
+  for (size_t i = 0; i < clauses_.size() && count != 0; ++i) clauses_[i]->apply(Occur::kShould, docs, scores, count);
+  return count;
 }
 
 uint32_t DisjunctionScorer::next_minimum_should_match_batch(uint32_t& from, uint32_t limit, uint32_t* docs,
                                                             double* scores) {
   uint32_t base = from & ~63u;
   uint32_t to = std::min(limit, base + kBatch);
-  if (scores == nullptr || counting_gain_ >= 0) return next_batch_by_counting(from, to, docs, scores);
+  // Many documents match two clauses, so pruning then beats counting.
+  const bool prefers_pruning = minimum_should_match_ == 2 && min_competitive_score_ >= 0;
+  if (scores == nullptr || (counting_gain_ >= 0 && !prefers_pruning))
+    return next_batch_by_counting(from, to, docs, scores);
   size_t first_essential = 0;
   if (min_competitive_score_ >= 0) {
     if (from >= window_end_) update_window_max_scores(from);

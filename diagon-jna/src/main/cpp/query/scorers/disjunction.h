@@ -78,6 +78,7 @@ class DisjunctionScorer final : public Scorer {
   uint32_t minimum_should_match_;
   uint32_t max_doc_;
   uint64_t cost_ = 0;
+  mutable std::optional<Work> work_;
   int64_t counting_gain_ = -1;  // postings that next_batch_by_counting has saved; below 0 it is not used for scores
   float min_competitive_score_ = -1;
   uint32_t window_end_ = 0;                  // the maximum scores hold for documents before this one
@@ -85,6 +86,7 @@ class DisjunctionScorer final : public Scorer {
   std::vector<double> max_score_sums_;       // [i]: the sum of the maximum scores of by_max_score_[0, i]
   bool can_reread_window_ = true;            // whether all clauses can
   // Created on first use.
+  std::optional<MatchCounts> match_counts_;
   std::unique_ptr<DenseScoreWindow> dense_window_;
   std::unique_ptr<SparseScoreWindow> sparse_window_;
 };

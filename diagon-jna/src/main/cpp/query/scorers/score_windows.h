@@ -19,8 +19,8 @@ class MatchCounts {
   explicit MatchCounts(size_t clauses);
 
   void clear();
-  // Increments the counters of the documents whose bits are set.
-  void add(const Window& matches);
+  // Increments the counters of the documents whose bits are set, and clears these bits.
+  void add(Window& matches);
   // Sets the bits of the documents with a count of at least `least`, and clears the others.
   void at_least(size_t least, uint64_t* words) const;
   uint32_t count_of(uint32_t place) const noexcept {
@@ -32,6 +32,7 @@ class MatchCounts {
 
  private:
   std::vector<Window> planes_;
+  size_t added_ = 0;  // clauses since clear
 };
 
 // Adds up the scores of several clauses in one window, for windows with many matches. Keeps scores in an array by
@@ -86,6 +87,7 @@ class SparseScoreWindow {
   std::vector<uint16_t> matches_;            // by document - from_; 0 unless the document is in places_
   std::array<uint32_t, kBatch + 1> places_;  // one slot more, because add() writes before it decides
   uint32_t count_ = 0;
+  MatchCounts::Window candidates_;
   std::array<uint32_t, kBatch> docs_;
   std::array<double, kBatch> scores_;
 };

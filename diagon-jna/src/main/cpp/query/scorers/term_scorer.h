@@ -3,6 +3,7 @@
 #include <array>
 #include <memory>
 #include <optional>
+#include <span>
 
 #include "query/scorer.h"
 #include "query/scorers/max_score_cache.h"
@@ -54,7 +55,6 @@ class TermScorer final : public Scorer {
     if (feature_ != nullptr) return feature_->score(weight_, freq);
     return Bm25::score(weight_, static_cast<float>(freq), norm_inverse_of(doc));
   }
-  void score_all(const uint32_t* freqs, const Floats& norm_inverses, uint32_t count, Floats& scores) const;
   void score_all(const uint32_t* docs, const uint32_t* freqs, uint32_t count, Floats& scores) const;
   // The block that contains the first document >= doc; block_count if there is none.
   uint32_t block_of(uint32_t doc);
@@ -75,19 +75,11 @@ class TermScorer final : public Scorer {
                             uint32_t* docs);
   MaxScoreCache& max_scores();
   float short_max_score();
-  // The block in which documents are looked up: the cursor's block, or a block that is stored as a bit set.
-  struct OpenBlock {
-    uint32_t first = 1, last = 0;    // the documents that it covers
-    bool empty = true;               // no posting among them
-    const uint32_t* bits = nullptr;  // of a block stored as a bit set
-    uint32_t bits_from = 0;
-  };
-  // Opens the block that covers the document.
-  OpenBlock open_block(uint32_t doc);
-  // The index of the document in the cursor's block; kPostingsBlock if it is not there.
-  uint32_t index_of(uint32_t doc) const noexcept;
-  // The number of documents before the word in the bit set of block_.
-  uint32_t rank_of(uint32_t word) noexcept;
+  // Writes the indexes of the documents that have the term to `hits`, and returns their number. Writes their
+  // frequencies too, unless `freqs` is null.
+  uint32_t look_up(const uint32_t* docs, uint32_t count, uint32_t* hits, uint32_t* freqs);
+  // Replaces indexes in a block by the frequencies there.
+  void read_freqs(uint32_t block, std::span<uint32_t> values);
 
   std::unique_ptr<PostingsCursor> cursor_;
   const PostingsList& list_;
@@ -104,8 +96,6 @@ class TermScorer final : public Scorer {
   uint32_t shallow_block_ = 0;  // moved by advance_shallow
   float short_max_score_ = -1;  // below 0: not computed
   std::optional<MaxScoreCache> max_scores_;
-  uint32_t ranked_block_ = UINT32_MAX;       // the block of ranks_
-  std::array<uint8_t, kMaxBitWords> ranks_;  // of a block stored as a bit set: the number of documents before each word
 };
 
 }  // namespace diagon

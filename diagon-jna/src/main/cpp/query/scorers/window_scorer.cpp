@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "postings/branchless.h"
 #include "postings/kernels.h"
 #include "query/scorers/batch.h"
 
@@ -109,7 +110,13 @@ uint32_t list_bits(const uint64_t* words, uint32_t word_count, uint32_t base, ui
 }
 
 uint32_t list_few_bits(const uint64_t* words, uint32_t word_count, uint32_t base, uint32_t* docs) noexcept {
-  return scalar_kernels().list_bits(words, word_count, base, docs);
+  uint32_t count = 0;
+  for (uint32_t first = 0; first < word_count; first += kMaxBitWords) {
+    for_each_sparse_bit(
+        std::min(kMaxBitWords, word_count - first), [&](uint32_t w) { return words[first + w]; },
+        [&](uint32_t w, uint32_t bit) { docs[count++] = base + 64 * (first + w) + bit; });
+  }
+  return count;
 }
 
 }  // namespace diagon
