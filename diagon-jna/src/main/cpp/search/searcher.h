@@ -82,6 +82,8 @@ class ShardSearcher {
   bool aggregate_slice(const Slice& slice);
   // Whether documents that do not sort among the top hits may be skipped, once enough matches are counted.
   bool can_skip_by_sort() const;
+  // Whether the descending score is the first key of the sort.
+  bool sorts_by_score_first() const;
   // Collects one batch of matches. Returns false if the search is complete.
   bool collect_batch(size_t segment, uint32_t* docs, double* scores, uint32_t count);
   uint32_t drop_deleted(const BitSet* live, uint32_t* docs, double* scores, uint32_t count) const;
@@ -115,6 +117,7 @@ class ShardSearcher {
   bool all_match_ = false;                               // in that segment
   uint32_t window_ = 512;  // documents that are scored at once. It doubles until there are enough hits
   bool counts_hits_ = false;
+  bool counts_only_sparse_ = false;  // whether counts_hits_ ends when matches turn out to be dense
   uint64_t total_ = 0;
   bool total_is_known_ = false;  // whether total_ is final
   bool total_is_lower_bound_ = false;

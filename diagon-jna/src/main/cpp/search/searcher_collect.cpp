@@ -19,6 +19,8 @@ constexpr uint32_t kCountWindow = 4 * kBatch;
 constexpr uint64_t kSparseRatio = 8;
 // For counting, matches are listed if at most one document in this many matches: if finding them is costly, and if not.
 constexpr uint64_t kVerySparseRatio = 64, kRareRatio = 1024;
+// Matches are counted while they are scored if at most one document in this many matches, apart from the first few.
+constexpr uint64_t kCountWhileScoringRatio = 64, kFirstCountedHits = 32;
 
 // Returns the live matches of the next window, read as a bit set. `from` is a multiple of kBatch.
 uint32_t next_live_batch(Scorer& scorer, const BitSet& live, uint32_t& from, uint32_t limit, uint32_t* docs) {
@@ -158,14 +160,16 @@ bool ShardSearcher::top_scores_slice(const Slice& slice) {
   for (uint32_t from = slice.from; from < slice.to && !is_complete();) {
     if (skips()) matches_->set_min_competitive_score(top_scores_->min_competitive_score());
     // Windows are small until there is a minimum competitive score, unless all matches are counted.
-    uint32_t limit = counts_hits_ || top_scores_->full() || slice.to - from <= window_ ? slice.to : from + window_;
-    if (!top_scores_->full()) window_ = std::min(window_ * 2, kDocsPerDeadlineCheck);
+    const bool is_small = counts_hits_ ? counts_only_sparse_ : !top_scores_->full();
+    uint32_t limit = !is_small || slice.to - from <= window_ ? slice.to : from + window_;
+    if (is_small) window_ = std::min(window_ * 2, kDocsPerDeadlineCheck);
     uint32_t count = matches_->next_batch(from, limit, docs.data(), scores.data());
     DIAGON_ASSERT(count == 0 || (docs[0] >= slice.from && docs[count - 1] < std::min(from, limit)));
     count = drop_deleted(live, docs.data(), scores.data(), count);
     if (counts_hits_) {
       total_ += count;
-      counts_hits_ = total_ <= request_.track_total_hits_up_to();
+      const bool is_sparse = total_ <= kFirstCountedHits + (base + std::min(from, limit)) / kCountWhileScoringRatio;
+      counts_hits_ = !has_counted_enough() && (is_sparse || !counts_only_sparse_);
       total_is_lower_bound_ = !counts_hits_;
     }
     collect_hits({docs.data(), count}, scores.data(), base);
@@ -202,9 +206,14 @@ bool ShardSearcher::collect_slice(const Slice& slice) {
   return true;
 }
 
+bool ShardSearcher::sorts_by_score_first() const {
+  return request_.sort().empty() || (request_.sort(0).score() && request_.sort(0).descending());
+}
+
 bool ShardSearcher::can_skip_by_sort() const {
   if (top_fields_ == nullptr || !all_matches_are_hits() || request_.size() == 0) return false;
-  return request_.sort().empty() ? weight_->can_prune() : !report_scores_ && top_fields_->has_bounds();
+  if (!sorts_by_score_first()) return !report_scores_ && top_fields_->has_bounds();
+  return weight_->can_prune() && (request_.sort().empty() || !weight_->has_constant_score());
 }
 
 std::vector<size_t> ShardSearcher::leading_segments() const {
@@ -236,7 +245,7 @@ void ShardSearcher::collect_skipping() {
       const bool has_many_pages =
           !request_.search_after().empty() && scorer->cost() > std::max(request_.size(), kBatch);
       const bool is_dense =
-          scorer->cost() >= max_doc / (2 * ZoneMap::kDocs) || request_.sort().empty() || has_many_pages;
+          scorer->cost() >= max_doc / (2 * ZoneMap::kDocs) || sorts_by_score_first() || has_many_pages;
       if (may_skip && try_collect_by_index(s, scorer))
         total_is_lower_bound_ |= !total_is_known_;
       else if (may_skip && is_dense && !scores_needed_ && top_fields_->prefers_later_docs(max_doc))
@@ -263,10 +272,10 @@ bool ShardSearcher::collect_forwards(size_t segment, Scorer& scorer, bool skips)
     uint32_t end = max_doc;
     if (skips && has_counted_enough()) {
       total_is_lower_bound_ |= !total_is_known_;
-      if (!request_.sort().empty())
+      if (!sorts_by_score_first())
         from = top_fields_->next_competitive(from, max_doc, end);
-      else if (const auto score = top_fields_->min_competitive_score())
-        scorer.set_min_competitive_score(*score);
+      else if (const auto score = top_fields_->min_competitive_score())  // a later key may win a tie
+        scorer.set_min_competitive_score(request_.sort_size() > 1 ? next_float_below(*score) : *score);
       if (from >= max_doc) break;
     }
     const uint32_t count =
@@ -361,13 +370,15 @@ void ShardSearcher::collect_hits(std::span<const uint32_t> docs, const double* s
     return;
   }
   if (!top_scores_) return;
-  for (size_t i = 0; i < docs.size(); ++i) {
-    auto score = static_cast<float>(scores[i]);
-    if (after_score_ &&
-        (score > *after_score_ || (score == *after_score_ && after_doc_ && base + docs[i] <= *after_doc_)))
-      continue;
-    top_scores_->collect(score, base + docs[i]);
+  size_t first = 0;  // of the documents since the last one of an earlier page
+  for (size_t i = 0; after_score_ && i < docs.size(); ++i) {
+    const auto score = static_cast<float>(scores[i]);
+    if (score > *after_score_ || (score == *after_score_ && after_doc_ && base + docs[i] <= *after_doc_)) {
+      if (first < i) top_scores_->collect(docs.subspan(first, i - first), scores + first, base);
+      first = i + 1;
+    }
   }
+  top_scores_->collect(docs.subspan(first), scores + first, base);
 }
 
 }  // namespace diagon

@@ -184,7 +184,7 @@ class PruningTest : public ::testing::Test {
       }
       case 0: return words(v1::OR, 1);
       case 1: return words(v1::OR, 2 + pick(8));
-      case 2: return words(v1::AND, 2 + pick(2));
+      case 2: return words(v1::AND, 2 + pick(2) + pick(2) * pick(12));
       case 3: return words(v1::OR, 3 + pick(4), std::to_string(2 + pick(2)));
       case 4: return phrase(2 + pick(3));
       default: {
@@ -288,6 +288,16 @@ TEST_F(PruningTest, TopHitsAreThoseOfASearchWithoutPruning) {
         ASSERT_LE(best.top_hits().total_hits(), matching);
         ASSERT_TRUE(best.top_hits().total_is_lower_bound() || best.top_hits().total_hits() == matching);
       }
+    }
+    if (round % 4 == 0) {  // a field decides between equal scores
+      v1::ShardSearchRequest sorted = request;
+      sorted.add_sort()->set_score(true);
+      sorted.mutable_sort(0)->set_descending(true);
+      sorted.add_sort()->set_field("number");
+      if (pick(2) == 0) sorted.set_collapse_field("number");
+      const v1::TopHits pruned = fixture_.search(sorted).top_hits();
+      sorted.set_min_score(0);  // prevents pruning
+      ASSERT_TRUE(std::ranges::equal(pruned.docs(), fixture_.search(sorted).top_hits().docs()));
     }
     request.set_size(0);
     request.set_track_total_hits_up_to(UINT64_MAX);

@@ -12,15 +12,21 @@ namespace {
 
 TEST(TopScoreCollectorTest, KeepsTheTopHitsForAnySize) {
   std::mt19937 random(test_seed(42));
-  for (uint32_t size : {1u, 2u, 10u, 256u, 257u, 1000u}) {
+  for (uint32_t size : {1u, 2u, 10u, 128u, 129u, 1000u}) {
     for (uint32_t documents : {0u, 1u, 255u, 256u, 1000u, 20'000u}) {
-      TopScoreCollector queue(size);
+      TopScoreCollector queue(size), other(size);
       std::vector<ScoreDoc> all;
-      for (uint32_t doc = 0; doc < documents; ++doc) {
-        auto score = static_cast<float>(random() % 3000);
-        all.push_back({score, doc});
-        if (!queue.full() || score > queue.min_competitive_score()) queue.collect(score, doc);
+      while (all.size() < documents) {
+        const auto base = static_cast<uint32_t>(all.size());
+        std::vector<uint32_t> docs(std::min<size_t>(1 + random() % 200, documents - base));
+        std::vector<double> scores;
+        for (uint32_t i = 0; i < docs.size(); ++i) {
+          all.push_back({static_cast<float>(random() % 3000) - 100, base + (docs[i] = i)});
+          scores.push_back(all.back().score);
+        }
+        (random() % 4 == 0 ? other : queue).collect(docs, scores.data(), base);
       }
+      queue.merge(other);
       std::stable_sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.score > b.score; });
       all.resize(std::min(size, documents));
       ASSERT_EQ(queue.empty(), all.empty());
