@@ -4,6 +4,7 @@ import com.sun.jna.Platform;
 import io.diagon.benchmarks.Machine;
 import io.diagon.benchmarks.corpus.Corpus;
 import io.diagon.benchmarks.engine.Stopwatch.Turns;
+import io.diagon.engine.NativeShardEngine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -33,6 +34,7 @@ public final class EngineBenchmark {
     /** @param arguments see {@link EngineOptions} */
     public static void main(String[] arguments) throws IOException {
         EngineBenchmark benchmark = new EngineBenchmark(arguments);
+        NativeShardEngine.setFileVersion(benchmark.options.fileVersion());
         benchmark.report.line("# Diagon beside Lucene " + Version.LATEST);
         benchmark.report.line("");
         benchmark.report.line(Machine.description());
@@ -52,7 +54,9 @@ public final class EngineBenchmark {
         double theirRate = BuiltIndex.in(
                 theirs, corpus.identity() + " " + Version.LATEST, path -> LuceneWriter.build(path, corpus, variant));
         double ourRate = BuiltIndex.in(
-                ours, corpus.identity() + " " + library(), path -> DiagonWriter.build(path, corpus, variant));
+                ours,
+                corpus.identity() + " " + library() + " " + options.fileVersion(),
+                path -> DiagonWriter.build(path, corpus, variant));
         Map<String, List<Workload>> classes = Workloads.of(options, options.words(theirs));
         try (LuceneEngine lucene = new LuceneEngine(theirs);
                 DiagonEngine diagon = new DiagonEngine(ours)) {

@@ -29,6 +29,7 @@ import org.apache.lucene.store.FSDirectory;
  * @param passes measured passes over each class
  * @param threads numbers of concurrent searches; one measurement for each
  * @param variants of the index
+ * @param fileVersion of Diagon's segments
  * @param work directory of the indices
  * @param report Markdown file for the tables; empty means none
  */
@@ -42,6 +43,7 @@ record EngineOptions(
         int passes,
         List<Integer> threads,
         List<Variant> variants,
+        int fileVersion,
         Path work,
         String report) {
     static EngineOptions parse(String[] arguments) {
@@ -56,6 +58,7 @@ record EngineOptions(
                         Map.entry("passes", "7"),
                         Map.entry("threads", "1,2"),
                         Map.entry("variants", "one,natural,deleted"),
+                        Map.entry("file-version", "10"),
                         Map.entry("work", "target/bench"),
                         Map.entry("report", "")),
                 arguments);
@@ -69,6 +72,7 @@ record EngineOptions(
                 given.number("passes"),
                 given.numbers("threads"),
                 given.list("variants").stream().map(Variant::of).toList(),
+                given.number("file-version"),
                 Path.of(given.text("work")),
                 given.text("report"));
     }
