@@ -160,7 +160,7 @@ class InnerHitsTest extends SharedClusterTest {
 
     /** A hit with a version is decoded as a whole. */
     @Test
-    void copiedHitsHaveTheBytesOfDecodedHits() throws Exception {
+    void copiedHitsEqualDecodedHitsAndThoseOfScrolls() throws Exception {
         List<String> ids = List.of("a", "b", "%22", "c", "%C3%A9", "d".repeat(200), "e", "f", "g");
         for (int i = 0; i < ids.size(); i++) {
             send(
@@ -174,6 +174,19 @@ class InnerHitsTest extends SharedClusterTest {
                     send("GET", "/plain/_search?version=true&" + options, "{}").replace("\"_version\":1,", "");
             assertThat(send("GET", "/plain/_search?" + options, "{}"))
                     .endsWith(decoded.substring(decoded.indexOf("\"hits\"")));
+        }
+        for (String order : List.of("q=t:a", "sort=n", "sort=_doc")) { // the only shard continues these scrolls
+            String id = json("GET", "/plain/_search?scroll=1m&size=1&" + order, "{}")
+                    .path("_scroll_id")
+                    .asString();
+            var all = json("GET", "/plain/_search?" + order, "{}").at("/hits/hits");
+            for (int i = 1; i <= ids.size(); i++) {
+                assertThat(json("GET", "/_search/scroll/" + id, "{}")
+                                .at("/hits/hits/0")
+                                .toString())
+                        .isEqualTo(all.path(i).toString());
+            }
+            send("DELETE", "/_search/scroll/" + id, "");
         }
     }
 

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.search.fanout.Deadline;
@@ -235,6 +236,14 @@ public final class PointsInTime {
             }
         }
         return readers;
+    }
+
+    /** Whether the only shard of the scroll can add the position to its search, which saves a call. */
+    boolean continuesOnShard(SearchContext scroll) {
+        ClusterState now = state.get();
+        return scroll.getReadersCount() == 1
+                && now.featureLevel() >= FeatureLevels.VERSION_1_1
+                && now.node(scroll.getReaders(0).getNodeId()) != null;
     }
 
     /** The sort values after which the next page of a scroll starts. */

@@ -72,7 +72,18 @@ final class Scrolls {
 
     /** @param request carries the timeout and the memory; its body and targets are replaced by those of the scroll */
     PendingResult<SearchResponse> next(SearchRequest request, SearchContext context, long keepAliveMillis) {
-        return pointsInTime.scrollPosition(context).thenStart(after -> page(request, context, keepAliveMillis, after));
+        if (!pointsInTime.continuesOnShard(context)) {
+            return pointsInTime
+                    .scrollPosition(context)
+                    .thenStart(after -> page(request, context, keepAliveMillis, after));
+        }
+        SearchContext.Builder continued = context.toBuilder();
+        continued.getBodyBuilder().setContinuesScroll(true);
+        return page(request, continued.build(), keepAliveMillis, SortKey.getDefaultInstance())
+                .recover(SearchPhaseException.class, failure -> {
+                    SearchException cause = failure.ofFirstShard();
+                    throw cause.code() == ErrorCode.SEARCH_CONTEXT_MISSING ? cause : failure;
+                });
     }
 
     /** For a caller that keeps the position itself: the sort key of the last hit. Only the first page has a total. */

@@ -1,14 +1,18 @@
 package io.diagon.datanode.api.search;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.datanode.storage.shard.IndexShard;
 import io.diagon.datanode.storage.shard.ShardCounters;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.node.ListReadersResponse;
+import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.OpenReadersRequest;
 import io.diagon.protocol.node.ShardTarget;
+import io.diagon.protocol.search.ShardSearchRequest;
+import io.diagon.protocol.search.SortKey;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.settings.RequestSettings;
 import io.diagon.settings.Setting;
@@ -216,6 +220,23 @@ public final class OpenReaders {
     /** Where the next page of a scroll starts. Only its first reader knows this. */
     public ByteString scrollPosition(String id) {
         return get(id).scrollPosition;
+    }
+
+    /** The request for the engine. Protobuf merges messages that follow each other. */
+    ByteString searchRequest(NodeQueryRequest request, ShardTarget target) {
+        if (!request.getContinuesScroll()) {
+            return request.getShardSearchRequest();
+        }
+        try {
+            SortKey position = SortKey.parseFrom(scrollPosition(target.getReaderId()));
+            return request.getShardSearchRequest()
+                    .concat(ShardSearchRequest.newBuilder()
+                            .addAllSearchAfter(position.getValuesList())
+                            .build()
+                            .toByteString());
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new SearchException(ErrorCode.INTERNAL, "the position of a scroll is malformed", malformed);
+        }
     }
 
     /** Stores where the scroll continues. Fails if the reader is closed or its index is deleted. */

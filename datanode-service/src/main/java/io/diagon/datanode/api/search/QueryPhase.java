@@ -413,7 +413,7 @@ public final class QueryPhase {
         private ByteString searchEngine(ReaderLeases.Lease lease, long limitMillis) {
             Supplier<ByteString> call = () -> lease.searcher()
                     .search(
-                            shared.request.getShardSearchRequest(),
+                            readers.searchRequest(shared.request, target),
                             target.getOrdinal(),
                             limitMillis,
                             shared.cancellation);

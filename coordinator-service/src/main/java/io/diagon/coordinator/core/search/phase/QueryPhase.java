@@ -131,6 +131,11 @@ public final class QueryPhase {
         } else if (cache != null) {
             request.setRequestCache(cache);
         }
+        // The other searches of the same body, such as collations, have no hits.
+        if (plan.body().getContinuesScroll()
+                && plan.requests().get(group.variant()).getSize() > 0) {
+            request.setContinuesScroll(true).setRequestCache(false);
+        }
         return request.addAllTargets(group.targets());
     }
 
