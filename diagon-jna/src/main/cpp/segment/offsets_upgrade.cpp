@@ -9,17 +9,16 @@
 namespace diagon {
 namespace {
 
-// Returns false if the source cannot be parsed now. Highlighters then go on analyzing its texts.
-bool parse_again(const Schema& schema, StoredDocument& document, ParsedDocuments& out) {
+// Returns false if the source is short, or cannot be read or parsed now. Highlighters then go on analyzing its texts.
+bool parse_again(const Schema& schema, const Segment& segment, uint32_t doc, ParsedDocuments& out) {
   ParseOptions options{{SIZE_MAX, SIZE_MAX}};
   options.acknowledged = options.leave_unmapped = options.has_routing = true;
   v1::IndexMapping missing;
   out.clear();
   try {
-    return out.add(schema, document, options, missing);
-  } catch (const Error&) {
-    return false;
-  } catch (const std::bad_alloc&) {
+    StoredDocument document = segment.document(doc, true);
+    return document.source.size() >= StoredOffsets::kMinTextBytes && out.add(schema, document, options, missing);
+  } catch (const std::exception&) {
     return false;
   }
 }
@@ -43,9 +42,7 @@ OffsetsUpgrade::OffsetsUpgrade(const std::vector<Segment>& inputs, const Schema*
     if (std::ranges::none_of(schema->fields(), wants_offsets)) return;
     for (uint32_t doc = 0; doc < segment.max_doc(); ++doc) {
       out.check_stopped();
-      if (!segment.is_live(doc)) continue;
-      StoredDocument document = segment.document(doc, true);
-      if (document.source.size() >= StoredOffsets::kMinTextBytes && parse_again(*schema, document, parsed))
+      if (segment.is_live(doc) && parse_again(*schema, segment, doc, parsed))
         add_document(*segment.core(), input, doc, parsed);
     }
   }
