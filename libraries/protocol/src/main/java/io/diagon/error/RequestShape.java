@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
+import io.diagon.protocol.common.Value;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -87,6 +88,10 @@ public final class RequestShape {
         }
         int length = in.readRawVarint32();
         if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+            if (field.isRepeated() && field.getMessageType().equals(Value.getDescriptor())) {
+                in.skipRawBytes(length); // their lengths would give each list of terms another hash
+                return 1;
+            }
             int outerLimit = in.pushLimit(length);
             long hash = hash(field.getMessageType(), in);
             in.popLimit(outerLimit);

@@ -75,6 +75,21 @@ class RequestShapeTest {
     }
 
     @Test
+    void onlyTheNumberOfTermsChangesTheHash() {
+        assertThat(hashOfTerms("a", "longer"))
+                .isEqualTo(hashOfTerms("longer", "ab"))
+                .isNotEqualTo(hashOfTerms("a"));
+    }
+
+    private static long hashOfTerms(String... terms) {
+        ShardSearchRequest.Builder search = ShardSearchRequest.newBuilder();
+        for (String term : terms) {
+            search.getQueryBuilder().getTermsBuilder().addValuesBuilder().setStringValue(term);
+        }
+        return hash(search.build());
+    }
+
+    @Test
     void describesADocumentByItsMemberNamesEvenIfItIsTruncated() {
         WriteBatch batch = WriteBatch.newBuilder()
                 .addOperations(WriteOperation.newBuilder()
