@@ -179,24 +179,39 @@ class TermsAggregator final : public StreamingAggregator {
       return by_key[static_cast<uint64_t>(key) - static_cast<uint64_t>(keys_.first())];
     };
     for (uint32_t i = 0; i < buckets.size(); ++i) bucket_of(buckets[i].key) = buckets[i].bucket = i;
+    auto select_single = [&](std::span<const uint32_t> docs) {
+      matched_.resize(docs.size());
+      matched_buckets_.resize(docs.size());
+      size_t count = 0;
+      auto add = [&](size_t i, int64_t value) {  // without a branch, which would often be mispredicted
+        matched_[count] = docs[i];
+        matched_buckets_[count] = bucket_of(keys_.key_of(value));
+        count += matched_buckets_[count] != kNoBucket;
+      };
+      each_value(column_, docs, add, [](size_t) {});
+      matched_.resize(count);
+    };
+    auto select_any = [&](std::span<const uint32_t> docs) {
+      matched_.clear();
+      matched_buckets_.clear();
+      auto add = [&](size_t i, int64_t key) {
+        const uint32_t bucket = bucket_of(key);
+        // A document counts once per key.
+        if (bucket == kNoBucket ||
+            (!matched_.empty() && matched_.back() == docs[i] && matched_buckets_.back() == bucket))
+          return;
+        matched_.push_back(docs[i]);
+        matched_buckets_.push_back(bucket);
+      };
+      each_value(
+          column_, docs, [&](size_t i, int64_t value) { add(i, keys_.key_of(value)); },
+          [&](size_t i) {
+            if (keys_.missing()) add(i, *keys_.missing());
+          });
+    };
     deferred_->replay([this](size_t segment) { begin_segment(segment); },
                       [&](std::span<const uint32_t> docs) {
-                        matched_.clear();
-                        matched_buckets_.clear();
-                        auto add = [&](size_t i, int64_t key) {
-                          const uint32_t bucket = bucket_of(key);
-                          // A document counts once per key.
-                          if (bucket == kNoBucket ||
-                              (!matched_.empty() && matched_.back() == docs[i] && matched_buckets_.back() == bucket))
-                            return;
-                          matched_.push_back(docs[i]);
-                          matched_buckets_.push_back(bucket);
-                        };
-                        each_value(
-                            column_, docs, [&](size_t i, int64_t value) { add(i, keys_.key_of(value)); },
-                            [&](size_t i) {
-                              if (keys_.missing()) add(i, *keys_.missing());
-                            });
+                        column_ != nullptr && column_->is_dense() ? select_single(docs) : select_any(docs);
                         sub_aggregators_.collect(matched_, matched_buckets_.data());
                       });
   }

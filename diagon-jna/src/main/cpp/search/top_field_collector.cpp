@@ -204,7 +204,10 @@ void TopFieldCollector::collect(std::span<const uint32_t> docs, const double* sc
 void TopFieldCollector::collect_step(std::span<const uint32_t> docs, const double* scores, const uint32_t* owners) {
   size_t fields = comparators_.size();
   Hits* hits = owners_.data();
-  for (size_t i = 0; i < docs.size(); ++i) {
+  // If later documents are better, as in a sort by the newest, each would replace a hit.
+  const bool goes_backwards = !docs.empty() && batch_[docs.size() - 1] < batch_[0];
+  for (size_t n = 0; n < docs.size(); ++n) {
+    const size_t i = goes_backwards ? docs.size() - 1 - n : n;
     if (owners != nullptr) hits = &hits_of(owners[i]);
     if (batch_[i] > hits->max_first_key) continue;
     std::vector<Entry>& heap = hits->heap;
