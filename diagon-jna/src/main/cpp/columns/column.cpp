@@ -60,6 +60,36 @@ Column::Column(const SectionFile& file, std::string_view field, uint32_t documen
     sorted.emplace(sorted_codes());
 }
 
+void Column::gather_arrays(std::span<const uint32_t> docs,
+                           const std::function<void(std::span<const uint64_t>, const uint32_t*)>& use) const {
+  std::array<uint32_t, kArrayStep> indexes, owners;
+  std::array<uint64_t, kArrayStep> begins, ends, found;  // `found` has the indexes of codes, and then the codes
+  uint32_t count = 0;
+  auto flush = [&] {
+    if (value_count <= UINT32_MAX) {
+      std::copy_n(found.begin(), count, indexes.begin());
+      codes.gather({indexes.data(), count}, found.data());
+    } else {
+      for (uint32_t i = 0; i < count; ++i) found[i] = codes[found[i]];
+    }
+    use({found.data(), std::exchange(count, 0)}, owners.data());
+  };
+  for (uint32_t from = 0; from < docs.size(); from += kArrayStep) {
+    const auto step = docs.subspan(from, std::min<size_t>(kArrayStep, docs.size() - from));
+    std::ranges::transform(step, indexes.begin(), [](uint32_t doc) { return doc + 1; });
+    offsets_.gather(step, begins.data());
+    offsets_.gather({indexes.data(), step.size()}, ends.data());
+    for (uint32_t i = 0; i < step.size(); ++i) {
+      for (uint64_t at = begins[i]; at < ends[i]; ++at) {
+        found[count] = at;
+        owners[count] = from + i;
+        if (++count == kArrayStep) flush();
+      }
+    }
+  }
+  flush();
+}
+
 int64_t to_sortable(double value) noexcept {
   if (std::isnan(value)) return 0x7FF8000000000000;
   auto bits = std::bit_cast<int64_t>(value);

@@ -85,6 +85,11 @@ class Column {
     const uint64_t begin = offsets_[doc];
     return {begin, std::max(begin, offsets_[doc + uint64_t{1}])};
   }
+  // Passes the codes of the documents of a multi-valued column to `use`, at most kArrayStep at once. Code i is one of
+  // docs[owners[i]].
+  static constexpr uint32_t kArrayStep = 512;
+  void gather_arrays(std::span<const uint32_t> docs,
+                     const std::function<void(std::span<const uint64_t> codes, const uint32_t* owners)>& use) const;
   int64_t value_of(uint64_t code) const noexcept { return static_cast<int64_t>(static_cast<uint64_t>(base) + code); }
   int64_t value_at(uint64_t index) const { return value_of(codes[index]); }
   // The lowest value of a document that has one.

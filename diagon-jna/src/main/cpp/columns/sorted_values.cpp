@@ -36,11 +36,9 @@ void radix_sort(std::vector<T>& items, Key key) {
 void sort_codes(std::vector<uint64_t>& codes) { radix_sort(codes, std::identity{}); }
 
 std::pair<uint64_t, uint64_t> SortedValues::places_of(uint64_t least, uint64_t greatest) const {
-  const uint64_t begin =
-      least == 0 ? 0 : codes.partition_point(0, codes.size(), [least](uint64_t code) { return code < least; });
-  auto is_within = [greatest](uint64_t code) { return code <= greatest; };
-  return {begin,
-          least == greatest ? skip_while(begin, 0, is_within) : codes.partition_point(begin, codes.size(), is_within)};
+  const uint64_t begin = least == 0 ? 0 : codes.lower_bound(0, codes.size(), least);
+  if (least == greatest) return {begin, skip_while(begin, 0, [least](uint64_t code) { return code == least; })};
+  return {begin, greatest == UINT64_MAX ? codes.size() : codes.lower_bound(begin, codes.size(), greatest + 1)};
 }
 
 void SortedValuesWriter::sort_pending() {

@@ -40,26 +40,31 @@ ValueIndex::Cell ValueIndex::cell_of(uint64_t begin, uint64_t end) const {
 std::array<ValueIndex::Cell, 2> ValueIndex::split(const Cell& cell) const {
   uint64_t middle = cell.begin + cell.size() / 2;
   if (order == Order::kPoints) {
-    const uint64_t bit = std::bit_floor(to_z_order(cell.low) ^ to_z_order(cell.high));
-    middle = keys.codes.partition_point(cell.begin + 1, cell.end - 1, [bit](uint64_t key) { return (key & bit) == 0; });
+    const uint64_t low = to_z_order(cell.low);
+    middle = keys.codes.lower_bound(cell.begin + 1, cell.end - 1, low | std::bit_floor(low ^ to_z_order(cell.high)));
   }
   return {cell_of(cell.begin, middle), cell_of(middle, cell.end)};
 }
 
-ValueIndex::Cover ValueIndex::cover(const std::function<Overlap(const Cell&)>& overlap, size_t max_crossing) const {
-  Cover found;
+std::optional<ValueIndex::Cell> ValueIndex::cell_around(int64_t south_west, int64_t north_east) const {
+  // The curve ascends with each coordinate.
+  const auto [begin, end] = keys.places_of(to_z_order(south_west), to_z_order(north_east));
+  return begin < end ? std::optional(cell_of(begin, end)) : std::nullopt;
+}
+
+void ValueIndex::refine(Cover& found, const std::function<Overlap(const Cell&)>& overlap, size_t max_crossing) const {
   std::vector<Cell> open, level;
   auto add = [&](const Cell& cell) {
     const Overlap part = overlap(cell);
     if (part != Overlap::kNone)
       (part == Overlap::kAll ? found.inside : cell.is_leaf() ? found.crossing : open).push_back(cell);
   };
-  for (add(root()); !open.empty() && open.size() <= max_crossing; level.clear()) {
+  std::ranges::for_each(std::exchange(found.crossing, {}), add);
+  for (; !open.empty() && open.size() <= max_crossing; level.clear()) {
     level.swap(open);
     for (const Cell& cell : level) std::ranges::for_each(split(cell), add);
   }
   found.crossing.insert(found.crossing.end(), open.begin(), open.end());
-  return found;
 }
 
 }  // namespace diagon

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <vector>
 
 #include "columns/sorted_values.h"
@@ -30,6 +31,7 @@ class ValueIndex {
     uint64_t size() const noexcept { return end - begin; }
     bool is_leaf() const noexcept { return size() <= kLeafSize || low == high; }
   };
+  // Cells that have all values of a query.
   struct Cover {
     std::vector<Cell> inside, crossing;
   };
@@ -43,9 +45,10 @@ class ValueIndex {
   Cell root() const { return cell_of(0, docs.size()); }
   // The cell is no leaf.
   std::array<Cell, 2> split(const Cell& cell) const;
-  // Returns cells that have all values of a query. It splits the crossing ones until they are leaves, or more than
-  // `max_crossing`.
-  Cover cover(const std::function<Overlap(const Cell&)>& overlap, size_t max_crossing = SIZE_MAX) const;
+  // A cell with all points between two corners; nothing if there is none.
+  std::optional<Cell> cell_around(int64_t south_west, int64_t north_east) const;
+  // Splits the crossing cells of a query until they are leaves, or more than `max_crossing`.
+  void refine(Cover& found, const std::function<Overlap(const Cell&)>& overlap, size_t max_crossing = SIZE_MAX) const;
   int64_t value_of(uint64_t key) const noexcept;
 
   const Order order;

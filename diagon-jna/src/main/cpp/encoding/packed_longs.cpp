@@ -181,8 +181,8 @@ void PackedLongs::fail() { fail_corrupt("packed integers are inconsistent"); }
 
 [[gnu::always_inline]] inline void PackedLongs::decode(uint64_t number, uint32_t* out) const {
   const Block block = block_at(number);
-  const auto add = static_cast<uint32_t>(block.header.base - subtrahend_), limit = static_cast<uint32_t>(limit_);
-  const auto slope = static_cast<uint32_t>(block.header.slope);
+  const auto add = static_cast<uint32_t>(block.header->base - subtrahend_), limit = static_cast<uint32_t>(limit_);
+  const auto slope = static_cast<uint32_t>(block.header->slope);
   // The differences of values that fit into 32 bits have neither upper bits nor a shift.
   unpack_interleaved(block.words, std::min(block.bits, 32u), add, slope == 0 ? limit : UINT32_MAX, out);
   if (slope != 0) add_line(slope, limit, out);
@@ -197,7 +197,7 @@ void PackedLongs::decode(uint64_t number, uint64_t* out) const {
   const Block block = block_at(number);
   unpack_interleaved(block.words, std::min(block.bits, 32u), 0, UINT32_MAX, low.data());
   if (block.bits > 32) unpack_interleaved(block.words + kPackedBlock, block.bits - 32, 0, UINT32_MAX, high.data());
-  widen(low.data(), block.bits > 32 ? high.data() : nullptr, block.header, block.header.base - subtrahend_, out);
+  widen(low.data(), block.bits > 32 ? high.data() : nullptr, *block.header, block.header->base - subtrahend_, out);
   if (!section_.is_trusted() && limit_ != UINT64_MAX) limit_block(limit_, out);
 }
 
@@ -222,14 +222,28 @@ template <typename T>
 void PackedLongs::gather(std::span<const uint32_t> indexes, T* out) const {
   DIAGON_ASSERT(indexes.empty() || std::ranges::max(indexes) < size_);
   if (headers_ == nullptr) return void(std::fill_n(out, indexes.size(), static_cast<T>(constant_)));
+  // For ascending indexes, one look ahead shows whether a block has enough reads to be worth decoding.
+  auto is_sparse = [indexes](size_t i) {
+    return i + kReadsPerDecode >= indexes.size() || (indexes[i + kReadsPerDecode] ^ indexes[i]) >= kPackedBlock;
+  };
   for (size_t i = 0; i < indexes.size();) {
-    const uint32_t block = indexes[i] / kPackedBlock, first = block * kPackedBlock;
-    // For ascending indexes, one look ahead shows whether the block has enough reads to be worth decoding.
-    if (i + kReadsPerDecode >= indexes.size() || indexes[i + kReadsPerDecode] - first >= kPackedBlock) {
-      out[i] = static_cast<T>((*this)[indexes[i]]);
-      ++i;
+    if (is_sparse(i)) {
+      // Single values mostly miss the CPU's caches. Several are requested before the first is read, so they wait
+      // together.
+      std::array<Block, 32> blocks;
+      size_t count = 0;
+      do {
+        if (const size_t ahead = i + count + blocks.size(); ahead < indexes.size() && groups_ == nullptr)
+          __builtin_prefetch(headers_ + indexes[ahead] / kPackedBlock);
+        const Block& block = blocks[count] = block_at(indexes[i + count] / kPackedBlock);
+        const uint32_t row = indexes[i + count] % kPackedBlock / 4;
+        __builtin_prefetch(block.words + row * std::min(block.bits, 32u) / 32 * 4);
+        if (block.bits > 32) __builtin_prefetch(block.words + kPackedBlock + row * (block.bits - 32) / 32 * 4);
+      } while (++count < blocks.size() && i + count < indexes.size() && is_sparse(i + count));
+      for (size_t k = 0; k < count; ++k, ++i) out[i] = static_cast<T>(value_in(blocks[k], indexes[i] % kPackedBlock));
       continue;
     }
+    const uint32_t block = indexes[i] / kPackedBlock, first = block * kPackedBlock;
     uint32_t others = i + kPackedBlock > indexes.size() || indexes[i + kPackedBlock - 1] != first + kPackedBlock - 1;
     if (others == 0) {
       for (uint32_t k = 0; k < kPackedBlock; ++k) others |= indexes[i + k] ^ (first + k);
@@ -258,6 +272,23 @@ template void PackedLongs::read(uint64_t, size_t, uint32_t*) const;
 template void PackedLongs::read(uint64_t, size_t, uint64_t*) const;
 template void PackedLongs::gather(std::span<const uint32_t>, uint32_t*) const;
 template void PackedLongs::gather(std::span<const uint32_t>, uint64_t*) const;
+
+uint64_t PackedLongs::lower_bound(uint64_t from, uint64_t to, uint64_t value) const {
+  if (headers_ == nullptr || from >= to) return from < to && constant_ < value ? to : from;
+  // The header of a block bounds its first value, so the search for the block mostly reads no data.
+  auto begins_below = [&](uint64_t block) {
+    const PackedHeader* header = header_at(block);
+    const uint64_t base = header->base - subtrahend_;
+    if (header->slope == 0) return base < value;
+    // With a slope, the base is less than 2^bits below the first value. It may have wrapped around.
+    const uint64_t end = base + (uint64_t{1} << (header[1].offset - header[0].offset) % 64);
+    return (base < end && (value <= base || end <= value) ? base : (*this)[block * kPackedBlock]) < value;
+  };
+  const uint64_t next = bisect(from / kPackedBlock + 1, (to - 1) / kPackedBlock + 1, begins_below);
+  const Block block = block_at(next - 1);
+  return bisect(std::max(from, (next - 1) * kPackedBlock), std::min(to, next * kPackedBlock),
+                [&](uint64_t i) { return value_in(block, i % kPackedBlock) < value; });
+}
 
 uint64_t PackedLongs::Cursor::read(uint64_t index) {
   const uint64_t block = index / kPackedBlock;

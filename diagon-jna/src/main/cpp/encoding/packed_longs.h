@@ -87,14 +87,7 @@ class PackedLongs {
 
   uint64_t size() const noexcept { return size_; }
   uint64_t operator[](uint64_t index) const {
-    if (headers_ == nullptr) return constant_;
-    const Block block = block_at(index / kPackedBlock);
-    const auto i = static_cast<uint32_t>(index % kPackedBlock);
-    uint64_t difference = interleaved_value(block.words, std::min(block.bits, 32u), i);
-    if (block.bits > 32) [[unlikely]]
-      difference |= uint64_t{interleaved_value(block.words + kPackedBlock, block.bits - 32, i)} << 32;
-    return std::min(block.header.base - subtrahend_ + line(block.header, i) + (difference << block.header.shift),
-                    limit_);
+    return headers_ == nullptr ? constant_ : value_in(block_at(index / kPackedBlock), index % kPackedBlock);
   }
   // These write `count` values from an index on, or the values at the indexes. T is uint64_t, or uint32_t if the limit
   // fits into it.
@@ -103,18 +96,13 @@ class PackedLongs {
   template <typename T>
   void gather(std::span<const uint32_t> indexes, T* out) const;
 
+  // Returns the first index in [from, to) whose value is at least `value`, or `to`. The whole sequence ascends.
+  uint64_t lower_bound(uint64_t from, uint64_t to, uint64_t value) const;
   // Returns the first index in [from, to) for which the predicate is false, or `to`. The predicate must be true up to
   // some value, and false from there on.
   template <typename Holds>
   uint64_t partition_point(uint64_t from, uint64_t to, Holds&& holds) const {
-    while (from < to) {
-      const uint64_t middle = from + (to - from) / 2;
-      if (holds((*this)[middle]))
-        from = middle + 1;
-      else
-        to = middle;
-    }
-    return from;
+    return bisect(from, to, [&](uint64_t i) { return holds((*this)[i]); });
   }
 
   // The same, but faster if the result is near `guess`: the steps away from it double.
@@ -154,12 +142,25 @@ class PackedLongs {
 
  private:
   struct Block {
-    const PackedHeader& header;
+    const PackedHeader* header;
     const uint32_t* words;
     uint32_t bits;
   };
 
-  [[gnu::always_inline]] Block block_at(uint64_t block) const {
+  // Like partition_point, for a predicate of indexes.
+  template <typename Holds>
+  static uint64_t bisect(uint64_t from, uint64_t to, Holds&& holds) {
+    while (from < to) {
+      const uint64_t middle = from + (to - from) / 2;
+      if (holds(middle))
+        from = middle + 1;
+      else
+        to = middle;
+    }
+    return from;
+  }
+  // The next header can be read too.
+  [[gnu::always_inline]] const PackedHeader* header_at(uint64_t block) const {
     if (groups_ != nullptr) {
       const PackedGroup& group = groups_[block / 32];
       section_.need(&group, sizeof(group));
@@ -167,12 +168,23 @@ class PackedLongs {
     }
     const PackedHeader* header = headers_ + block;
     section_.need(header, 2 * sizeof(PackedHeader));
+    return header;
+  }
+  [[gnu::always_inline]] Block block_at(uint64_t block) const {
+    const PackedHeader* header = header_at(block);
     const uint32_t bits = header[1].offset - header[0].offset;
     if (bits > 64 || uint64_t{header->offset} + bits > data_units_) [[unlikely]]
       fail();
     const auto* words = reinterpret_cast<const uint32_t*>(section_.data()) + uint64_t{4} * header->offset;
     section_.need(words, 16 * (bits + 2));  // interleaved_value reads beyond the block, at most into the two headers
-    return {*header, words, bits};
+    return {header, words, bits};
+  }
+  [[gnu::always_inline]] uint64_t value_in(const Block& block, uint32_t i) const noexcept {
+    const PackedHeader& header = *block.header;
+    uint64_t difference = interleaved_value(block.words, std::min(block.bits, 32u), i);
+    if (block.bits > 32) [[unlikely]]
+      difference |= uint64_t{interleaved_value(block.words + kPackedBlock, block.bits - 32, i)} << 32;
+    return std::min(header.base - subtrahend_ + line(header, i) + (difference << header.shift), limit_);
   }
   // Write kPackedBlock values.
   void decode(uint64_t block, uint32_t* out) const;

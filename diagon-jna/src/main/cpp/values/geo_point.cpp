@@ -172,6 +172,12 @@ bool GeoBox::contains(int64_t low, int64_t high) const noexcept {
   return contains(low) && contains(high) && (static_cast<uint32_t>(low) - west_ <= static_cast<uint32_t>(high) - west_);
 }
 
+std::pair<int64_t, int64_t> GeoBox::corners() const noexcept {
+  const bool crosses = static_cast<int32_t>(west_ + width_) < static_cast<int32_t>(west_);
+  return {uint64_t{south_} << 32 | (crosses ? 0x80000000 : west_),
+          uint64_t{south_ + height_} << 32 | (crosses ? 0x7FFFFFFF : west_ + width_)};
+}
+
 bool GeoBox::overlaps(int64_t low, int64_t high) const noexcept {
   auto meets = [](uint32_t start, uint32_t length, int64_t from, int64_t to) {
     const auto first = static_cast<uint32_t>(from), last = static_cast<uint32_t>(to);

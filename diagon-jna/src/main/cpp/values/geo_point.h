@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string_view>
+#include <utility>
 
 #include "diagon/v1/common.pb.h"
 
@@ -44,6 +45,8 @@ class GeoBox {
   // These take the south-west and the north-east corner of another box.
   bool contains(int64_t low, int64_t high) const noexcept;
   bool overlaps(int64_t low, int64_t high) const noexcept;
+  // The south-west and the north-east corner. Those of a box across the date line span all longitudes.
+  std::pair<int64_t, int64_t> corners() const noexcept;
   // The lowest and the highest value of points at these latitudes.
   int64_t lowest() const noexcept { return static_cast<int64_t>(uint64_t{south_} << 32); }
   int64_t highest() const noexcept { return static_cast<int64_t>(uint64_t{south_ + height_} << 32 | UINT32_MAX); }

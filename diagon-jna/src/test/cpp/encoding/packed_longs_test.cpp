@@ -43,6 +43,17 @@ TEST(PackedLongsTest, RunsOfAnyWidthAndSlopeRoundTrip) {
     for (size_t i = 0; i < indexes.size(); ++i) ASSERT_EQ(gathered[i], numbers[indexes[i]]);
     packed.read(numbers.size() - rest.size(), rest.size(), rest.data());
     ASSERT_TRUE(std::equal(rest.rbegin(), rest.rend(), numbers.rbegin()));
+
+    numbers.resize(std::min<size_t>(numbers.size(), 700));
+    std::ranges::sort(numbers);
+    const auto sorted_file = packed_file(numbers);
+    const PackedLongs sorted(sorted_file->section("n"), numbers.size(), UINT64_MAX, numbers[0]);
+    for (int n = 0; n < 30; ++n) {
+      const auto [from, to] = std::minmax({random() % numbers.size(), 1 + random() % numbers.size()});
+      const uint64_t value = sorted[random() % numbers.size() & (n % 2 == 0 ? -kPackedBlock : ~0u)] + random() % 3 - 1;
+      ASSERT_EQ(sorted.lower_bound(from, to, value),
+                sorted.partition_point(from, to, [value](uint64_t each) { return each < value; }));
+    }
   }
 }
 

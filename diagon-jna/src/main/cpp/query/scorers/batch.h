@@ -48,13 +48,16 @@ void for_each_kept(const uint32_t* docs, const uint32_t* kept, uint32_t count, F
   }
 }
 
+// Sets the bit doc - from of each document. `from` is a multiple of 64.
+inline void set_bits(std::span<const uint32_t> docs, uint32_t from, uint64_t* words) noexcept {
+  for (uint32_t doc : docs) words[(doc - from) / 64] |= uint64_t{1} << (doc % 64);
+}
+
 // Scorer::into_bit_set for a scorer that finds its matches as lists.
 inline void batches_into_bit_set(Scorer& scorer, uint32_t from, uint32_t to, uint64_t* words) {
   std::array<uint32_t, kBatch> docs;
-  for (uint32_t at = from; at < to;) {
-    const uint32_t count = scorer.next_batch(at, to, docs.data(), nullptr);
-    for (uint32_t i = 0; i < count; ++i) words[(docs[i] - from) / 64] |= uint64_t{1} << (docs[i] % 64);
-  }
+  for (uint32_t at = from; at < to;)
+    set_bits({docs.data(), scorer.next_batch(at, to, docs.data(), nullptr)}, from, words);
 }
 
 // Rounds the scores of a nested query to float. Every way to evaluate a query does this, so that all of them add up the

@@ -150,7 +150,7 @@ void ColumnScorer::scan(uint32_t from, uint32_t to, uint64_t* words) {
   mark_present(column_, from, to, present.data());
   const uint32_t count =
       keep_accepted(docs.data(), list_bits(present.data(), (to - from + 63) / 64, from, docs.data()));
-  for (uint32_t i = 0; i < count; ++i) words[(docs[i] - from) / 64] |= uint64_t{1} << (docs[i] % 64);
+  set_bits({docs.data(), count}, from, words);
 }
 
 uint32_t ColumnScorer::keep_matches(uint32_t* docs, uint32_t count) {
@@ -171,24 +171,12 @@ uint32_t ColumnScorer::keep_accepted(uint32_t* docs, uint32_t count) {
       accept({codes.data(), size}, &flags[from]);
     }
   } else {
-    std::array<uint32_t, kStep> owners;
-    std::array<uint8_t, kStep> accepted;
-    uint32_t size = 0;
-    auto flush = [&] {
-      accept({codes.data(), size}, accepted.data());
-      for (uint32_t v = 0; v < size; ++v) flags[owners[v]] |= accepted[v];
-      size = 0;
-    };
-    ColumnCursor cursor(column_);
-    for (uint32_t i = 0; i < count; ++i) {
-      flags[i] = 0;
-      for (auto [at, end] = cursor.indexes_of(docs[i]); at < end; ++at) {
-        codes[size] = cursor.code_at(at);
-        owners[size] = i;
-        if (++size == kStep) flush();
-      }
-    }
-    flush();
+    std::fill_n(flags.begin(), count, 0);
+    column_.gather_arrays({docs, count}, [&](std::span<const uint64_t> values, const uint32_t* owners) {
+      std::array<uint8_t, Column::kArrayStep> accepted;
+      accept(values, accepted.data());
+      for (size_t v = 0; v < values.size(); ++v) flags[owners[v]] |= accepted[v];
+    });
   }
   return keep_if(docs, nullptr, count, [&](uint32_t i) { return flags[i] != 0; });
 }

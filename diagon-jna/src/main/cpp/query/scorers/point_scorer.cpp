@@ -18,8 +18,9 @@ Overlap overlap_of(const PointRegion& region, const ValueIndex::Cell& cell) {
 
 class PointScorer final : public ColumnScorer {
  public:
-  PointScorer(const Column& column, PointRegion region, const Deadline* deadline, const Estimate& estimate)
-      : ColumnScorer(column, estimate), region_(std::move(region)), deadline_(deadline) {}
+  PointScorer(const Column& column, PointRegion region, ValueIndex::Cover cover, const Deadline* deadline,
+              const Estimate& estimate)
+      : ColumnScorer(column, estimate), region_(std::move(region)), cover_(std::move(cover)), deadline_(deadline) {}
 
  private:
   bool has(int64_t point) const {
@@ -37,11 +38,11 @@ class PointScorer final : public ColumnScorer {
     auto is_late = [&] {
       return has_expired |= ++cells % kCellsPerCheck == 0 && deadline_ != nullptr && deadline_->expired();
     };
-    const auto cover = index.cover(
-        [&](const ValueIndex::Cell& cell) { return is_late() ? Overlap::kNone : overlap_of(region_, cell); });
-    for (const ValueIndex::Cell& cell : cover.inside) add_docs(index, cell.begin, cell.end, docs);
+    index.refine(cover_,
+                 [&](const ValueIndex::Cell& cell) { return is_late() ? Overlap::kNone : overlap_of(region_, cell); });
+    for (const ValueIndex::Cell& cell : cover_.inside) add_docs(index, cell.begin, cell.end, docs);
     PackedLongs::Cursor keys(index.keys.codes), owners(index.docs);
-    for (const ValueIndex::Cell& cell : cover.crossing) {
+    for (const ValueIndex::Cell& cell : cover_.crossing) {
       if (is_late()) break;
       for (uint64_t at = cell.begin; at < cell.end; ++at) {
         if (has(index.value_of(keys[at]))) docs.add(static_cast<uint32_t>(owners[at]));
@@ -51,6 +52,7 @@ class PointScorer final : public ColumnScorer {
   }
 
   const PointRegion region_;
+  ValueIndex::Cover cover_;  // look_up continues that of the estimate
   const Deadline* deadline_;
 };
 
@@ -60,9 +62,11 @@ std::unique_ptr<ColumnScorer> point_scorer(const Column& column, PointRegion reg
   constexpr size_t kProbedCells = 4;
   if (region.box.empty()) return nullptr;
   ColumnScorer::Estimate estimate{0};
+  ValueIndex::Cover cover;
   if (column.point_index) {
-    const ValueIndex::Cover cover =
-        column.point_index->cover(std::bind_front(overlap_of, std::cref(region)), kProbedCells);
+    const auto [south_west, north_east] = region.box.corners();
+    if (const auto cell = column.point_index->cell_around(south_west, north_east)) cover.crossing = {*cell};
+    column.point_index->refine(cover, std::bind_front(overlap_of, std::cref(region)), kProbedCells);
     double tested = 0;
     for (const ValueIndex::Cell& cell : cover.inside) estimate.matches += cell.size();
     for (const ValueIndex::Cell& cell : cover.crossing) {
@@ -79,7 +83,7 @@ std::unique_ptr<ColumnScorer> point_scorer(const Column& column, PointRegion reg
   if (estimate.matches == 0) return nullptr;
   const double share = static_cast<double>(estimate.matches) / static_cast<double>(column.value_count);
   estimate.accept = kBoxWork + (region.contains ? share * kRegionWork : 0);
-  return std::make_unique<PointScorer>(column, std::move(region), deadline, estimate);
+  return std::make_unique<PointScorer>(column, std::move(region), std::move(cover), deadline, estimate);
 }
 
 }  // namespace diagon

@@ -101,7 +101,7 @@ bool are_rare(std::span<const std::unique_ptr<Scorer>> clauses, uint32_t max_doc
   for (const auto& clause : clauses) matches += clause->cost();
   if (matches > limit || forced_way() == Way::kTest) return false;
   const Work work = sum_of_work(clauses);
-  return work.setup == 0 && work.list <= static_cast<double>(limit) * kLookupWork;
+  return work.setup + work.list <= static_cast<double>(limit) * kLookupWork;
 }
 
 std::unique_ptr<Scorer> merge_clauses(std::span<const std::unique_ptr<Scorer>> clauses, const MergeRule& rule,
