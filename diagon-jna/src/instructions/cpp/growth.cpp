@@ -36,6 +36,7 @@ void add_document(int doc, int docs, v1::WriteOperation& out) {
   const std::string number = std::to_string(10'000 + doc * 7919 % 89'989), question = std::to_string(doc & ~1);
   std::string source(is_rare ? kRareSource : kUsualSource);
   if (is_slow) source += kSlowFields;
+  source += R"(,"arrival":)" + std::to_string(100'000 + doc);
   source += doc % 2 == 0 ? R"(,"join":"question")" : R"(,"join":{"name":"answer","parent":")" + question + "\"}";
   for (size_t at = 0; (at = source.find('#', at)) != std::string::npos;) source.replace(at, 1, number);
   if (is_rare || is_slow) {

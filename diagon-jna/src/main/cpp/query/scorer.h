@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/assertions.h"
 #include "base/bit_set.h"
@@ -123,6 +124,10 @@ class Weight {
   virtual bool has_constant_score() const { return false; }
   // An upper bound on the score of any document.
   virtual float max_score() const { return std::numeric_limits<float>::infinity(); }
+
+  // Adds up to `count` documents of the segment that probably have its highest scores to an empty list.
+  // They may repeat, and need not match.
+  virtual void add_likely_top_docs(size_t /*segment*/, uint32_t /*count*/, std::vector<uint32_t>& /*docs*/) const {}
 
   // Adds to an explanation how the score is computed, or why the document does not match. Its match and value are set.
   virtual void explain(size_t segment, uint32_t doc, v1::Explanation& out) const;

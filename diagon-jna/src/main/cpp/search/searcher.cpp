@@ -139,6 +139,7 @@ void ShardSearcher::run_pass(bool (ShardSearcher::*pass)(const Slice&)) {
       if (owner.aggregating_ != nullptr) searcher.aggregating_ = searcher.aggregator_.get();
       searcher.total_is_known_ = owner.total_is_known_;
       searcher.counts_hits_ = owner.counts_hits_;
+      searcher.score_floor_ = owner.score_floor_;
       searcher.counts_only_sparse_ = owner.counts_only_sparse_;
     }
     MemoryBudget memory;
@@ -214,9 +215,10 @@ bool ShardSearcher::counts_separately() const {
 void ShardSearcher::collect_top_scores() {
   const bool separately = counts_separately();
   counts_hits_ = !total_is_known_ && !separately && request_.track_total_hits_up_to() != 0;
+  if (top_scores_ && !counts_hits_ && !after_score_) score_floor_ = find_score_floor();
   // A conjunction of frequent terms may have few matches. Finding them twice then costs more than scoring them all.
-  counts_only_sparse_ =
-      separately && !total_is_known_ && request_.track_total_hits_up_to() != 0 && !weight_->has_constant_score();
+  counts_only_sparse_ = separately && score_floor_ < 0 && !total_is_known_ && request_.track_total_hits_up_to() != 0 &&
+                        !weight_->has_constant_score();
   for (size_t i = 0; counts_only_sparse_ && i < context_.snapshot.segment_count(); ++i)
     counts_only_sparse_ = weight_->min_count(i) == 0;
   counts_hits_ |= counts_only_sparse_;

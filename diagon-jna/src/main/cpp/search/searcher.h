@@ -56,6 +56,8 @@ class ShardSearcher {
   // Counts the live matches in [from, to) without bit sets, for queries with few matches.
   uint64_t count_by_batches(Scorer& scorer, const BitSet* live, uint32_t from, uint32_t to) const;
   void collect_top_scores();
+  // Scores the documents of Weight::add_likely_top_docs. Returns a score that all top hits exceed, or a negative one.
+  float find_score_floor() const;
   void collect_next_docs();
   // Collects the top hits by score. While counts_hits_ is set, it also counts matches and skips no documents.
   bool top_scores_slice(const Slice& slice);
@@ -116,6 +118,7 @@ class ShardSearcher {
   std::unique_ptr<Scorer> matches_, post_matches_;       // of that segment; null: none
   bool all_match_ = false;                               // in that segment
   uint32_t window_ = 512;  // documents that are scored at once. It doubles until there are enough hits
+  float score_floor_ = -1;
   bool counts_hits_ = false;
   bool counts_only_sparse_ = false;  // whether counts_hits_ ends when matches turn out to be dense
   uint64_t total_ = 0;

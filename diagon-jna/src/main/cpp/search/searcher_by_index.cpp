@@ -1,14 +1,43 @@
 #include <algorithm>
 #include <array>
 
+#include "query/scorers/batch.h"
 #include "search/index_candidates.h"
 #include "search/searcher.h"
 
 namespace diagon {
 
+// From one round to the next.
+constexpr uint64_t kCandidateGrowth = 8;
+
+float ShardSearcher::find_score_floor() const {
+  std::vector<uint32_t> docs;
+  // Other clauses may reject most of the documents, so each round takes more.
+  for (uint64_t count = uint64_t{2} * top_scores_->capacity(); count <= kBatch; count *= kCandidateGrowth) {
+    TopScoreCollector best(top_scores_->capacity());
+    bool has_candidates = false;
+    for (size_t segment = 0; segment < context_.snapshot.segment_count(); ++segment) {
+      const SegmentReader& reader = context_.snapshot.segment(segment);
+      docs.clear();
+      weight_->add_likely_top_docs(segment, static_cast<uint32_t>(count), docs);
+      const auto scorer = docs.empty() || context_.deadline->expired() ? nullptr : weight_->scorer(segment);
+      if (scorer == nullptr || scorer->runs_scripts() || scorer->cost() < count * kCandidateGrowth) continue;
+      has_candidates = true;
+      std::ranges::sort(docs);
+      docs.erase(std::ranges::unique(docs).begin(), docs.end());
+      uint32_t size = drop_deleted(reader.live_docs(), docs.data(), nullptr, static_cast<uint32_t>(docs.size()));
+      std::vector<double> scores(size);
+      if (size != 0) size = scorer->apply(Occur::kMust, docs.data(), scores.data(), size);
+      best.collect({docs.data(), size}, scores.data(), context_.snapshot.base_of(segment));
+    }
+    if (best.full()) return next_float_below(best.min_competitive_score() / kRoundingMargin);
+    if (!has_candidates) break;
+  }
+  return -1;
+}
+
 // Each round starts anew with more candidates, because scorers only move forwards.
 bool ShardSearcher::try_collect_by_index(size_t segment, std::unique_ptr<Scorer>& scorer) {
-  constexpr uint64_t kGrowth = 8;
   const std::optional<IndexedKeys> keys = top_fields_->indexed_keys();
   if (!keys || groups_ != nullptr || forced_way() == Way::kTest) return false;
   const SegmentReader& reader = context_.snapshot.segment(segment);
@@ -35,7 +64,7 @@ bool ShardSearcher::try_collect_by_index(size_t segment, std::unique_ptr<Scorer>
       return true;
     top_fields_->restart_segment(segment);
     if ((scorer = weight_->scorer(segment)) == nullptr) return true;
-    wanted = kGrowth * std::max<uint64_t>(wanted, candidates->docs.size());
+    wanted = kCandidateGrowth * std::max<uint64_t>(wanted, candidates->docs.size());
   }
   return false;
 }

@@ -158,7 +158,8 @@ bool ShardSearcher::top_scores_slice(const Slice& slice) {
   std::array<uint32_t, kBatch> docs;
   std::array<double, kBatch> scores;
   for (uint32_t from = slice.from; from < slice.to && !is_complete();) {
-    if (skips()) matches_->set_min_competitive_score(top_scores_->min_competitive_score());
+    if (skips() || score_floor_ >= 0)
+      matches_->set_min_competitive_score(std::max(score_floor_, skips() ? top_scores_->min_competitive_score() : -1));
     // Windows are small until there is a minimum competitive score, unless all matches are counted.
     const bool is_small = counts_hits_ ? counts_only_sparse_ : !top_scores_->full();
     uint32_t limit = !is_small || slice.to - from <= window_ ? slice.to : from + window_;

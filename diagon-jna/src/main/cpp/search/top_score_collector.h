@@ -21,6 +21,7 @@ class TopScoreCollector {
  public:
   explicit TopScoreCollector(uint32_t size) : size_(size) {}
 
+  uint32_t capacity() const noexcept { return size_; }
   bool full() const noexcept { return full_; }
   // When full: a hit must score more than this.
   float min_competitive_score() const noexcept { return worst_; }

@@ -201,6 +201,12 @@ class BoolWeight final : public Weight {
     for (const auto& weight : clauses_.should) sum += std::max(weight->max_score(), 0.0f);
     return static_cast<float>(sum);
   }
+  void add_likely_top_docs(size_t segment, uint32_t count, std::vector<uint32_t>& docs) const override {
+    for (const auto* scoring : {&clauses_.must, &clauses_.should}) {
+      for (size_t i = 0; i < scoring->size() && docs.empty(); ++i)
+        (*scoring)[i]->add_likely_top_docs(segment, count, docs);
+    }
+  }
   bool cheap_to_count() const override {
     auto all = [](const std::vector<WeightPtr>& weights) {
       return std::all_of(weights.begin(), weights.end(), [](const auto& w) { return w->cheap_to_count(); });

@@ -109,6 +109,23 @@ class DistanceFeatureWeight final : public Weight {
   }
   bool can_prune() const override { return true; }
   float max_score() const override { return static_cast<float>(proximity_.boost); }
+  // The neighbours of the origin in the index. Times without an index mostly ascend with their documents.
+  void add_likely_top_docs(size_t segment, uint32_t count, std::vector<uint32_t>& docs) const override {
+    const Column* column = snapshot_.segment(segment).column(field_.name);
+    if (column == nullptr || (proximity_.point && !proximity_.point->is_valid())) return;
+    const auto& index = proximity_.point ? column->point_index : column->number_index;
+    if (!index && (proximity_.point || column->multi_valued())) return;
+    const uint64_t origin = proximity_.point ? to_z_order(encode_point(proximity_.point->point()))
+                                             : static_cast<uint64_t>(std::max(proximity_.time, column->base)) -
+                                                   static_cast<uint64_t>(column->base);
+    const PackedLongs& keys = index ? index->keys.codes : column->codes;
+    const uint64_t middle = index
+                                ? keys.lower_bound(0, keys.size(), origin)
+                                : keys.partition_point(0, keys.size(), [origin](uint64_t key) { return key < origin; });
+    for (uint64_t at = middle - std::min<uint64_t>(middle, count / 2); at < std::min(middle + count / 2, keys.size());
+         ++at)
+      docs.push_back(static_cast<uint32_t>(index ? index->docs[at] : at));
+  }
   void explain(size_t segment, uint32_t doc, v1::Explanation& out) const override {
     if (!out.match()) return Weight::explain(segment, doc, out);
     out.set_description("Distance score, computed as boost * pivot / (pivot + abs(value - origin)) from:");
