@@ -524,6 +524,10 @@ int32_t diagon_shard_stats(diagon_shard shard, diagon_buffer* out) noexcept {
   return guarded([&] { write_response(shards().get(shard)->stats(), out); });
 }
 
+int32_t diagon_shard_clear_query_cache(diagon_shard shard) noexcept {
+  return guarded([&] { shards().get(shard)->clear_query_cache(); });
+}
+
 int32_t diagon_shard_clear_fielddata(diagon_shard shard, const uint8_t* field, int64_t field_length) noexcept {
   return guarded([&] { shards().get(shard)->clear_fielddata(std::string(view(field, field_length))); });
 }

@@ -6,8 +6,8 @@ namespace diagon {
 
 // What native memory is used for. Mapped files are not tracked: the operating system reclaims their pages when memory
 // is short.
-enum class MemoryCategory : uint32_t { kWriteBuffers, kMerges, kRequests, kOrdinals };
-inline constexpr uint32_t kMemoryCategories = 4;
+enum class MemoryCategory : uint32_t { kWriteBuffers, kMerges, kRequests, kOrdinals, kQueryCache };
+inline constexpr uint32_t kMemoryCategories = 5;
 
 // The tracked native memory of this process. Thread-safe.
 namespace native_memory {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -214,6 +215,8 @@ class Schema {
  public:
   Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry> analyzers);
 
+  // Unique in this process.
+  uint64_t id() const noexcept { return id_; }
   // Follows aliases. Returns null if there is no such field.
   const FieldDef* find(std::string_view name) const;
   // Returns the field that stands for a path in a flat_object, such as labels.env; nothing if there is no such object.
@@ -279,6 +282,8 @@ class Schema {
   std::map<std::string, NestedDef, std::less<>> nested_;
   std::map<std::string, std::string, std::less<>> aliases_;
   std::unordered_map<std::string_view, const FieldDef*> by_name_;  // fields and aliases
+  static inline std::atomic<uint64_t> last_id_{0};
+  uint64_t id_ = ++last_id_;
 };
 
 // Returns whether the text matches a pattern in which * stands for any sequence of characters.

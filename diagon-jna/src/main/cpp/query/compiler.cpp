@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/depth_guard.h"
+#include "query/cached_filter.h"
 #include "query/clauses/text.h"
 #include "query/explain.h"
 #include "query/profiler.h"
@@ -51,9 +52,11 @@ WeightPtr Compiler::compile(const v1::Query& query, float outer_boost, bool scor
   scores_ = scores;
   const float boost = drops_boosts_ ? 1 : outer_boost * (query.has_boost() ? query.boost() : 1.0f);
   drops_boosts_ &= query.has_bool_() || query.dis_max().queries_size() == 1;
+  auto plain = [&] { return compile_kind(query, boost); };
   auto create = [&] {
-    return context_.profiler == nullptr ? compile_kind(query, boost)
-                                        : context_.profiler->query(query, [&] { return compile_kind(query, boost); });
+    if (context_.profiler != nullptr) return context_.profiler->query(query, plain);
+    return scores || visitor_ != nullptr || context_.explains ? plain()
+                                                              : cached_filter_weight(*this, query, std::ref(plain));
   };
   WeightPtr weight = depth_ == 1 ? as_part_of_query(create) : create();
   if (context_.explains && weight->description().empty()) weight->set_description(describe(query));

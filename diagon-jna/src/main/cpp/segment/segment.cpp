@@ -122,13 +122,15 @@ const GlobalOrdinals& NestedSnapshot::ordinals(std::string_view field) const {
 }
 
 ShardSnapshot::ShardSnapshot(uint64_t generation, std::vector<Segment> segments, std::shared_ptr<const Schema> schema,
-                             ShardName name, std::shared_ptr<RecentOrdinals> recent)
+                             ShardName name, std::shared_ptr<RecentOrdinals> recent,
+                             std::shared_ptr<QueryCache> query_cache)
     : generation_(generation),
       segments_(std::move(segments)),
       bases_(bases_of(segments_)),
       schema_(std::move(schema)),
       name_(std::move(name)),
-      ordinals_(std::move(recent)) {
+      ordinals_(std::move(recent)),
+      query_cache_(std::move(query_cache)) {
   for (const auto& [path, definition] : schema_->nested())  // in ascending order, so outer paths come first
     nested_.try_emplace(path, path, segments_, *nested(definition.outer == nullptr ? "" : definition.outer->path));
 }

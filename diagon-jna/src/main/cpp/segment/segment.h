@@ -19,6 +19,8 @@
 
 namespace diagon {
 
+class QueryCache;  // segment/query_cache.h
+
 // The immutable part of a segment: its open file. All snapshots share it.
 class SegmentCore {
  public:
@@ -158,7 +160,8 @@ class NestedSnapshot final : public Snapshot {
 class ShardSnapshot final : public Snapshot {
  public:
   ShardSnapshot(uint64_t generation, std::vector<Segment> segments, std::shared_ptr<const Schema> schema,
-                ShardName name = {}, std::shared_ptr<RecentOrdinals> recent = nullptr);
+                ShardName name = {}, std::shared_ptr<RecentOrdinals> recent = nullptr,
+                std::shared_ptr<QueryCache> query_cache = nullptr);
   ShardSnapshot(const ShardSnapshot&) = delete;
 
   uint64_t generation() const override { return generation_; }
@@ -172,6 +175,8 @@ class ShardSnapshot final : public Snapshot {
   uint64_t id() const noexcept { return id_; }  // unique in this process
   const std::vector<Segment>& segments() const noexcept { return segments_; }
   const std::shared_ptr<const Schema>& shared_schema() const noexcept { return schema_; }
+  // Null if filters are not cached.
+  QueryCache* query_cache() const noexcept { return query_cache_.get(); }
 
   // The views of users with a read restriction, the most recently used first. See
   // search/security/restricted_snapshot.h.
@@ -192,6 +197,7 @@ class ShardSnapshot final : public Snapshot {
   ShardName name_;
   std::map<std::string, NestedSnapshot, std::less<>> nested_;  // by path
   GlobalOrdinalsCache ordinals_;
+  std::shared_ptr<QueryCache> query_cache_;
   mutable Views views_;
 };
 

@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "mapping/schema.h"
+#include "segment/query_cache.h"
 #include "shard/segment_stats.h"
 #include "store/directory.h"
 
@@ -31,6 +32,7 @@ Shard::Shard(std::string directory, const v1::ShardConfig& config, std::shared_p
       throttle_merges_(config.throttle_merges()),
       max_buffer_bytes_(config.max_buffer_bytes() == 0 ? 64u << 20 : config.max_buffer_bytes()),
       max_docs_(config.max_docs() == 0 ? kMaxDocs : std::min(config.max_docs(), kMaxDocs)),
+      query_cache_(config.caches_queries() ? std::make_shared<QueryCache>() : nullptr),
       schema_(schema_of(config)) {
   create_directories(directory_);
   Commit commit = config.has_view() ? skip_commit(directory_)
@@ -69,10 +71,15 @@ void Shard::apply_analysis(const v1::AnalysisSettings& analysis) {
 
 // Searches resolve fields by the schema of their snapshot, so there has to be a new one.
 void Shard::replace_schema_locked(std::shared_ptr<const Schema> schema) {
+  clear_query_cache();  // its keys have the old schema
   std::lock_guard publish(snapshot_mutex_);
   schema_ = std::move(schema);
-  snapshot_ =
-      std::make_shared<const ShardSnapshot>(++generation_, snapshot_->segments(), schema_, name_, recent_ordinals_);
+  snapshot_ = std::make_shared<const ShardSnapshot>(++generation_, snapshot_->segments(), schema_, name_,
+                                                    recent_ordinals_, query_cache_);
+}
+
+void Shard::clear_query_cache() {
+  if (query_cache_ != nullptr) query_cache_->clear();
 }
 
 void Shard::expire_pages() const {
@@ -226,8 +233,8 @@ std::shared_ptr<const ShardSnapshot> Shard::publish_current_locked(int64_t check
 std::shared_ptr<const ShardSnapshot> Shard::publish_locked(std::vector<Segment> segments, int64_t checkpoint) {
   std::erase_if(segments, is_empty);
   recent_ordinals_->count_snapshot();
-  auto next =
-      std::make_shared<const ShardSnapshot>(++generation_, std::move(segments), schema_, name_, recent_ordinals_);
+  auto next = std::make_shared<const ShardSnapshot>(++generation_, std::move(segments), schema_, name_,
+                                                    recent_ordinals_, query_cache_);
   const std::lock_guard lock(snapshot_mutex_);
   snapshot_.swap(next);
   next_view_locked(checkpoint);
@@ -287,6 +294,7 @@ v1::EngineStats Shard::stats() const {
     }
   };
   add_time_ranges(*searchable, stats);
+  if (query_cache_ != nullptr) query_cache_->write_stats(*stats.mutable_query_cache());
   write(fielddata, stats.mutable_fielddata());
   write(completion, stats.mutable_completion());
   stats.mutable_dropped_segments()->Add(dropped_segments_.begin(), dropped_segments_.end());

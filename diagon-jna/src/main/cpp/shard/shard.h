@@ -70,6 +70,7 @@ class Shard {
   // Opens the segments again that have fielddata of this field, or of any if it is empty. All their fielddata ends with
   // the snapshots that still use it.
   void clear_fielddata(const std::string& field);
+  void clear_query_cache();
 
   // Runs one merge that is due, and returns whether there was one. Beside another merge, also a forced one, it runs
   // only a much smaller one. With only_small it never begins a large one.
@@ -183,6 +184,7 @@ class Shard {
   const bool throttle_merges_;
   const size_t max_buffer_bytes_;
   const uint64_t max_docs_;
+  const std::shared_ptr<QueryCache> query_cache_;  // may be null
 
   // The locks, in the order in which they are taken.
   std::mutex merge_mutex_;             // held by the thread of merges_[0], which may be forced

@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 17
+#define DIAGON_ABI_VERSION 18
 
 #ifdef __cplusplus
 extern "C" {
@@ -114,6 +114,8 @@ DIAGON_API int32_t diagon_shard_analyze(diagon_shard shard, const uint8_t* reque
 DIAGON_API int32_t diagon_analyze(const uint8_t* request, int64_t request_length, diagon_buffer* out) DIAGON_NOEXCEPT;
 /* -> EngineStats */
 DIAGON_API int32_t diagon_shard_stats(diagon_shard shard, diagon_buffer* out) DIAGON_NOEXCEPT;
+/* Frees the cached matches of filters. */
+DIAGON_API int32_t diagon_shard_clear_query_cache(diagon_shard shard) DIAGON_NOEXCEPT;
 /* Frees the fielddata of a field, or of all fields if the name is empty. */
 DIAGON_API int32_t diagon_shard_clear_fielddata(diagon_shard shard, const uint8_t* field,
                                                 int64_t field_length) DIAGON_NOEXCEPT;

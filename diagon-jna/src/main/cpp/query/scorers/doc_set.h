@@ -25,6 +25,9 @@ class DocSet {
 
   uint32_t max_doc() const noexcept { return max_doc_; }
   uint32_t size() const noexcept { return size_; }
+  uint64_t bytes() const noexcept {
+    return list_.capacity() * sizeof(uint32_t) + bits_.word_count() * sizeof(uint64_t);
+  }
   Work work() const noexcept;
   bool contains(uint32_t doc) const noexcept { return is_list() ? next(doc) == doc : bits_.get(doc); }
   // The first document >= from, or kNoMoreDocs.

@@ -9,7 +9,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 17;
+    private static final int ABI_VERSION = 18;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -114,6 +114,8 @@ final class DiagonLibrary {
     static native int diagon_analyze(long request, long requestLength, long outBuffer);
 
     static native int diagon_shard_stats(long shard, long outBuffer);
+
+    static native int diagon_shard_clear_query_cache(long shard);
 
     static native int diagon_shard_clear_fielddata(long shard, long field, long fieldLength);
 

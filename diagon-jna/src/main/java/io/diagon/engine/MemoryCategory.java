@@ -5,7 +5,8 @@ public enum MemoryCategory {
     WRITE_BUFFERS(0),
     MERGES(1),
     REQUESTS(2),
-    ORDINALS(3);
+    ORDINALS(3),
+    QUERY_CACHE(4);
 
     /** The category in the C ABI. */
     final int number;

@@ -252,6 +252,11 @@ public final class NativeShardEngine implements ShardEngine {
     }
 
     @Override
+    public void clearQueryCache() {
+        NativeCall.check(DiagonLibrary.diagon_shard_clear_query_cache(shard));
+    }
+
+    @Override
     public void clearFielddata(String field) {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument name = call.argument(field);

@@ -123,6 +123,9 @@ public interface ShardEngine extends AutoCloseable {
      */
     void cacheVectors(boolean cached);
 
+    /** Frees the cached matches of filters. */
+    default void clearQueryCache() {}
+
     /** Frees the fielddata of the segments that have some of this field; empty: of any field. */
     default void clearFielddata(String field) {}
 

@@ -84,6 +84,8 @@ public final class IndexSettings {
             "1000",
             ValueType.integer(0),
             "writes per shard that may wait for a refresh; one more forces a refresh");
+    public static final Setting<Boolean> QUERIES_CACHE = ALL.fixed(
+            "index.queries.cache.enabled", "true", ValueType.bool(), "caches the matches of repeated filters");
     public static final Setting<Boolean> REQUESTS_CACHE = ALL.dynamic(
             "index.requests.cache.enable",
             "true",

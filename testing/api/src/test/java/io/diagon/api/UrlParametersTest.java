@@ -3,6 +3,7 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.testing.Poll;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -280,6 +281,33 @@ class UrlParametersTest extends SharedClusterTest {
         assertThat(cachesAfter("")).isEmpty();
         List.of("_flush", "_close", "_open").forEach(step -> rest.post("/cached/" + step, ""));
         assertThat(rest.get("/cached/_count").get("count").asInt()).isEqualTo(99);
+    }
+
+    @Test
+    void repeatedFiltersAreCachedUnlessTheIndexForbidsIt() throws Exception {
+        rest.put("/filters-on", "{\"settings\": {\"number_of_replicas\": 0}}");
+        rest.put("/filters-off", "{\"settings\": {\"queries.cache.enabled\": false}}");
+        for (String index : List.of("filters-on", "filters-off")) {
+            rest.put("/" + index + "/_doc/1?refresh", "{\"text\": \"fox\"}");
+        }
+        String search = "{\"query\": {\"bool\": {\"filter\": {\"prefix\": {\"text\": \"f\"}}}}}";
+        Poll.until("the filter is cached", () -> {
+            assertThat(rest.search("filters-*", search).at("/hits/hits")).hasSize(2);
+            return queryCache("filters-on", "hit_count") > 0;
+        });
+        assertThat(queryCache("filters-off", "total_count")).isZero();
+
+        rest.post("/filters-on/_cache/clear?request", "");
+        assertThat(queryCache("filters-on", "cache_size")).isOne();
+        rest.post("/filters-on/_cache/clear?query", "");
+        assertThat(queryCache("filters-on", "memory_size_in_bytes")).isZero();
+        assertThat(queryCache("filters-on", "evictions")).isOne();
+    }
+
+    private static long queryCache(String index, String statistic) {
+        return rest.get("/" + index + "/_stats")
+                .requiredAt("/_all/total/query_cache/" + statistic)
+                .asLong();
     }
 
     private static Stream<String> cachesAfter(String selection) {

@@ -106,8 +106,16 @@ final class ShardColumns {
                     "memory of fielddata",
                     stats -> sum(stats.getEngine().getFielddataList())),
             zero("fielddata.evictions", "fe,fielddataEvictions", "fielddata that was evicted"),
-            zero("query_cache.memory_size", "qcm,queryCacheMemory", "memory of the query cache"),
-            zero("query_cache.evictions", "qce,queryCacheEvictions", "entries that the query cache evicted"),
+            size(
+                    "query_cache.memory_size",
+                    "qcm,queryCacheMemory",
+                    "memory of the query cache",
+                    stats -> stats.getEngine().getQueryCache().getBytes()),
+            count(
+                    "query_cache.evictions",
+                    "qce,queryCacheEvictions",
+                    "entries that the query cache evicted",
+                    stats -> stats.getEngine().getQueryCache().getEvictions()),
             count("flush.total", "ft,flushTotal", "flushes", ShardStats::getFlushTotal),
             time("flush.total_time", "ftt,flushTotalTime", "time of flushes", ShardStats::getFlushNanos),
             count("get.current", "gc,getCurrent", "gets that are running", ShardStats::getGetCurrent),

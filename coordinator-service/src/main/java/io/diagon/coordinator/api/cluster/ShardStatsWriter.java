@@ -10,6 +10,7 @@ import io.diagon.dsl.json.JsonMembers;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.FieldBytes;
+import io.diagon.protocol.shard.QueryCacheStats;
 import io.diagon.protocol.shard.SearchGroupStats;
 import io.diagon.protocol.shard.ShardStats;
 import io.diagon.settings.HumanReadable;
@@ -195,17 +196,8 @@ final class ShardStatsWriter {
                 sum("periodic", ShardStats::getPeriodicFlushes);
                 millis("total_time_in_millis", ShardStats::getFlushNanos);
             }
-            // The engine has neither of the next two, so they take neither memory nor time.
-            case "warmer" -> zeros("current", "total", "total_time_in_millis");
-            case "query_cache" ->
-                zeros(
-                        "memory_size_in_bytes",
-                        "total_count",
-                        "hit_count",
-                        "miss_count",
-                        "cache_size",
-                        "cache_count",
-                        "evictions");
+            case "warmer" -> zeros("current", "total", "total_time_in_millis"); // the engine has none
+            case "query_cache" -> writeQueryCache();
             case "fielddata" -> {
                 writeFields(EngineStats::getFielddataList, "memory_size_in_bytes", selection.fielddataFields());
                 zeros("evictions"); // fielddata is kept as long as its segment
@@ -236,6 +228,20 @@ final class ShardStatsWriter {
         json.writeObjectPropertyStart("caches").writeObjectPropertyStart("request_cache");
         new ShardStatsWriter(shards, selection, json).writeRequestCache("size_in_bytes");
         json.writeEndObject().writeEndObject();
+    }
+
+    private void writeQueryCache() {
+        sumOfQueryCaches("memory_size_in_bytes", QueryCacheStats::getBytes);
+        sumOfQueryCaches("total_count", cache -> cache.getHits() + cache.getMisses());
+        sumOfQueryCaches("hit_count", QueryCacheStats::getHits);
+        sumOfQueryCaches("miss_count", QueryCacheStats::getMisses);
+        sumOfQueryCaches("cache_size", QueryCacheStats::getSets);
+        sumOfQueryCaches("cache_count", cache -> cache.getSets() + cache.getEvictions());
+        sumOfQueryCaches("evictions", QueryCacheStats::getEvictions);
+    }
+
+    private void sumOfQueryCaches(String name, ToLongFunction<QueryCacheStats> value) {
+        sum(name, shard -> value.applyAsLong(shard.getEngine().getQueryCache()));
     }
 
     private void writeRequestCache(String sizeName) {

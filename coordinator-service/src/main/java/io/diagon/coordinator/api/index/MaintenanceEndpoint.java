@@ -124,13 +124,13 @@ final class MaintenanceEndpoint implements RestEndpoint {
         return run(request, ShardAdminServiceGrpc.getFlushMethod());
     }
 
-    /** There is no query cache, so {@code query} only keeps the others. */
     private RestResponse clearCache(RestRequest request) {
         List<String> fields = request.list(FIELDS);
         boolean clearsAll = fields.isEmpty()
                 && Stream.of(REQUEST, QUERY, FIELDDATA, FILE).noneMatch(cache -> request.get(cache, false));
         ShardsRequest caches = ShardsRequest.newBuilder()
                 .setKeepsRequestCache(!clearsAll && !request.get(REQUEST, false))
+                .setKeepsQueryCache(!clearsAll && !request.get(QUERY, false))
                 .addAllFielddata(
                         fields.isEmpty() && (clearsAll || request.get(FIELDDATA, false)) ? List.of("") : fields)
                 .build();

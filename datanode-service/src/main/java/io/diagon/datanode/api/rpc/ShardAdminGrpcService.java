@@ -134,6 +134,9 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
         answerEach(observer, request.getShardsList(), shard -> {
             request.getFielddataList()
                     .forEach(field -> pools.warmer().run(() -> shard.engine().clearFielddata(field)));
+            if (!request.getKeepsQueryCache()) {
+                pools.admin().run(() -> shard.engine().clearQueryCache());
+            }
             if (!request.getKeepsRequestCache()) {
                 pools.admin().run(() -> cache.clear(shard));
             }

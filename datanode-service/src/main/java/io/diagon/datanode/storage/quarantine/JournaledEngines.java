@@ -187,6 +187,11 @@ public final class JournaledEngines implements EngineProvider {
         }
 
         @Override
+        public void clearQueryCache() {
+            calls.run(Phase.OTHER, engine::clearQueryCache);
+        }
+
+        @Override
         public void clearFielddata(String field) {
             calls.run(Phase.OTHER, () -> engine.clearFielddata(field));
         }

@@ -155,8 +155,11 @@ public final class OnDemandEngine implements ShardEngine {
                             .setLastGeneration(Math.max(view.generation(), searcher.generation()))
                             .build();
                 }
-                suspendedStats =
-                        stats.toBuilder().clearMappedBytes().clearFielddata().build();
+                suspendedStats = stats.toBuilder()
+                        .clearMappedBytes()
+                        .clearFielddata()
+                        .clearQueryCache()
+                        .build();
                 current = null;
             }
             engine.close();
@@ -332,6 +335,11 @@ public final class OnDemandEngine implements ShardEngine {
     @Override
     public void verifyReceived(Path file) {
         run(engine -> engine.verifyReceived(file));
+    }
+
+    @Override
+    public void clearQueryCache() {
+        runIfOpen(ShardEngine::clearQueryCache);
     }
 
     @Override

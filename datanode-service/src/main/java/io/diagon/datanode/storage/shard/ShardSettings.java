@@ -119,6 +119,7 @@ public record ShardSettings(
                 .setThrottleMerges(IndexSettings.MERGE_THROTTLE.in(settings))
                 .addAllIndexSort(IndexSortSettings.parse(settings))
                 .setCompressionLevel(compressionLevel(settings))
+                .setCachesQueries(IndexSettings.QUERIES_CACHE.in(settings))
                 .setReorder(IndexSettings.REORDER.in(settings))
                 .build();
     }
