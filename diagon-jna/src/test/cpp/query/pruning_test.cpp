@@ -291,6 +291,10 @@ TEST_F(PruningTest, TopHitsAreThoseOfASearchWithoutPruning) {
     }
     if (round % 4 == 0) {  // a field decides between equal scores
       v1::ShardSearchRequest sorted = request;
+      if (round % 8 == 0) {  // nearly all scores are equal
+        sorted.clear_query();
+        for (int i = 0; i < 2; ++i) *sorted.mutable_query()->mutable_bool_()->add_should() = constant();
+      }
       sorted.add_sort()->set_score(true);
       sorted.mutable_sort(0)->set_descending(true);
       sorted.add_sort()->set_field("number");
