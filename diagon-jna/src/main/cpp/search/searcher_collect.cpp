@@ -218,7 +218,7 @@ bool ShardSearcher::can_skip_by_sort() const {
 }
 
 std::vector<size_t> ShardSearcher::leading_segments() const {
-  if (!can_skip_by_sort()) return {};
+  if (!can_skip_by_sort() || sorts_by_score_first()) return {};
   std::vector<size_t> segments = top_fields_->order_segments(context_.snapshot);
   size_t count = 0;
   for (uint64_t matches = 0; count < segments.size() && matches < request_.size(); ++count)
