@@ -36,7 +36,8 @@ bool has_few_matches(const Weight& weight, const QueryContext& context, uint64_t
 
 }  // namespace
 
-ShardSearcher::ShardSearcher(const QueryContext& context, const v1::ShardSearchRequest& request, uint32_t shard_ordinal)
+ShardSearcher::ShardSearcher(const QueryContext& context, const v1::ShardSearchRequest& request, uint32_t shard_ordinal,
+                             const ShardSearcher* owner)
     : context_(context), request_(request), shard_ordinal_(shard_ordinal) {
   uint32_t max_doc = 0;
   for (size_t i = 0; i < context.snapshot.segment_count(); ++i) max_doc += context.snapshot.segment(i).max_doc();
@@ -100,12 +101,15 @@ ShardSearcher::ShardSearcher(const QueryContext& context, const v1::ShardSearchR
     return request.has_query() ? compiler.compile(request.query(), 1) : match_all_weight(context.snapshot, 1);
   };
   weight_ = compile_query();
-  if (request.aggregations_size() > 0)
-    aggregator_ = std::make_unique<ShardAggregator>(request.aggregations(), context, make_top_hits, max_matches());
+  if (request.aggregations_size() > 0) {
+    max_matches_ = owner != nullptr ? owner->max_matches_ : max_matches();
+    aggregator_ = std::make_unique<ShardAggregator>(request.aggregations(), context, make_top_hits, max_matches_);
+  }
   if (request.has_post_filter()) {
     auto filter = compiler.compile_filter(request.post_filter(), Compiler::Boosts::kKeep);
     const bool needs_one_pass = aggregator_ != nullptr && (request.has_min_score() || request.profile());
-    if (needs_one_pass || request.terminate_after() != 0 || filter->matches_nothing()) {
+    if (owner != nullptr ? owner->post_filter_ != nullptr
+                         : needs_one_pass || request.terminate_after() != 0 || filter->matches_nothing()) {
       post_filter_ = std::move(filter);
     } else {
       if (aggregator_ != nullptr) unfiltered_ = compile_query();
@@ -135,8 +139,9 @@ void ShardSearcher::run_pass(bool (ShardSearcher::*pass)(const Slice&)) {
         : memory(owner.request_.memory_limit_bytes()),
           deadline(*owner.context_.deadline),
           context(owner.context_.for_thread(memory, deadline)),
-          searcher(context, owner.request_, static_cast<uint32_t>(owner.shard_ordinal_)) {
+          searcher(context, owner.request_, static_cast<uint32_t>(owner.shard_ordinal_), &owner) {
       if (owner.aggregating_ != nullptr) searcher.aggregating_ = searcher.aggregator_.get();
+      searcher.known_counts_ = owner.known_counts_;
       searcher.total_is_known_ = owner.total_is_known_;
       searcher.counts_hits_ = owner.counts_hits_;
       searcher.score_floor_ = owner.score_floor_;
@@ -201,6 +206,12 @@ void ShardSearcher::aggregate_separately() {
       unfiltered_ != nullptr || (all_matches_are_hits() && (request_.size() == 0 || can_count_from_index() ||
                                                             (hits_skip && weight_->cheap_to_count())));
   if (!has_own_pass) return;
+  known_counts_.assign(context_.snapshot.segment_count(), std::nullopt);
+  for (size_t i = 0; i < known_counts_.size(); ++i) {
+    const SegmentReader& reader = context_.snapshot.segment(i);
+    if ((unfiltered_ != nullptr ? unfiltered_ : weight_)->min_count(i) == reader.max_doc())
+      known_counts_[i] = reader.live_doc_count();
+  }
   run_pass(&ShardSearcher::aggregate_slice);
   aggregating_ = nullptr;
   total_is_known_ = unfiltered_ == nullptr;

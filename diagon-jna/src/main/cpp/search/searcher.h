@@ -20,7 +20,9 @@ namespace diagon {
 // matches has to be read for that.
 class ShardSearcher {
  public:
-  ShardSearcher(const QueryContext& context, const v1::ShardSearchRequest& request, uint32_t shard_ordinal);
+  // A helper follows the plan of its `owner`. Its own weights may know other counts, because the query cache changes.
+  ShardSearcher(const QueryContext& context, const v1::ShardSearchRequest& request, uint32_t shard_ordinal,
+                const ShardSearcher* owner = nullptr);
 
   // Lets a long search use idle threads, see search_slices. Each helper is a searcher of its own, with a memory budget
   // of its own. The snapshot must be thread-safe. construction: how long the constructor took.
@@ -111,12 +113,14 @@ class ShardSearcher {
   std::optional<float> after_score_;
   std::optional<uint32_t> after_doc_;
 
+  uint64_t max_matches_ = 0;  // decides the layout of the aggregators
+  // The matches of each segment that needs no scorer in the current pass. All threads must agree on these segments.
+  std::vector<std::optional<uint64_t>> known_counts_;
   bool scores_needed_ = false;
   bool report_scores_ = false;
   std::optional<std::chrono::nanoseconds> helper_cost_;  // empty: the search gets no helpers
   size_t segment_ = SIZE_MAX;                            // of the last slice
   std::unique_ptr<Scorer> matches_, post_matches_;       // of that segment; null: none
-  bool all_match_ = false;                               // in that segment
   uint32_t window_ = 512;  // documents that are scored at once. It doubles until there are enough hits
   float score_floor_ = -1;
   bool counts_hits_ = false;

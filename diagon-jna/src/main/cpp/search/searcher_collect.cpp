@@ -52,12 +52,14 @@ void ShardSearcher::count_matches() {
   uint64_t least = 0;
   bool is_exact = true;
   size_t segment = 0;
+  known_counts_.assign(context_.snapshot.segment_count(), std::nullopt);
   for (; segment < context_.snapshot.segment_count() && least <= request_.track_total_hits_up_to(); ++segment) {
     const SegmentReader& reader = context_.snapshot.segment(segment);
     const uint64_t deleted = reader.max_doc() - reader.live_doc_count();
     const std::optional<uint64_t> known = weight_->count(segment);
     least += std::max(known ? *known : weight_->min_count(segment), deleted) - deleted;
-    is_exact &= known && reader.live_docs() == nullptr;
+    if (reader.live_docs() == nullptr) known_counts_[segment] = known;
+    is_exact &= known_counts_[segment].has_value();
   }
   is_exact &= segment == context_.snapshot.segment_count();
   if (!is_exact && least <= request_.track_total_hits_up_to()) return run_pass(&ShardSearcher::count_slice);
@@ -69,7 +71,7 @@ bool ShardSearcher::count_slice(const Slice& slice) {
   const SegmentReader& reader = context_.snapshot.segment(slice.segment);
   const BitSet* live = reader.live_docs();
   if (enters(slice)) {
-    const auto known = live == nullptr ? weight_->count(slice.segment) : std::nullopt;
+    const auto known = known_counts_[slice.segment];
     if (known && slice.from == 0) total_ += *known;
     matches_ = known ? nullptr : weight_->scorer(slice.segment);
   }
@@ -110,14 +112,14 @@ uint64_t ShardSearcher::count_by_batches(Scorer& scorer, const BitSet* live, uin
 bool ShardSearcher::aggregate_slice(const Slice& slice) {
   const SegmentReader& reader = context_.snapshot.segment(slice.segment);
   const BitSet* live = reader.live_docs();
+  const auto all = known_counts_[slice.segment];  // set if all documents match
   if (enters(slice)) {
     const Weight& weight = unfiltered_ != nullptr ? *unfiltered_ : *weight_;
-    all_match_ = weight.min_count(slice.segment) == reader.max_doc();
-    matches_ = all_match_ ? nullptr : weight.scorer(slice.segment);
+    matches_ = all ? nullptr : weight.scorer(slice.segment);
     if (matches_ != nullptr) aggregator_->begin_segment(slice.segment);
   }
-  if (all_match_) {  // aggregations can then read what the segment knows
-    if (slice.from == 0) total_ += reader.live_doc_count();
+  if (all) {  // aggregations can then read what the segment knows
+    if (slice.from == 0) total_ += *all;
     aggregator_->collect_live(slice.segment, slice.from, slice.to);
   }
   if (matches_ == nullptr) return true;

@@ -6,6 +6,7 @@
 #include "diagon/v1/restriction.pb.h"
 #include "query/compiler.h"
 #include "search/search_fixture.h"
+#include "search/slices.h"
 #include "segment/query_cache.h"
 #include "suite.h"
 
@@ -159,6 +160,23 @@ TEST_F(CachedFilterTest, AFilterThatTestsFewCandidatesIsNotListed) {
   EXPECT_EQ(stats().sets(), 0u);
   repeat(filtered(terms));
   EXPECT_EQ(stats().sets(), 1u);
+}
+
+TEST_F(CachedFilterTest, HelpersCountASegmentThatIsCachedDuringTheSearch) {
+  for (uint32_t n = 0; n < 2 * kBatch; ++n)
+    fixture_.index("n" + std::to_string(n), n % 2 == 0 ? R"({"tag":"t1"})" : R"({"tag":"t12"})", "r");
+  fixture_.shard().refresh();
+  fixture_.shard().force_merge(1, false);
+  SliceSettings& settings = slice_settings();
+  const uint32_t docs = settings.slice_docs.exchange(kBatch), threads = settings.max_threads.exchange(3);
+  const auto remaining = settings.min_remaining.exchange({});
+  v1::ShardSearchRequest request;
+  request.set_track_total_hits_up_to(UINT64_MAX);
+  *request.mutable_query() = prefix("t1");
+  repeat(request);
+  settings.slice_docs = docs;
+  settings.max_threads = threads;
+  settings.min_remaining = remaining;
 }
 
 TEST_F(CachedFilterTest, ASearchThatTimesOutCachesNothing) {
