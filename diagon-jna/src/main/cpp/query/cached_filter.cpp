@@ -121,16 +121,23 @@ class CachedFilterWeight final : public Weight {
  public:
   CachedFilterWeight(const QueryContext& context, QueryCache& cache, const QueryCache::Key& key,
                      std::vector<QueryCache::Slot> slots, WeightPtr plain)
-      : context_(context), cache_(cache), key_(key), slots_(std::move(slots)), plain_(std::move(plain)) {}
+      : context_(context),
+        cache_(cache),
+        key_(key),
+        slots_(std::move(slots)),
+        filled_(slots_.size()),
+        plain_(std::move(plain)) {}
 
   std::unique_ptr<Scorer> scorer(size_t segment) const override {
-    QueryCache::Slot& slot = slots_[segment];
+    QueryCache::Slot slot = slots_[segment];
+    if (slot.matches == nullptr) slot.matches = filled_[segment].lock();
     if (slot.matches == nullptr) {
       const uint32_t max_doc = context_.snapshot.segment(segment).max_doc();
       auto filter = plain_->scorer(segment);
       if (filter != nullptr && *slot.spent < 0.5)
         return std::make_unique<MeteredScorer>(std::move(filter), max_doc, slot.spent);
       if (!try_fill(slot, filter.get(), max_doc)) return plain_->scorer(segment);
+      filled_[segment] = slot.matches;
     }
     return doc_set_scorer(slot.matches);
   }
@@ -161,7 +168,6 @@ class CachedFilterWeight final : public Weight {
       matches->add({docs.data(), filter->next_batch(from, max_doc, docs.data(), nullptr)});
     if (context_.deadline->was_noticed()) return false;
     matches->finish();
-    context_.memory->reserve(matches->bytes(), "query cache");  // the search keeps the set after its eviction
     slot.bytes = matches->bytes();
     slot.matches = std::move(matches);
     cache_.put(key_, slot);
@@ -171,7 +177,9 @@ class CachedFilterWeight final : public Weight {
   const QueryContext& context_;
   QueryCache& cache_;
   const QueryCache::Key key_;
-  mutable std::vector<QueryCache::Slot> slots_;
+  const std::vector<QueryCache::Slot> slots_;
+  // Only the cache and the scorers own new sets, so a search with many filters does not pile them up.
+  mutable std::vector<std::weak_ptr<const DocSet>> filled_;
   const WeightPtr plain_;  // null if all segments are cached
 };
 
