@@ -7,6 +7,7 @@
 #include "query/clauses/clauses.h"
 #include "query/scorers/doc_set.h"
 #include "query/script/derived_field.h"
+#include "query/time_dependence.h"
 #include "segment/query_cache.h"
 #include "segment/segment.h"
 
@@ -20,7 +21,7 @@ bool is_cacheable(const v1::Query& query, const QueryContext& context) {
   auto reads_plain_field = [&](const auto& leaf) {
     const FieldDef* field = context.schema().find(leaf.field());
     if (field == nullptr || DerivedField::definition(context, leaf.field()) != nullptr) return false;
-    if (field->is_date() || field->is_range()) return leaf.SerializeAsString().find("now") == std::string::npos;
+    if (may_depend_on_time(query, context.schema())) return false;
     // Phrases that read sources skip deleted documents.
     return !field->positions_in_source || !(query.has_match() || query.has_match_phrase());
   };

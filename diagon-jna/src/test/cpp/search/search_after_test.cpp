@@ -52,7 +52,7 @@ TEST_F(SearchAfterTest, PagesContainEveryHitForAnyMissingValue) {
   }
 }
 
-// A request with another time is not known as a scroll, so it searches.
+// A request with another limit is not known as a scroll, so it searches. Each page of a point in time has its own time.
 TEST_F(SearchAfterTest, PagesByScoreSearchRarelyAndEqualSearchedOnes) {
   for (int id = 0; id < 300; ++id) {
     std::string body;
@@ -68,13 +68,15 @@ TEST_F(SearchAfterTest, PagesByScoreSearchRarelyAndEqualSearchedOnes) {
   first.add_sort()->set_shard_doc(true);
   first.set_size(1 + static_cast<uint32_t>(pick(4)));
   first.set_track_scores(pick(2) == 0);
+  first.set_track_total_hits_up_to(pick(2) == 0 ? 0 : 10'000);
   // The second scroll begins before the ranking of the first. The third has other documents, and a second shard.
   for (int round = 0, now = 0; round < 3; ++round) {
     const volatile int32_t cancelled = 1;
     size_t searched = 0;
     for (v1::ShardSearchRequest request = first;;) {
       v1::ShardSearchRequest other = request;
-      other.set_now_millis(++now);
+      other.set_max_buckets(static_cast<uint32_t>(++now));
+      request.set_now_millis(now);
       const v1::TopHits expected = fixture_.search(other, 1).top_hits();
       try {  // only a search notices the cancellation
         search(*fixture_.shard().snapshot(), request.SerializeAsString(), 1, 0, &cancelled);
@@ -86,9 +88,20 @@ TEST_F(SearchAfterTest, PagesByScoreSearchRarelyAndEqualSearchedOnes) {
       *request.mutable_search_after() = expected.sort_keys(pick(expected.docs_size())).values();
       if (round == 2 && pick(20) == 0) request.mutable_search_after(1)->set_long_value(int64_t{2} << 32);
     }
-    EXPECT_TRUE(searched > 0 && searched < 6) << searched;
+    EXPECT_TRUE(searched > 0 && (searched < 6 || round == 2)) << searched;
     for (int id = 0; round == 1 && id < 300; id += 7) fixture_.remove(std::to_string(id));
     if (round == 1) fixture_.shard().refresh();
+  }
+  // The time is the seed of these scores.
+  first.mutable_query()->mutable_function_score()->add_functions()->mutable_random_score();
+  first.add_search_after()->set_score(2);
+  first.add_search_after()->set_long_value(0);
+  for (uint32_t now = 1; now < 5; ++now) {
+    first.set_now_millis(now);
+    v1::ShardSearchRequest other = first;
+    other.set_max_buckets(now);
+    EXPECT_EQ(fixture_.search(first).top_hits().SerializeAsString(),
+              fixture_.search(other).top_hits().SerializeAsString());
   }
 }
 

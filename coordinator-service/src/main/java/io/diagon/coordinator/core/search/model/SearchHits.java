@@ -28,7 +28,6 @@ public record SearchHits(List<SearchHit> hits, long total, boolean totalIsLowerB
             ShardQueryResult shardResult,
             int position,
             float score,
-
             @Nullable Supplier<FetchedDocument> decoder,
             List<SearchResponse> group) {
         /** The doc id, which is valid only in the shard reader that found the hit. */
