@@ -321,7 +321,7 @@ void SourceShape::start_reads(uint32_t doc) const {
 }
 
 // A term costs up to five cache misses in a row. Those of different terms overlap if each step has a loop of its own.
-void SourceShape::read_values(std::span<const uint32_t> docs, Value* out) const {
+void SourceShape::read_values(std::span<const uint32_t> docs, Value* out, std::string& terms) const {
   const size_t width = parts_.size();
   std::array<uint64_t, kMaxDocs> codes;
   for (size_t p = 0; p < width; ++p) {
@@ -330,60 +330,79 @@ void SourceShape::read_values(std::span<const uint32_t> docs, Value* out) const 
     const bool gathers = docs.size() > 1 && !column->multi_valued();
     if (gathers) column->codes.gather(docs, codes.data());
     for (size_t i = 0; i < docs.size(); ++i)
-      out[i * width + p] = {gathers ? column->value_of(codes[i]) : column->first_value(docs[i]), {}};
+      out[i * width + p] = {gathers ? column->value_of(codes[i]) : column->first_value(docs[i]), 0, 0};
   }
+  // All terms are located first, so that their cache misses overlap.
+  std::vector<TermDictionary::Place> places;
+  places.reserve(docs.size() * width);
   for (size_t p = 0; p < width; ++p) {
     const Column* column = parts_[p].column;
     if (column == nullptr || column->kind != Column::Kind::kOrdinal || TermCache::suits(*column, docs.size())) continue;
     for (size_t i = p; i < docs.size() * width; i += width)
-      out[i].term = column->terms.locate(static_cast<uint32_t>(out[i].number));
+      places.push_back(column->terms.locate(static_cast<uint32_t>(out[i].number)));
   }
-}
-
-void SourceShape::rebuild(uint32_t doc, std::string_view record, const Value* values, std::string& buffer,
-                          std::string& out) const {
-  if (is_whole_) return void(out = record);
-  // There is always room for the rest of the text and of the record, and for a number in each later hole.
-  size_t done = 0;
-  const Value* const last = values + parts_.size();
-  auto room = [&] {
-    return text_.size() - done + record.size() + sizeof(Printed) * static_cast<size_t>(last - values);
-  };
-  out.resize(room());
-  char* to = out.data();
-  auto copy_text = [&, text = text_.data()](size_t end) {
-    for (size_t i = 0; i < end - done; i += kTextPiece) std::memcpy(to + i, text + done + i, kTextPiece);
-    to += end - std::exchange(done, end);
-  };
-  auto copy_value = [&](std::string_view value) {
-    const auto size = static_cast<size_t>(to - out.data());
-    if (size + value.size() + room() > out.size()) out.resize(size + value.size() + room());
-    to = std::ranges::copy(value, out.data() + size).out;
-  };
-  for (const Part& part : parts_) {
-    const Value& value = *values++;
-    copy_text(part.text_end);
-    buffer.clear();
-    if (part.hole == Hole::kUncut) {
-      to = std::ranges::copy(take_string(record), to).out;
-    } else if (part.column == nullptr) {
-      append_value(part, doc, buffer);
-      copy_value(buffer);
-    } else if (part.hole > Hole::kVector) {
-      to = print_number(part.hole, value.number, to);
-    } else {
-      const bool is_located = value.term.block != nullptr;
-      if (is_located) part.column->terms.append_term(value.term, buffer);
-      const std::string_view term =
-          is_located ? buffer : TermCache::get(*part.column, static_cast<uint32_t>(value.number), buffer);
-      if (part.hole == Hole::kIpv4)
-        to = print_ipv4(term, to);
+  constexpr size_t kUsualTermBytes = 24, kMaxTermBytes = 256 << 10;
+  if (terms.empty()) terms.reserve(std::min(docs.size() * width * kUsualTermBytes + kTextPiece, kMaxTermBytes));
+  auto place = places.begin();
+  for (size_t p = 0; p < width; ++p) {
+    const Column* column = parts_[p].column;
+    if (column == nullptr || column->kind != Column::Kind::kOrdinal) continue;
+    TermCache* const cache = TermCache::suits(*column, docs.size()) ? &TermCache::of_thread() : nullptr;
+    for (size_t i = p; i < docs.size() * width && terms.size() < kMaxTermBytes; i += width) {
+      out[i].term_begin = static_cast<uint32_t>(terms.size());
+      if (cache != nullptr)
+        cache->append_term(*column, static_cast<uint32_t>(out[i].number), terms);
       else
-        copy_value(term);
+        column->terms.append_term(*place++, terms);
+      out[i].term_end = static_cast<uint32_t>(terms.size());
     }
   }
-  copy_text(text_.size() - kTextPiece);
-  out.resize(static_cast<size_t>(to - out.data()));
+  terms.append(kTextPiece, '\0');
+}
+
+void SourceShape::rebuild(uint32_t doc, std::string_view record, const Value* values, const char* terms,
+                          std::string& out) const {
+  if (is_whole_) return void(out = record);
+  out.clear();
+  // Short pieces collect in a buffer. After each copy it has room for a number, which also takes the excess of a copy.
+  constexpr size_t kBufferBytes = 4096;
+  static_assert(kTextPiece <= sizeof(Printed));
+  std::array<char, kBufferBytes + sizeof(Printed)> buffer;
+  char* to = buffer.data();
+  auto size = [&] { return static_cast<size_t>(to - buffer.data()); };
+  auto copy = [&](std::string_view piece, bool is_padded) __attribute__((always_inline)) {
+    if (size() + piece.size() > kBufferBytes) [[unlikely]] {
+      out.append(buffer.data(), size()).append(piece);
+      to = buffer.data();
+    } else if (is_padded) {
+      for (size_t i = 0; i < piece.size(); i += kTextPiece) std::memcpy(to + i, piece.data() + i, kTextPiece);
+      to += piece.size();
+    } else {
+      to += piece.copy(to, piece.size());
+    }
+  };
+  size_t done = 0;
+  for (const Part& part : parts_) {
+    const Value& value = *values++;
+    copy({text_.data() + done, part.text_end - done}, true);
+    done = part.text_end;
+    const std::string_view term(terms + value.term_begin, value.term_end - value.term_begin);
+    if (part.hole == Hole::kUncut) {
+      copy(take_string(record), false);
+    } else if (part.column != nullptr && part.hole > Hole::kVector) {
+      to = print_number(part.hole, value.number, to);
+    } else if (value.term_end == 0) {
+      out.append(buffer.data(), size());
+      to = buffer.data();
+      append_value(part, doc, out);
+    } else if (part.hole == Hole::kIpv4) {
+      to = print_ipv4(term, to);
+    } else {
+      copy(term, true);
+    }
+  }
+  copy({text_.data() + done, text_.size() - kTextPiece - done}, true);
+  out.append(buffer.data(), size());
 }
 
 }  // namespace diagon

@@ -75,7 +75,7 @@ class SourceShape {
   // The column value that fills a hole in one document.
   struct Value {
     int64_t number;
-    TermDictionary::Place term;  // without a block if it is not located yet
+    uint32_t term_begin, term_end;  // in the decoded terms; both 0: not decoded
   };
 
   SourceShape(std::string_view shape, const SegmentFields& fields, const std::vector<NestedDocuments>& nested);
@@ -85,10 +85,11 @@ class SourceShape {
   // Starts the reads for all values of the document, so that they do not wait for each other on a cold disk.
   void start_reads(uint32_t doc) const;
   size_t value_count() const noexcept { return parts_.size(); }
-  // Writes value_count() values for each of at most kMaxDocs documents.
-  void read_values(std::span<const uint32_t> docs, Value* out) const;
-  // Replaces `out` by the source. `buffer` is scratch space.
-  void rebuild(uint32_t doc, std::string_view record, const Value* values, std::string& buffer, std::string& out) const;
+  // Writes value_count() values for each of at most kMaxDocs documents. Appends their terms to `terms` until that is
+  // long.
+  void read_values(std::span<const uint32_t> docs, Value* out, std::string& terms) const;
+  // Replaces `out` by the source. `values` and `terms` come from read_values().
+  void rebuild(uint32_t doc, std::string_view record, const Value* values, const char* terms, std::string& out) const;
 
  private:
   struct Part {

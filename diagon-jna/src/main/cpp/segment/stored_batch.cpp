@@ -9,14 +9,14 @@
 namespace diagon {
 namespace {
 
-// If `read` would wait for the disk, the reads of all values of the document start first.
+// If `read` would wait for the disk, the reads of all values of the documents start first.
 template <typename F>
-void with_parallel_reads(const SourceShape& shape, uint32_t doc, F&& read) {
+void with_parallel_reads(const SourceShape& shape, std::span<const uint32_t> docs, F&& read) {
   try {
     const NoDiskWait scope;
     read();
   } catch (const WorkerThreadRequired&) {
-    shape.start_reads(doc);
+    for (uint32_t doc : docs) shape.start_reads(doc);
     read();
   }
 }
@@ -42,8 +42,8 @@ SourceBatch::SourceBatch(const StoredFieldsReader& stored, std::span<const uint3
       alike[count++] = docs[i];
     }
     values_.resize(values_.size() + count * shape.value_count());
-    with_parallel_reads(shape, docs[first], [&] {
-      shape.read_values({alike.data(), count}, values_.data() + rows_[first].first_value);
+    with_parallel_reads(shape, {alike.data(), count}, [&] {
+      shape.read_values({alike.data(), count}, values_.data() + rows_[first].first_value, terms_);
     });
   }
 }
@@ -52,8 +52,9 @@ void SourceBatch::read(size_t i, std::string& source) {
   const AllocationGuard guard(AllocationGuard::Work::kEssential);  // a forged shape may repeat a long term
   const SourceShape& shape = *rows_[i].shape;
   const std::string_view record = shape.needs_record() ? records_.record(docs_[i]) : std::string_view();
-  with_parallel_reads(shape, docs_[i],
-                      [&] { shape.rebuild(docs_[i], record, values_.data() + rows_[i].first_value, buffer_, source); });
+  with_parallel_reads(shape, docs_.subspan(i, 1), [&] {
+    shape.rebuild(docs_[i], record, values_.data() + rows_[i].first_value, terms_.data(), source);
+  });
   records_.release_large_block();
 }
 

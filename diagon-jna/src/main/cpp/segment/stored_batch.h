@@ -33,7 +33,7 @@ class SourceBatch {
   std::forward_list<SourceShape> uncached_;
   std::array<Row, kMaxDocs> rows_;
   std::vector<SourceShape::Value> values_;
-  std::string buffer_;
+  std::string terms_;
 };
 
 // The same for whole documents. It applies no rule of a user.

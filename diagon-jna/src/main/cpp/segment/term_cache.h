@@ -17,17 +17,20 @@ class TermCache {
     return docs >= 16 && column.terms.size() <= kSlots / 4;
   }
 
-  // The result is valid until the next call. It may point into `buffer`, which must be empty.
-  static std::string_view get(const Column& column, uint32_t ordinal, std::string& buffer) {
-    thread_local std::vector<Slot> slots(kSlots);
-    Slot& slot = slots[(mix_bits(column.id) + ordinal) % kSlots];
-    if (slot.column == column.id && slot.ordinal == ordinal) return {slot.bytes.data(), slot.size};
-    column.terms.append_term(column.terms.locate(ordinal), buffer);
-    if (buffer.size() > slot.bytes.size()) return buffer;
+  static TermCache& of_thread() {
+    thread_local TermCache cache;
+    return cache;
+  }
+
+  void append_term(const Column& column, uint32_t ordinal, std::string& out) {
+    Slot& slot = slots_[(mix_bits(column.id) + ordinal) % kSlots];
+    if (slot.column == column.id && slot.ordinal == ordinal) return void(out.append(slot.bytes.data(), slot.size));
+    const size_t begin = out.size();
+    column.terms.append_term(column.terms.locate(ordinal), out);
+    if (out.size() - begin > slot.bytes.size()) return;
     slot.column = column.id;
     slot.ordinal = ordinal;
-    slot.size = static_cast<uint8_t>(buffer.copy(slot.bytes.data(), slot.bytes.size()));
-    return buffer;
+    slot.size = static_cast<uint8_t>(out.copy(slot.bytes.data(), slot.bytes.size(), begin));
   }
 
  private:
@@ -38,6 +41,8 @@ class TermCache {
     uint8_t size = 0;
     std::array<char, 51> bytes;
   };
+
+  std::vector<Slot> slots_{kSlots};
 };
 
 }  // namespace diagon
