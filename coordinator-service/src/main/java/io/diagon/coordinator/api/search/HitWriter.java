@@ -5,7 +5,6 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.core.search.SourceFiltering;
-import io.diagon.coordinator.core.search.model.EncodedDocument.Parts;
 import io.diagon.coordinator.core.search.model.EncodedFields;
 import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.model.SearchResponse;
@@ -86,10 +85,19 @@ final class HitWriter {
         }
     }
 
+    /** Writes the elements of an array. */
+    void writeAll(List<SearchHit> hits) {
+        if ((filtering == null || fetch.hasSourceFilter()) && PlainHits.canWrite(fetch, sortValues.fields, json)) {
+            new PlainHits(fetch.getSource(), sortValues.fields.size(), json).write(hits, this::write);
+        } else {
+            hits.forEach(this::write);
+        }
+    }
+
     void write(SearchHit hit) {
         List<ByteString> sortKeys = hit.shardResult().sortKeys();
         write(
-                hit.parts(),
+                hit.document(),
                 hit.shardResult().shard().id().getIndexName(),
                 hit.score(),
                 sortKeys.isEmpty() ? null : sortKeys.get(hit.position()),
@@ -113,7 +121,7 @@ final class HitWriter {
         for (int i = from; i < Math.min(hits.getDocumentsCount(), from + size); i++) {
             FetchedDocument document = hits.getDocuments(i);
             write(
-                    Parts.of(document),
+                    document,
                     index.isEmpty() ? document.getIndexName() : index,
                     i < top.getScoresCount() ? top.getScores(i) : Float.NaN,
                     i < top.getSortKeysCount() ? top.getSortKeys(i).toByteString() : null,
@@ -130,13 +138,13 @@ final class HitWriter {
      * @param hit null for a hit within a hit or a bucket
      */
     private void write(
-            Parts parts,
+            FetchedDocument document,
             String index,
             float score,
             @Nullable ByteString sortKey,
             TopHits top,
             @Nullable SearchHit hit) {
-        FetchedDocument document = parts.others();
+
         json.writeStartObject();
         if (document.hasExplanation() && hit != null) {
             ShardId shard = hit.shardResult().shard().id();
@@ -148,7 +156,7 @@ final class HitWriter {
         }
         json.writeName(INDEX).writeString(lastIndex);
         if (!fetch.getWithoutIds()) {
-            json.writeName(ID).writeString(parts.id());
+            json.writeName(ID).writeString(document.getId());
         }
         if (document.getNestedCount() > 0) {
             writeNested(document.getNestedList());
@@ -161,7 +169,7 @@ final class HitWriter {
         if (document.getIgnoredFieldsCount() > 0 && !fetch.getWithoutIds()) {
             JsonMembers.writeTexts(json, "_ignored", document.getIgnoredFieldsList());
         }
-        writeSource(parts.source(), fetch.hasSourceFilter() || (hit != null && hit.isEdited()));
+        writeSource(document.getSource(), fetch.hasSourceFilter() || (hit != null && hit.isEdited()));
         fieldValues.write(document.getFieldsList());
         writeHighlights(document);
         if (sortKey != null) {

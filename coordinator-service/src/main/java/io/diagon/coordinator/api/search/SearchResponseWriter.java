@@ -121,7 +121,9 @@ final class SearchResponseWriter {
         }
         boolean hasPage = response.plan().body().getShard().getSize() > 0;
         writeScore(hasPage ? response.hits().maxScore() : Float.NaN, json.writeName("max_score"));
-        JsonMembers.writeArray(json, "hits", response.hits().hits(), writer::write);
+        json.writeArrayPropertyStart("hits");
+        writer.writeAll(response.hits().hits());
+        json.writeEndArray();
         json.writeEndObject();
     }
 

@@ -1,8 +1,6 @@
 package io.diagon.coordinator.core.search.model;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.search.ShardFetchResponse;
 import java.io.IOException;
@@ -11,13 +9,6 @@ import java.util.function.Supplier;
 
 /** A {@link FetchedDocument} as the shard has sent it. */
 public record EncodedDocument(ByteString bytes) implements Supplier<FetchedDocument> {
-    /** @param others the other fields. It may lack the id and the source */
-    public record Parts(String id, ByteString source, FetchedDocument others) {
-        /** The parts of a decoded document. */
-        public static Parts of(FetchedDocument document) {
-            return new Parts(document.getId(), document.getSource(), document);
-        }
-    }
 
     /**
      * Adds the documents of a {@link ShardFetchResponse} to the list, and returns the rest of it.
@@ -43,26 +34,5 @@ public record EncodedDocument(ByteString bytes) implements Supplier<FetchedDocum
         } catch (IOException failure) {
             throw EncodedFields.malformed(failure);
         }
-    }
-
-    /** Builds no message if the document has only an id and a source, as most do. */
-    Parts parts() {
-        CodedInputStream input = EncodedFields.open(bytes);
-        String id = "";
-        ByteString source = ByteString.EMPTY;
-        try {
-            while (!input.isAtEnd()) {
-                switch (WireFormat.getTagFieldNumber(input.readTag())) {
-                    case FetchedDocument.ID_FIELD_NUMBER -> id = input.readString();
-                    case FetchedDocument.SOURCE_FIELD_NUMBER -> source = input.readBytes();
-                    default -> {
-                        return Parts.of(get());
-                    }
-                }
-            }
-        } catch (IOException failure) {
-            throw EncodedFields.malformed(failure);
-        }
-        return new Parts(id, source, FetchedDocument.getDefaultInstance());
     }
 }

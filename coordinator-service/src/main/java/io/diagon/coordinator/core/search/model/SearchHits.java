@@ -40,11 +40,6 @@ public record SearchHits(List<SearchHit> hits, long total, boolean totalIsLowerB
             return shardResult.sortKeys().isEmpty() ? null : shardResult.sortKey(position);
         }
 
-        /** Like {@link #document}, but cheaper for most hits. */
-        public EncodedDocument.Parts parts() {
-            return decoder instanceof EncodedDocument encoded ? encoded.parts() : EncodedDocument.Parts.of(document());
-        }
-
         /** May decode the document on every call. The hit must be fetched already. */
         public FetchedDocument document() {
             return Objects.requireNonNull(decoder).get();
