@@ -341,14 +341,14 @@ void SourceShape::read_values(std::span<const uint32_t> docs, Value* out, std::s
     for (size_t i = p; i < docs.size() * width; i += width)
       places.push_back(column->terms.locate(static_cast<uint32_t>(out[i].number)));
   }
-  constexpr size_t kUsualTermBytes = 24, kMaxTermBytes = 256 << 10;
-  if (terms.empty()) terms.reserve(std::min(docs.size() * width * kUsualTermBytes + kTextPiece, kMaxTermBytes));
+  constexpr size_t kUsualTermBytes = 24, kMaxDecodedBytes = 256 << 10;
+  if (terms.empty()) terms.reserve(std::min(docs.size() * width * kUsualTermBytes + kTextPiece, kMaxDecodedBytes));
   auto place = places.begin();
   for (size_t p = 0; p < width; ++p) {
     const Column* column = parts_[p].column;
     if (column == nullptr || column->kind != Column::Kind::kOrdinal) continue;
     TermCache* const cache = TermCache::suits(*column, docs.size()) ? &TermCache::of_thread() : nullptr;
-    for (size_t i = p; i < docs.size() * width && terms.size() < kMaxTermBytes; i += width) {
+    for (size_t i = p; i < docs.size() * width && terms.size() < kMaxDecodedBytes; i += width) {
       out[i].term_begin = static_cast<uint32_t>(terms.size());
       if (cache != nullptr)
         cache->append_term(*column, static_cast<uint32_t>(out[i].number), terms);

@@ -88,5 +88,24 @@ TEST(FetcherTest, HitsOfSeveralSegmentsEqualThoseFetchedAlone) {
     EXPECT_EQ(fetch(*fixture.shard().snapshot(), each.SerializeAsString(), docs.data(), docs.size()), alone);
 }
 
+TEST(FetcherTest, APageOfLongTermsHasTheOriginalSources) {
+  SearchFixture fixture;
+  auto source = [](int doc) {
+    return R"({"tag":")" + std::string(4000 + doc, 'x') + R"(","number":)" + std::to_string(doc) + "}";
+  };
+  std::vector<uint32_t> docs;
+  for (int doc = 0; doc < 128; ++doc) {
+    fixture.index(std::to_string(doc), source(doc));
+    docs.insert(docs.begin(), doc);
+  }
+  fixture.shard().refresh();
+  v1::FetchSpec spec;
+  spec.set_source(true);
+  v1::ShardFetchResponse page;
+  page.ParseFromString(fetch(*fixture.shard().snapshot(), spec.SerializeAsString(), docs.data(), docs.size()));
+  ASSERT_EQ(page.documents_size(), 128);
+  for (const auto& hit : page.documents()) ASSERT_EQ(hit.source(), source(std::stoi(hit.id())));
+}
+
 }  // namespace
 }  // namespace diagon

@@ -169,7 +169,7 @@ class InnerHitsTest extends SharedClusterTest {
                     "{\"n\": %d, \"t\": \"a\"%s}".formatted(i - 3, " ".repeat(1 << 2 * i)));
         }
         send("POST", "/plain/_refresh", "");
-        for (String options : List.of("q=t:a", "sort=n:desc,_doc", "sort=n,_id", "_source=n")) {
+        for (String options : List.of("q=t:a", "sort=n:desc,_doc", "sort=n,_id", "_source=n", "_source=false")) {
             String decoded =
                     send("GET", "/plain/_search?version=true&" + options, "{}").replace("\"_version\":1,", "");
             assertThat(send("GET", "/plain/_search?" + options, "{}"))
