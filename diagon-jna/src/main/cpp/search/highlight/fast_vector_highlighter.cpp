@@ -41,7 +41,7 @@ struct Fragment {
 void add_phrases(std::string_view text, const Utf16Offsets& lengths, uint32_t offset, const HighlightSource& source,
                  size_t limit, std::vector<Phrase>& out) {
   const TokenStream tokens = candidate_tokens(text, source);
-  const TextMatches places(tokens, source.terms);
+  const TextMatches places(tokens, source.terms, SpanMatches::kAllWithExactGaps);
   std::vector<uint32_t> positions;
   uint32_t position = UINT32_MAX;
   for (size_t i = 0; i < tokens.size(); ++i) positions.push_back(position += tokens[i].position_increment);

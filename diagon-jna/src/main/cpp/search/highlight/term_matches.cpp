@@ -1,6 +1,7 @@
 #include "search/highlight/term_matches.h"
 
 #include <algorithm>
+#include <functional>
 #include <unordered_map>
 #include <utility>
 
@@ -24,24 +25,30 @@ std::vector<uint32_t> positions_of(const Positions& positions, const std::vector
   return found;
 }
 
-std::vector<PositionSpan> exact_spans(const HighlightPhrase& phrase, const std::vector<std::vector<uint32_t>>& places) {
-  std::vector<PositionSpan> spans;
-  for (uint32_t start : places[0]) {
-    bool all = true;
-    for (size_t i = 1; i < places.size() && all; ++i) {
-      all = std::binary_search(places[i].begin(), places[i].end(), start + phrase.positions[i] - phrase.positions[0]);
+// Gets a match of a phrase, and for each of its terms the index of the position that it uses.
+using OnPhraseMatch = std::function<void(PositionSpan, std::span<const size_t>)>;
+
+void each_ordered_match(const HighlightPhrase& phrase, const std::vector<std::vector<uint32_t>>& places,
+                        bool exact_gaps, const OnPhraseMatch& on_match) {
+  for (std::vector<size_t> next(places.size()); next[0] < places[0].size(); ++next[0]) {
+    const uint32_t start = places[0][next[0]];
+    uint32_t last = start;
+    for (size_t i = 1; i < places.size(); ++i) {
+      const uint32_t step = phrase.positions[i] - phrase.positions[i - 1];
+      while (places[i][next[i]] < last + (exact_gaps ? step : std::min(step, 1u))) {
+        if (++next[i] == places[i].size()) return;
+      }
+      last = places[i][next[i]];
     }
-    if (all) spans.push_back({start, start + phrase.positions.back() - phrase.positions[0]});
+    if (last - start <= phrase.positions.back() - phrase.positions[0]) on_match({start, last, phrase.number}, next);
   }
-  return spans;
 }
 
 // The shortest spans that contain every term in any order and are at most slop positions longer than the phrase.
-std::vector<PositionSpan> sloppy_spans(const HighlightPhrase& phrase,
-                                       const std::vector<std::vector<uint32_t>>& places) {
+void each_sloppy_match(const HighlightPhrase& phrase, const std::vector<std::vector<uint32_t>>& places,
+                       const OnPhraseMatch& on_match) {
   const uint32_t width = phrase.positions.back() - phrase.positions[0];
   std::vector<size_t> next(places.size());
-  std::vector<PositionSpan> spans;
   uint32_t last = 0;
   for (const auto& positions : places) last = std::max(last, positions[0]);
   // The first term moves on. Of several at one position, Lucene moves the one that has moved last.
@@ -51,9 +58,8 @@ std::vector<PositionSpan> sloppy_spans(const HighlightPhrase& phrase,
       if (places[i][next[i]] < places[first][next[first]]) first = i;
     }
     const uint32_t start = places[first][next[first]];
-    if (last - start <= width + phrase.slop) spans.push_back({start, last});
+    if (last - start <= width + phrase.slop) on_match({start, last, phrase.number}, next);
   }
-  return spans;
 }
 
 // The positions of terms in the text of a field.
@@ -207,12 +213,21 @@ TextMatches::TextMatches(const TokenStream& tokens, const HighlightTerms& terms,
     for (const auto& alternatives : phrase.terms) found.push_back(positions_of(positions, alternatives));
     if (found.empty() || std::any_of(found.begin(), found.end(), [](const auto& list) { return list.empty(); }))
       continue;
-    auto spans = phrase.slop == 0 ? exact_spans(phrase, found) : sloppy_spans(phrase, found);
-    for (PositionSpan& span : spans) span.number = phrase.number;
-    for (const auto& alternatives : phrase.terms) {
-      for (const std::string& term : alternatives) {
+    std::vector<std::vector<PositionSpan>> spans(found.size());
+    auto add = [&](PositionSpan whole, std::span<const size_t> used) {
+      for (size_t i = 0; i < found.size(); ++i) {
+        const uint32_t at = found[i][used[i]];
+        spans[i].push_back(in_spans == SpanMatches::kNeeded ? PositionSpan{at, at, whole.number} : whole);
+      }
+    };
+    if (phrase.slop == 0)
+      each_ordered_match(phrase, found, in_spans == SpanMatches::kAllWithExactGaps, add);
+    else
+      each_sloppy_match(phrase, found, add);
+    for (size_t i = 0; i < found.size(); ++i) {
+      for (const std::string& term : phrase.terms[i]) {
         auto& own = of(term).spans;
-        own.insert(own.end(), spans.begin(), spans.end());
+        own.insert(own.end(), spans[i].begin(), spans[i].end());
       }
     }
   }

@@ -28,8 +28,9 @@ struct TermMatches {
   bool at(uint32_t position) const noexcept;
 };
 
-// Which words of a span query match inside its spans: all, or those that the spans consist of.
-enum class SpanMatches { kAll, kNeeded };
+// Which words of a phrase or a span query match inside its spans: all, or those that the spans consist of. The gap of a
+// stop word may be anywhere in a phrase or missing, as in Lucene's highlighters, except with kAllWithExactGaps.
+enum class SpanMatches { kAll, kAllWithExactGaps, kNeeded };
 
 // The query terms that can match in one text.
 class TextMatches {
