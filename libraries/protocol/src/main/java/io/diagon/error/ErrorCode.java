@@ -99,7 +99,9 @@ public enum ErrorCode {
     /** A directory server can not check a login. */
     LOGIN_UNAVAILABLE(76, "security_exception", 503, true),
     /** A {@code _cat} table would exceed its cluster setting. */
-    RESPONSE_LIMIT(77, "response_limit_breached_exception", 429, false);
+    RESPONSE_LIMIT(77, "response_limit_breached_exception", 429, false),
+    /** A shard has timed out in a search that allows no partial results. Only coordinators use it. */
+    QUERY_PHASE_EXECUTION(78, "query_phase_execution_exception", 500, false);
 
     private static final ErrorCode[] BY_NUMBER = new ErrorCode[128];
 

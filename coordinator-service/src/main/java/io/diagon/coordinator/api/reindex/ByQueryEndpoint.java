@@ -335,7 +335,7 @@ final class ByQueryEndpoint implements RestEndpoint {
         }
         long took = Duration.ofNanos(System.nanoTime() - start).toMillis();
         int status =
-                run.failures().stream().mapToInt(ByQueryWriter::status).max().orElse(run.isTimedOut() ? 408 : 200);
+                run.failures().stream().mapToInt(ByQueryWriter::status).max().orElse(200);
         return RestResponse.object(status, json -> new ByQueryWriter(run, impossible).write(took, json));
     }
 

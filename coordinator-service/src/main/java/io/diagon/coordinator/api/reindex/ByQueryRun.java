@@ -171,7 +171,7 @@ final class ByQueryRun {
                 try (RequestMemory memory = task.track(services.breaker().open());
                         DocumentSource.Readers own = isRestarted ? source.open(options.keepAlive(), memory) : null) {
                     scroll(source, own == null ? shared : own, task, memory);
-                    if (isRestarted && source.isWrittenInPlace() && failures.isEmpty() && !cancelled && !isTimedOut()) {
+                    if (isRestarted && source.isWrittenInPlace() && failures.isEmpty() && !cancelled) {
                         countChangedDocuments();
                     }
                     return;
@@ -372,11 +372,6 @@ final class ByQueryRun {
     /** A higher rate applies at once, a lower one from the next page on. */
     void setDocumentsPerSecond(double rate) {
         progress.forEach(slice -> slice.documentsPerSecond = rate / slice.slices);
-    }
-
-    /** Whether a slice has ended early because of the timeout of its search. */
-    boolean isTimedOut() {
-        return progress.stream().anyMatch(slice -> slice.isTimedOut);
     }
 
     /** The operations that ended the run. */

@@ -28,7 +28,7 @@ final class ByQueryWriter {
 
     void write(long took, JsonGenerator json) {
         json.writeNumberProperty("took", took);
-        json.writeBooleanProperty("timed_out", run.isTimedOut());
+        json.writeBooleanProperty("timed_out", false); // a search that times out is among the failures
         writeStatus(json);
         if (run.isCancelled()) {
             json.writeStringProperty("canceled", "by user request");

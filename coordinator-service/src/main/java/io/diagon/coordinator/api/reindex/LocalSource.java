@@ -124,7 +124,7 @@ record LocalSource(
 
     private final class LocalPages implements Pages {
         private final PinnedReaders readers;
-        private final SliceProgress slice;
+
         private final Task task;
         private final SearchBody body;
         private final long total;
@@ -133,7 +133,7 @@ record LocalSource(
 
         LocalPages(PinnedReaders readers, SliceProgress slice, Task task, Duration keepAlive, RequestMemory memory) {
             this.readers = readers;
-            this.slice = slice;
+
             this.task = task;
             SearchBody.Builder part = search.body().toBuilder();
             if (slice.slices > 1) {
@@ -146,15 +146,14 @@ record LocalSource(
             this.total = first.total();
         }
 
-        /** A page that has timed out ends the slice, because the next one would skip documents. */
+        /** The search allows no partial results: after a page that has timed out, the next one would skip documents. */
         private SearchHits page(Duration keepAlive, RequestMemory memory) {
             SearchRequest request = request(body, memory);
             task.cancellation().add(request.cancellation());
             memory.onClose(() -> task.cancellation().remove(request.cancellation()));
             SearchResponse page = searches.pageAfter(request, readers, keepAlive.toMillis(), after);
             task.addCost(request.cancellation().cost());
-            slice.isTimedOut = page.timedOut();
-            return page.timedOut() ? page.hits().with(List.of()) : page.hits();
+            return page.hits();
         }
 
         @Override

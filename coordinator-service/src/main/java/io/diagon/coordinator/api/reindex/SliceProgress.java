@@ -28,8 +28,6 @@ final class SliceProgress {
     /** Its share of the rate of the run; infinite: not limited. Any thread may change it. */
     volatile double documentsPerSecond;
 
-    volatile boolean isTimedOut;
-
     private final Map<Outcome, Long> outcomes = new ConcurrentHashMap<>();
 
     SliceProgress(int id, int slices) {

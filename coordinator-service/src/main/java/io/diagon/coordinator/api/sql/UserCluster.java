@@ -169,10 +169,7 @@ final class UserCluster implements Cluster, AutoCloseable {
     }
 
     private Page page(SearchResponse response, String scrollId) {
-        if (response.timedOut()) {
-            throw new SearchException(
-                    ErrorCode.RECEIVE_TIMEOUT, "a shard did not answer within [diagon.search.timeout]");
-        }
+
         List<Hit> hits = response.hits().hits().stream()
                 .map(hit -> new Hit(
                         hit.shardResult().shard().id().getIndexName(), hit.score(), hit.document(), hit.sortKey()))

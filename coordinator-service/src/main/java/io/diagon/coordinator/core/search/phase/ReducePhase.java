@@ -5,12 +5,16 @@ import io.diagon.coordinator.core.cluster.TimedPhase;
 import io.diagon.coordinator.core.search.fanout.SearchMetrics;
 import io.diagon.coordinator.core.search.fanout.SearchMetrics.Phase;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
+import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.core.search.model.SearchHits;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.dsl.reduce.AggregationReducer;
 import io.diagon.dsl.reduce.pipeline.PipelineReducer;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.script.ScriptThreads;
 import io.diagon.script.Scripts;
@@ -53,6 +57,9 @@ final class ReducePhase {
             throw new SearchPhaseException("query", "all shards failed", results.failures());
         }
         run.requireAllShards("query", results.failures());
+        if (results.timedOut() && run.request().options().needsAllShards()) {
+            throw timeExceeded(results.shardResults());
+        }
         run.request().memory().add(heapBytes(results), "<reduce_aggs>");
         SearchHits hits = TopHitsReducer.reduce(run.plan(), HybridReducer.reduce(body, results.shardResults()));
         List<PartialAggregation> aggregations =
@@ -61,6 +68,17 @@ final class ReducePhase {
         run.cost().add(query, start - queried.startNanos());
         Trace.current().child("reduce", start).end();
         return new SearchRun.Reduced(run, results, hits, aggregations, metrics.phase(Phase.REDUCE, start));
+    }
+
+    private static SearchPhaseException timeExceeded(List<ShardQueryResult> results) {
+        Failure failure = new SearchException(ErrorCode.QUERY_PHASE_EXECUTION, "Time exceeded").toFailure();
+        List<ShardFailure> late = results.stream()
+                .filter(result -> result.response().getTimedOut())
+                .map(result ->
+                        new ShardFailure(result.shard().id(), result.node().getId(), failure))
+                .toList();
+        return new SearchPhaseException(
+                "query", late.size() == results.size() ? "all shards failed" : "Partial shards failure", late);
     }
 
     private List<PartialAggregation> reduceAggregations(
