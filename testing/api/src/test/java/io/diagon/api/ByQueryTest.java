@@ -127,6 +127,23 @@ class ByQueryTest extends SharedClusterTest {
                 .containsExactly(kept.split(" ", -1));
     }
 
+    /** The shard reports its timeout (500), or answers too late (503). */
+    @Test
+    void aSearchThatTimesOutFailsWithoutPartialResults() throws Exception {
+        fill("late", 0, 200);
+        String slow = """
+                {"query": {"script": {"script":
+                  "double s = 1; for (int i = 0; i < 200000; i++) { s = Math.sin(s) } return s > 0"}}}""";
+        assertThat(rest.post("/late/_search?timeout=20ms", slow)
+                        .get("timed_out")
+                        .asBoolean())
+                .isTrue();
+        for (String path : List.of("_search?allow_partial_search_results=false&", "_delete_by_query?search_")) {
+            assertThat(rest.send("POST", "/late/" + path + "timeout=20ms", slow).status())
+                    .isIn(500, 503);
+        }
+    }
+
     @Test
     void optionsThatARunCannotObeyAreRefused() {
         String update = "/source/_update_by_query";
