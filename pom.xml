@@ -84,6 +84,7 @@
     <cron-utils.version>9.2.1</cron-utils.version>
     <uap-java.version>1.6.1</uap-java.version>
     <calcite.version>1.42.0</calcite.version>
+    <arrow.version>19.0.0</arrow.version>
     <picocli.version>4.7.7</picocli.version>
     <jacoco.version>0.8.14</jacoco.version>
     <palantir-java-format.version>2.90.0</palantir-java-format.version>
@@ -107,7 +108,7 @@
     <!-- make coverage sets it -->
     <test.agent />
 
-    <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
+    <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.nio=ALL-UNNAMED</jvm.flags>
     <!-- Most tests end before the optimizing compiler pays off. The full suite uses it, as users do -->
     <test.jvm.flags>-XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xms512m -XX:MetaspaceSize=256m</test.jvm.flags>
   </properties>
@@ -492,6 +493,8 @@
               </manifest>
               <manifestEntries>
                 <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                <!-- For Arrow -->
+                <Add-Opens>java.base/java.nio</Add-Opens>
               </manifestEntries>
             </archive>
           </configuration>

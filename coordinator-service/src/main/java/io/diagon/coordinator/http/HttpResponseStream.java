@@ -1,6 +1,8 @@
 package io.diagon.coordinator.http;
 
 import io.diagon.error.Attempt;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -21,6 +23,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.zip.Deflater;
@@ -32,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Writing blocks while two chunks wait for the client. So on an event loop, a long response fails with
  * {@link Attempt.Abandoned} before anything is sent.
  */
-final class HttpResponseStream extends OutputStream {
+final class HttpResponseStream extends OutputStream implements RestResponse.Chunks {
     private static final int GZIP_BUFFER_BYTES = 4 << 10;
     private static final int PART_BYTES = 256 << 10;
     private static final int GROWTH = 6;
@@ -62,6 +65,8 @@ final class HttpResponseStream extends OutputStream {
     /** Null unless the response is compressed. */
     private @Nullable Gzip gzip;
 
+    private RestResponse.@Nullable StreamResponse stream;
+
     HttpResponseStream(HttpConnection connection, HttpRequest request, boolean keepAlive) {
         this.connection = connection;
         this.request = request;
@@ -72,7 +77,8 @@ final class HttpResponseStream extends OutputStream {
         status = code;
     }
 
-    void header(CharSequence name, String value) {
+    @Override
+    public void header(CharSequence name, String value) {
         headers.set(name, value);
     }
 
@@ -108,6 +114,27 @@ final class HttpResponseStream extends OutputStream {
         }
     }
 
+    /** A stream is not compressed: its readers take the raw bytes, and a chunk must end where its writer wants. */
+    void stream(RestResponse.StreamResponse response) {
+        stream = response;
+        header("X-Accel-Buffering", "no"); // nginx would read ahead onto its disk
+        response.body().accept(this);
+    }
+
+    @Override
+    public void send(byte[] bytes, int length) throws IOException {
+        if (isCancelled()) {
+            throw new SearchException(ErrorCode.TASK_CANCELLED, "the task was cancelled");
+        }
+        write(bytes, 0, length);
+        sendPart();
+        awaitClient(Objects.requireNonNull(lastPart));
+    }
+
+    private boolean isCancelled() {
+        return stream != null && stream.isCancelled().getAsBoolean();
+    }
+
     private void grow(int needed) {
         int size = hasStarted() ? PART_BYTES : Math.clamp((long) GROWTH * part.capacity(), needed, PART_BYTES);
         ByteBuf larger = connection.newBuffer(size).writeBytes(part);
@@ -137,7 +164,7 @@ final class HttpResponseStream extends OutputStream {
             long waited = 0;
             while (!sent.await(SHORT_WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 waited += SHORT_WRITE_TIMEOUT_SECONDS;
-                if (waited >= WRITE_TIMEOUT_SECONDS || connection.isMemoryShort()) {
+                if (waited >= WRITE_TIMEOUT_SECONDS || connection.isMemoryShort() || isCancelled()) {
                     throw new IOException("the client does not read the response");
                 }
             }
@@ -156,7 +183,7 @@ final class HttpResponseStream extends OutputStream {
     }
 
     private void chooseEncoding() {
-        String accepted = part.writerIndex() < MIN_COMPRESSED_BYTES
+        String accepted = stream != null || part.writerIndex() < MIN_COMPRESSED_BYTES
                 ? null
                 : request.headers().get(HttpHeaderNames.ACCEPT_ENCODING);
         if (accepted != null

@@ -49,6 +49,7 @@ final class ResponseWriter {
                 bytes.headers().forEach(out::header);
                 bytes.content().writeTo(out);
             }
+            case RestResponse.StreamResponse stream -> out.stream(stream);
             case RestResponse.LocatedResponse located -> {
                 out.header(HttpHeaderNames.LOCATION, located.location());
                 write(located.response(), parameters, out);

@@ -9,6 +9,7 @@ enum RestApi {
     COUNT,
     MSEARCH,
     SCROLL,
+    EXPORT,
     POINT_IN_TIME,
     BULK,
     INDEX,
@@ -36,6 +37,7 @@ enum RestApi {
         }
         return switch (elements.get(named)) {
             case "_search" -> search(elements.subList(named + 1, elements.size()));
+            case "_export" -> EXPORT;
             case "_count" -> COUNT;
             case "_msearch" -> MSEARCH;
             case "_bulk" -> BULK;

@@ -297,6 +297,9 @@ final class RestDispatcher {
                 return;
             } catch (IOException | RuntimeException | Error failure) {
                 out.abort();
+                if (response instanceof RestResponse.StreamResponse) {
+                    LOG.warn("a stream ends before its last row [{}]", failure.toString());
+                }
                 LOG.debug("response could not be sent", failure);
             }
             trace.end();

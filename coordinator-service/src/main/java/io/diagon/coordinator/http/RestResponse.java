@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import java.io.IOException;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 
 /** The response of an endpoint. */
@@ -32,6 +34,28 @@ public sealed interface RestResponse {
 
     /** A file. */
     record BytesResponse(int status, Map<String, String> headers, ByteString content) implements RestResponse {}
+
+    /**
+     * A body that is computed while it is sent, on the handler's virtual thread. A failure before the first chunk is a
+     * usual error. A later one closes the connection without the last chunk.
+     *
+     * @param isCancelled ends the stream, also while its client does not read
+     */
+    record StreamResponse(BooleanSupplier isCancelled, Consumer<Chunks> body) implements RestResponse {
+        @Override
+        public int status() {
+            return 200;
+        }
+    }
+
+    /** The connection of a {@link StreamResponse}. */
+    interface Chunks {
+        /** Only before the first chunk. */
+        void header(CharSequence name, String value);
+
+        /** Blocks until the socket has taken the bytes. */
+        void send(byte[] bytes, int length) throws IOException;
+    }
 
     /** A response without a body. */
     record EmptyResponse(int status) implements RestResponse {}

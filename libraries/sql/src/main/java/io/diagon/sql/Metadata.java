@@ -8,6 +8,7 @@ import io.diagon.sql.function.Patterns;
 import io.diagon.sql.plan.ColumnCatalog;
 import io.diagon.sql.run.Execution;
 import io.diagon.sql.search.Field;
+import io.diagon.sql.value.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +69,7 @@ final class Metadata {
                 .toList();
         return new Result(
                 names.stream()
-                        .map(name -> new Result.Column(name, "", "keyword"))
+                        .map(name -> new Result.Column(name, "", "keyword", Type.KEYWORD))
                         .toList(),
                 rows,
                 rows.size(),

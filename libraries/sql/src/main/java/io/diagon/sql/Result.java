@@ -3,12 +3,11 @@ package io.diagon.sql;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.sql.value.JsonValues;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -22,7 +21,12 @@ import tools.jackson.core.JsonGenerator;
  */
 public record Result(List<Column> columns, List<Object[]> rows, long total, String cursor, boolean isTruncated) {
     /** @param alias empty: none */
-    public record Column(String name, String alias, String type) {}
+    public record Column(String name, String alias, String type, Type valueType) {
+        /** The name in a format that has no aliases. */
+        public String title() {
+            return alias.isEmpty() ? name : alias;
+        }
+    }
 
     /** Writes the members of the format {@code jdbc}. */
     public void write(JsonGenerator json) {
@@ -34,7 +38,7 @@ public record Result(List<Column> columns, List<Object[]> rows, long total, Stri
         JsonMembers.writeArray(json, "datarows", rows, row -> {
             json.writeStartArray();
             for (int i = 0; i < row.length; i++) {
-                write(row[i], json);
+                JsonValues.write(row[i], Values::toText, json);
             }
             json.writeEndArray();
         });
@@ -47,28 +51,6 @@ public record Result(List<Column> columns, List<Object[]> rows, long total, Stri
         }
     }
 
-    private static void write(@Nullable Object value, JsonGenerator json) {
-        switch (value) {
-            case null -> json.writeNull();
-            case Boolean flag -> json.writeBoolean(flag);
-            case Long number -> json.writeNumber(number);
-            case BigInteger number -> json.writeNumber(number);
-            case Float number -> json.writeNumber(number);
-            case Number number -> json.writeNumber(number.doubleValue());
-            case List<?> several -> {
-                json.writeStartArray();
-                several.forEach(each -> write(each, json));
-                json.writeEndArray();
-            }
-            case Map<?, ?> object -> {
-                json.writeStartObject();
-                object.forEach((name, member) -> write(member, json.writeName(name.toString())));
-                json.writeEndObject();
-            }
-            default -> json.writeString(Values.toText(value));
-        }
-    }
-
     /**
      * The formats {@code csv} and {@code raw}.
      *
@@ -76,9 +58,7 @@ public record Result(List<Column> columns, List<Object[]> rows, long total, Stri
      */
     public String toText(char separator, boolean escapesFormulas, MemoryAccount memory) {
         StringBuilder text = new StringBuilder();
-        Object[] header = columns.stream()
-                .map(column -> column.alias.isEmpty() ? column.name : column.alias)
-                .toArray();
+        Object[] header = columns.stream().map(Column::title).toArray();
         Stream.concat(Stream.<Object[]>of(header), rows.stream()).forEach(row -> {
             for (int i = 0; i < row.length; i++) {
                 String cell = cell(row[i]);
@@ -102,6 +82,6 @@ public record Result(List<Column> columns, List<Object[]> rows, long total, Stri
         if (value == null || value instanceof String || Type.of(value).isTemporal()) {
             return value == null ? "" : Values.toText(value);
         }
-        return new String(RawJson.bytes(json -> write(value, json)), StandardCharsets.UTF_8);
+        return new String(RawJson.bytes(json -> JsonValues.write(value, Values::toText, json)), StandardCharsets.UTF_8);
     }
 }

@@ -2,6 +2,7 @@ package io.diagon.sql;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.common.collect.Streams;
 import io.diagon.error.SearchException;
 import io.diagon.settings.QuerySettings;
 import io.diagon.sql.plan.OperatorPlanner;
@@ -44,12 +45,22 @@ import org.jspecify.annotations.Nullable;
 public record Sql(Request request, Cluster cluster) {
     /** Parses, plans and runs a query. {@code SHOW} and {@code DESCRIBE} are answered from the metadata. */
     public Result run() {
+        return run(maxRows());
+    }
+
+    /** Like {@link #run()}, for a format whose readers would not notice that the result is cut. */
+    public Result runWithoutSizeLimit() {
+        return run(Integer.MAX_VALUE);
+    }
+
+    private Result run(int rowLimit) {
         return switch (parse()) {
             case Statement.ShowTables(String tables) -> Metadata.show(new Execution(cluster, null), tables);
             case Statement.DescribeTables(String tables, String columns) ->
                 Metadata.describe(new Execution(cluster, null), tables, columns);
             case Statement.Query(Select select) ->
-                bounded(() -> Pushdown.firstAccepted(cluster, pushdown -> run(select, new OperatorPlanner(pushdown))));
+                bounded(() -> Pushdown.firstAccepted(
+                        cluster, pushdown -> run(select, new OperatorPlanner(pushdown), rowLimit)));
         };
     }
 
@@ -146,13 +157,13 @@ public record Sql(Request request, Cluster cluster) {
         };
     }
 
-    private Result run(Select select, OperatorPlanner planner) {
+    private Result run(Select select, OperatorPlanner planner, int rowLimit) {
         Planning planning = planning();
         Relation query = relation(planning, select, planner);
-        Operator whole = planner.plan(planning, query, maxRows());
+        Operator whole = planner.plan(planning, query, rowLimit);
         // Discover sends fetch_size as the number of the rows that it shows.
         boolean isCut = request.language() == Language.PPL && request.fetchSize() > 0 && !whole.isPageable();
-        int maxRows = isCut ? Math.min(request.fetchSize(), Integer.MAX_VALUE - 1) + 1 : maxRows();
+        int maxRows = isCut ? Math.min(request.fetchSize(), Integer.MAX_VALUE - 1) + 1 : rowLimit;
         Operator plan = isCut ? planner.plan(planning, query, maxRows) : whole;
         Execution.Paging paging = request.fetchSize() > 0 && plan.isPageable()
                 ? new Execution.Paging(request.fetchSize(), request.scrollId())
@@ -170,9 +181,14 @@ public record Sql(Request request, Cluster cluster) {
                 .toList();
         plan.run(
                 execution, row -> rows.add(execution.keep(printable(row, types), "response")) && rows.size() < maxRows);
-        List<Result.Column> columns = query.columns().stream()
-                .map(column -> new Result.Column(
-                        column.title(), column.name().equals(column.title()) ? "" : column.name(), column.label()))
+        List<Result.Column> columns = Streams.zip(
+                        query.columns().stream(),
+                        types.stream(),
+                        (column, type) -> new Result.Column(
+                                column.title(),
+                                column.name().equals(column.title()) ? "" : column.name(),
+                                column.label(),
+                                type))
                 .toList();
         if (!cluster.setting(QuerySettings.RETURNS_ARRAYS)) {
             rows.forEach(row -> Arrays.setAll(

@@ -77,6 +77,34 @@ class SecureSqlTest extends SecureClusterTest {
     }
 
     @Test
+    void aRestrictedUserExportsOnlyTheSourcesOfASearch() {
+        ADMIN.ok("POST", "/masked/_bulk?refresh", """
+            {"index": {}}
+            {"id": 1, "name": "Ann", "secret": 1}
+            {"index": {}}
+            {"id": 99, "name": "Bob"}
+            """);
+        Client user = user(
+                "masked", ROLE.replace("whole", "masked").replace("\"fls", "\"masked_fields\": [\"name\"], \"fls"));
+        JsonNode shown = user.ok("GET", "/_search", "").findValue("_source");
+        assertThat(shown.toString()).doesNotContain("Ann", "secret");
+        String path = "/_export?format=ndjson";
+        assertThat(user.ok("GET", path, "").get("_source")).isEqualTo(shown);
+        assertThat(user.ok("POST", path, "{\"fields\": \"*\"}")).isEqualTo(shown);
+        assertThat(user.ok("POST", path, "{\"fields\": \"name.keyword\"}").get("name.keyword"))
+                .isEqualTo(shown.get("name"));
+        assertThat(user.send("POST", path, "{\"query\": {\"term\": {\"secret\": 1}}}")
+                        .body())
+                .isEmpty();
+        assertThat(user.status("POST", path, "{\"fields\": \"secret\"}")).isEqualTo(400);
+        assertThat(user.status("POST", "/visible" + path, "")).isEqualTo(403);
+        JsonNode pit = ADMIN.ok("POST", "/masked/_search/point_in_time?keep_alive=1m", "")
+                .get("pit_id");
+        assertThat(user.status("POST", path, "{\"size\": 0, \"pit\": {\"id\": " + pit + "}}"))
+                .isEqualTo(403);
+    }
+
+    @Test
     void aCursorBelongsToItsUser() {
         JsonNode cursor = query(ADMIN, SqlTest.body("SELECT id FROM whole").put("fetch_size", 2))
                 .asObject()

@@ -24,6 +24,8 @@ import io.diagon.settings.Setting;
 import io.diagon.sql.Request;
 import io.diagon.sql.Result;
 import io.diagon.sql.Sql;
+import io.diagon.sql.export.ExportFormat;
+import io.diagon.sql.export.ResultExport;
 import io.diagon.sql.syntax.Language;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -44,7 +46,7 @@ final class SqlEndpoint implements RestEndpoint {
     private static final Parameter<Void> NO_CSV = Parameter.withoutEffect("sanitize", "The response is no CSV.");
     private static final Logger LOG = LoggerFactory.getLogger(SqlEndpoint.class);
     private static final int LOGGED_CHARACTERS = 1000;
-    private static final List<String> FORMATS = List.of("jdbc", "csv", "raw");
+    private static final List<String> FORMATS = List.of("jdbc", "csv", "raw", "arrow");
 
     private final ClusterStateWatcher watcher;
     private final Searches searches;
@@ -101,11 +103,14 @@ final class SqlEndpoint implements RestEndpoint {
                     && !List.of("json", "yaml", "cbor", "smile").contains(format)) {
                 throw invalid("[format] must be one of " + FORMATS);
             }
-            if (isText && sql.request().fetchSize() > 0) {
+            if ((isText || format.equals("arrow")) && sql.request().fetchSize() > 0) {
                 throw invalid("only the format [jdbc] has cursors");
             }
             if (sql.request().asksForPlan()) {
                 return explain(sql);
+            }
+            if (format.equals("arrow")) {
+                return arrow(sql, request);
             }
             Result result = sql.run();
             if (!isText) {
@@ -120,6 +125,14 @@ final class SqlEndpoint implements RestEndpoint {
                     escapesFormulas,
                     request.memory().inSteps());
             return new RestResponse.BytesResponse(200, headers, ByteString.copyFromUtf8(text));
+        });
+    }
+
+    private static RestResponse arrow(Sql sql, RestRequest request) {
+        Result result = sql.runWithoutSizeLimit();
+        return new RestResponse.StreamResponse(sql.cluster()::isCancelled, out -> {
+            ExportFormat.ARROW.headers(result.rows().size()).forEach(out::header);
+            new ResultExport(result).send(out::send, request.memory());
         });
     }
 

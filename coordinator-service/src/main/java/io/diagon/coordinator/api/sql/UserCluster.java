@@ -40,8 +40,7 @@ import java.util.function.Supplier;
  * it.
  */
 final class UserCluster implements Cluster, AutoCloseable {
-    private static final SearchOptions OPTIONS =
-            SearchOptions.ALL_SHARDS.withPipeline(PipelineChoice.DEFAULT.forRequest());
+    static final SearchOptions OPTIONS = SearchOptions.ALL_SHARDS.withPipeline(PipelineChoice.DEFAULT.forRequest());
 
     private static final int MAX_ATTEMPTS = 3;
 
@@ -169,6 +168,10 @@ final class UserCluster implements Cluster, AutoCloseable {
     }
 
     private Page page(SearchResponse response, String scrollId) {
+        return page(response, scrollId, pageMemory);
+    }
+
+    static Page page(SearchResponse response, String scrollId, RequestMemory pageMemory) {
 
         List<Hit> hits = response.hits().hits().stream()
                 .map(hit -> new Hit(

@@ -1,4 +1,4 @@
-/** {@code _plugins/_sql}. The language itself is in {@code libraries/sql}. */
+/** {@code _plugins/_sql} and {@code _export}. The languages and formats are in {@code libraries/sql}. */
 @NullMarked
 package io.diagon.coordinator.api.sql;
 

@@ -114,6 +114,11 @@ public final class Searches {
         return new PinnedReaders(state, pointsInTime, phases, opensIdleShards, keepAlive.toMillis());
     }
 
+    /** Holds the point in time of the search, or opens one. The caller closes the result. */
+    public ShardReaders openReaders(SearchRequest search) {
+        return new ShardReaders(pointsInTime, phases, contexts, search);
+    }
+
     /** Runs a search on the readers that were opened for its targets. */
     public SearchResponse searchOn(PinnedReaders readers, SearchRequest search) {
         SearchResponse response =

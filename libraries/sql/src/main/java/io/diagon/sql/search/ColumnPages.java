@@ -34,9 +34,12 @@ record ColumnPages(Search search, List<Field> columns) {
     private static final double FILL = 0.7;
 
     TableAggregation.Builder table() {
+        return tableOf(columns).setMaxBytes(search.table().maxBytesOfAShard() / FIRST_SHARE);
+    }
+
+    static TableAggregation.Builder tableOf(List<Field> columns) {
         SequencedMap<Step, Integer> steps = new LinkedHashMap<>();
-        TableAggregation.Builder table =
-                TableAggregation.newBuilder().setMaxBytes(search.table().maxBytesOfAShard() / FIRST_SHARE);
+        TableAggregation.Builder table = TableAggregation.newBuilder();
         // An array of the source has an order and duplicates, which its column lacks. So a shard refuses it.
         columns.forEach(field -> table.addKeysBuilder()
                 .setStep(Computations.of(field).addTo(steps))
@@ -72,9 +75,13 @@ record ColumnPages(Search search, List<Field> columns) {
     }
 
     private Search range(long from, long to) {
+        return search.filtered(docRange(from, to));
+    }
+
+    static Query docRange(long from, long to) {
         DocRangeQuery.Builder range =
                 DocRangeQuery.newBuilder().setFrom((int) from).setTo((int) Math.min(Integer.MAX_VALUE, to));
-        return search.filtered(Query.newBuilder().setDocRange(range).build());
+        return Query.newBuilder().setDocRange(range).build();
     }
 
     /** Returns null if a shard refuses the search. */
@@ -89,11 +96,11 @@ record ColumnPages(Search search, List<Field> columns) {
         }
     }
 
-    private static long scaled(long width, long limit, long bytes) {
+    static long scaled(long width, long limit, long bytes) {
         return Math.max(1, (long) (width * Math.min(MAX_GROWTH, FILL * limit / Math.max(1, bytes))));
     }
 
-    private static int maxDoc(Cluster.Page page) {
+    static int maxDoc(Cluster.Page page) {
         return page.shards().stream().mapToInt(ShardTables::getMaxDoc).max().orElse(0);
     }
 

@@ -63,7 +63,8 @@ public record Field(
             ofHit("_sort", Type.LONG),
             ofHit(Highlights.COLUMN, Type.STRUCT));
 
-    private static Field ofHit(String name, Type type) {
+    /** A metadata field. */
+    public static Field ofHit(String name, Type type) {
         return new Field(
                 name,
                 type,
@@ -177,9 +178,14 @@ public record Field(
         return origin.readsSource() ? List.of(path) : copiedFrom;
     }
 
-    /** Whether a shard finds the arrays of the source, for which it looks at the twin and its parents. */
-    boolean isCopiedOnlyFromParents() {
-        return copiedFrom.stream().allMatch(each -> twin.startsWith(each + "."));
+    /**
+     * Whether a shard can return the values as a column, or refuse. It looks for arrays only at the twin and its
+     * parents.
+     */
+    boolean mayComeAsColumn() {
+        return !twin.isEmpty()
+                && origin != Origin.SOURCE_WITH_NULLS
+                && copiedFrom.stream().allMatch(each -> twin.startsWith(each + "."));
     }
 
     Encoding encoding() {

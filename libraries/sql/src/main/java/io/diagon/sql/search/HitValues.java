@@ -2,7 +2,9 @@ package io.diagon.sql.search;
 
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ValueFormat;
+import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.FetchedDocument;
+import io.diagon.protocol.search.FieldAndFormat;
 import io.diagon.protocol.search.FieldValues;
 import io.diagon.protocol.search.HighlightedField;
 import io.diagon.protocol.search.SortValue;
@@ -26,20 +28,42 @@ final class HitValues {
     /** OpenSearch shows this in {@code _sort}. */
     private static final long SORT_VALUE = -2;
 
-    private final IndexTable table;
+    /** The engine compares each member of a source with each name of its filter. */
+    private static final int MAX_FILTERED_COLUMNS = 16;
+
+    private final Function<String, SourceReader> readers;
     private final List<Field> columns;
     private final Map<String, IndexSources> indices = new HashMap<>();
 
     /** @param paths of each column in the sources of one index */
     private record IndexSources(SourceReader reader, List<List<String>> paths, Set<String> roots) {}
 
-    HitValues(IndexTable table, List<Field> columns) {
-        this.table = table;
+    /** @param readers by the name of an index */
+    HitValues(Function<String, SourceReader> readers, List<Field> columns) {
+        this.readers = readers;
         this.columns = columns;
     }
 
+    /** Asks for the parts of a hit that these columns need. */
+    static FetchSpec.Builder fetch(List<Field> columns, int maxDocValues) {
+        FetchSpec.Builder fetch = FetchSpec.newBuilder();
+        for (Field field : columns) {
+            FieldAndFormat named =
+                    FieldAndFormat.newBuilder().setField(field.path()).build();
+            field.sourcePaths()
+                    .forEach(path ->
+                            fetch.setSource(true).getSourceFilterBuilder().addIncludes(path));
+            if (field.origin() == Field.Origin.DOC_VALUES && fetch.getDocvalueFieldsCount() < maxDocValues) {
+                fetch.addDocvalueFields(named);
+            } else if (field.origin() != Field.Origin.HIT && !field.origin().readsSource()) {
+                fetch.addFields(named);
+            }
+        }
+        return columns.size() > MAX_FILTERED_COLUMNS ? fetch.clearSourceFilter() : fetch;
+    }
+
     private IndexSources sourcesOf(String index) {
-        SourceReader reader = table.sourceReader(index);
+        SourceReader reader = readers.apply(index);
         List<List<String>> paths = columns.stream()
                 .map(field -> field.sourcePaths().stream()
                         .map(reader::resolve)
@@ -140,6 +164,7 @@ final class HitValues {
             case "_index" -> hit.index();
             case "_routing" -> document.getRouting().isEmpty() ? null : document.getRouting();
             case "_score" -> (double) hit.score();
+            case "_source" -> document; // only exports have it
             case "_sort" -> SORT_VALUE;
             default ->
                 document.getHighlightsList().stream()

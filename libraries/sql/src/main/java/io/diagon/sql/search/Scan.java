@@ -1,7 +1,6 @@
 package io.diagon.sql.search;
 
 import io.diagon.protocol.search.FetchSpec;
-import io.diagon.protocol.search.FieldAndFormat;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.SortField;
@@ -20,13 +19,10 @@ import java.util.function.Predicate;
  * their sources.
  */
 public record Scan(Search search, List<Field> columns) implements Operator {
-    private static final int PAGE = 10_000;
+    static final int PAGE = 10_000;
 
     /** A source may be large. */
     private static final int PAGE_WITH_SOURCES = 1000;
-
-    /** The engine compares each member of a source with each name of its filter. */
-    private static final int MAX_FILTERED_COLUMNS = 16;
 
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
@@ -78,7 +74,7 @@ public record Scan(Search search, List<Field> columns) implements Operator {
     }
 
     private boolean emit(Cluster.Page page, Execution execution, Predicate<Object[]> sink) {
-        HitValues values = new HitValues(search.table(), columns);
+        HitValues values = new HitValues(search.table()::sourceReader, columns);
         for (Cluster.Hit hit : page.hits()) {
             execution.nextRow();
             if (!sink.test(values.row(hit))) {
@@ -95,9 +91,7 @@ public record Scan(Search search, List<Field> columns) implements Operator {
                 && search.sort().isEmpty()
                 && search.limit() > PAGE_WITH_SOURCES
                 && columns.stream()
-                        .allMatch(field -> !field.twin().isEmpty()
-                                && field.origin() != Field.Origin.SOURCE_WITH_NULLS
-                                && field.isCopiedOnlyFromParents()
+                        .allMatch(field -> field.mayComeAsColumn()
                                 && (takesTwins || field.origin().hasDocValues()))
                 && columns.stream().allMatch(search::hasCompleteTwin);
     }
@@ -109,25 +103,12 @@ public record Scan(Search search, List<Field> columns) implements Operator {
     private SearchBody.Builder body() {
         boolean hasScores = reads("_score") || search.sort().stream().anyMatch(SortField::getScore);
         SearchBody.Builder body = search.body(hasScores);
-        FetchSpec.Builder fetch = body.getFetchBuilder();
-        int maxDocValues = search.table().limit(IndexSettings.MAX_DOCVALUE_FIELDS);
-        for (Field field : columns) {
-            FieldAndFormat named =
-                    FieldAndFormat.newBuilder().setField(field.path()).build();
-            field.sourcePaths()
-                    .forEach(path ->
-                            fetch.setSource(true).getSourceFilterBuilder().addIncludes(path));
-            if (field.origin() == Field.Origin.DOC_VALUES && fetch.getDocvalueFieldsCount() < maxDocValues) {
-                fetch.addDocvalueFields(named);
-            } else if (field.origin() != Field.Origin.HIT && !field.origin().readsSource()) {
-                fetch.addFields(named);
-            }
-        }
+        FetchSpec.Builder fetch = HitValues.fetch(columns, search.table().limit(IndexSettings.MAX_DOCVALUE_FIELDS));
+
         if (reads(Highlights.COLUMN)) {
             fetch.setHighlight(search.table().highlight);
         }
-        if (columns.size() > MAX_FILTERED_COLUMNS
-                || columns.stream().anyMatch(field -> field.origin() == Field.Origin.SOURCE)) {
+        if (columns.stream().anyMatch(field -> field.origin() == Field.Origin.SOURCE)) {
             fetch.clearSourceFilter();
         }
         int page = Math.min(
@@ -140,7 +121,7 @@ public record Scan(Search search, List<Field> columns) implements Operator {
         if (search.sort().isEmpty() && !hasScores) {
             body.getShardBuilder().addSort(SortField.newBuilder().setDoc(true));
         }
-        return body;
+        return body.setFetch(fetch);
     }
 
     @Override

@@ -152,10 +152,13 @@ public record Search(
     }
 
     SearchBody.Builder body(TableAggregation.Builder rows) {
+        return withTable(body(false), rows);
+    }
+
+    static SearchBody.Builder withTable(SearchBody.Builder body, TableAggregation.Builder rows) {
         Aggregation aggregation =
                 Aggregation.newBuilder().setName("table").setTable(rows).build();
-        SearchBody.Builder body = body(false).addAggregations(aggregation);
-        body.getShardBuilder().addAggregations(aggregation);
+        body.addAggregations(aggregation).getShardBuilder().addAggregations(aggregation);
         return body;
     }
 

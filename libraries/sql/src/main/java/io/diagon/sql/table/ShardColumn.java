@@ -1,5 +1,6 @@
 package io.diagon.sql.table;
 
+import com.google.protobuf.ByteString;
 import io.diagon.protocol.aggregation.TableColumn;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -13,17 +14,26 @@ public final class ShardColumn {
     private final PackedLongs ends;
     private final PackedLongs textEnds;
 
-    /** Rows with the same text share it. */
+    /** Rows with the same text share it. Empty for {@link #withUtf8}. */
     private final @Nullable Object[] texts;
 
     public ShardColumn(TableColumn column, Encoding encoding) {
+        this(column, encoding, column.getTextCount());
+    }
+
+    /** For rows that nobody keeps: a plain text stays a {@link ByteString}, and the reader takes no memory. */
+    public static ShardColumn withUtf8(TableColumn column, Encoding encoding) {
+        return new ShardColumn(column, encoding, 0);
+    }
+
+    private ShardColumn(TableColumn column, Encoding encoding, int sharedTexts) {
         this.column = column;
         this.encoding = encoding;
         values = new PackedLongs(column.getValues());
         nulls = new PackedLongs(column.getNulls());
         ends = new PackedLongs(column.getEnds());
         textEnds = new PackedLongs(column.getTextEnds());
-        texts = new Object[column.getTextCount()];
+        texts = new Object[sharedTexts];
     }
 
     /** Returns null, the one value, or the list of several. */
@@ -41,15 +51,21 @@ public final class ShardColumn {
     }
 
     private Object value(int position) {
-        if (texts.length == 0) {
+        if (column.getTextCount() == 0) {
             return encoding.decode(values.get(position));
         }
         int index = (int) values.get(position);
+        if (texts.length == 0) {
+            return encoding.form() == Encoding.Form.PLAIN ? bytes(index) : encoding.decode(bytes(index));
+        }
         Object text = texts[index];
         if (text == null) {
-            texts[index] = text =
-                    encoding.decode(column.getTexts().substring(textEnds.start(index), textEnds.start(index + 1)));
+            texts[index] = text = encoding.decode(bytes(index));
         }
         return text;
+    }
+
+    private ByteString bytes(int index) {
+        return column.getTexts().substring(textEnds.start(index), textEnds.start(index + 1));
     }
 }

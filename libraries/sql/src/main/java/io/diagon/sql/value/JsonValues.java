@@ -1,11 +1,14 @@
 package io.diagon.sql.value;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
-/** Finds values in maps and lists. */
+/** Finds and writes values in maps and lists. */
 public final class JsonValues {
     private JsonValues() {}
 
@@ -19,6 +22,29 @@ public final class JsonValues {
         return found.isEmpty()
                 ? null
                 : found.size() == 1 ? found.getFirst() : Values.each(found).toList();
+    }
+
+    /** @param text for the values that are strings in JSON */
+    public static void write(@Nullable Object value, Function<Object, String> text, JsonGenerator json) {
+        switch (value) {
+            case null -> json.writeNull();
+            case Boolean flag -> json.writeBoolean(flag);
+            case Long number -> json.writeNumber(number);
+            case BigInteger number -> json.writeNumber(number);
+            case Float number -> json.writeNumber(number);
+            case Number number -> json.writeNumber(number.doubleValue());
+            case List<?> several -> {
+                json.writeStartArray();
+                several.forEach(each -> write(each, text, json));
+                json.writeEndArray();
+            }
+            case Map<?, ?> object -> {
+                json.writeStartObject();
+                object.forEach((name, member) -> write(member, text, json.writeName(name.toString())));
+                json.writeEndObject();
+            }
+            default -> json.writeString(text.apply(value));
+        }
     }
 
     private static void collect(@Nullable Object value, String path, List<Object> found) {

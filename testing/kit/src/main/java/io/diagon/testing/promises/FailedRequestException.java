@@ -10,7 +10,7 @@ public final class FailedRequestException extends RuntimeException {
 
     private final int status;
 
-    private FailedRequestException(String request, RestClient.Response response) {
+    FailedRequestException(String request, RestClient.Response response) {
         super(request + ": " + response);
         this.status = response.status();
     }

@@ -4,12 +4,15 @@ import static io.diagon.testing.promises.TableIndex.assertHits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.testing.RestClient;
 import io.diagon.testing.promises.TableIndex.Document;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The rows of the table. Each compares responses with the model of a {@link TableIndex}, in any state. */
@@ -88,6 +91,25 @@ public enum Promise {
             JsonNode sum = index.post("_search?size=0", "{\"aggs\": {\"n\": {\"sum\": {\"field\": \"n\"}}}}");
             assertThat(sum.at("/aggregations/n/value").asInt())
                     .isEqualTo(index.model.keySet().stream().mapToInt(n -> n).sum());
+        }
+    },
+    EXPORT {
+        @Override
+        void check(TableIndex index) {
+            assertThat(export(index, "_source")).containsExactlyInAnyOrderElementsOf(index.sources(_ -> true));
+            assertThat(export(index, "n").map(JsonNode::asInt))
+                    .containsExactlyInAnyOrderElementsOf(index.model.keySet());
+        }
+
+        private Stream<JsonNode> export(TableIndex index, String field) {
+            String path = "/" + index.name + "/_export?format=ndjson";
+            RestClient.Response response = index.cluster.rest().send("POST", path, "{\"fields\": \"" + field + "\"}");
+            if (response.status() != 200) {
+                throw new FailedRequestException(path, response);
+            }
+            return response.text()
+                    .lines()
+                    .map(line -> JsonMapper.shared().readTree(line).get(field));
         }
     },
     SQL {

@@ -1,0 +1,56 @@
+package io.diagon.coordinator.core.search;
+
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.search.fanout.PlannedShard;
+import io.diagon.coordinator.core.search.model.SearchRequest;
+import io.diagon.coordinator.core.search.model.SearchResponse;
+import io.diagon.coordinator.core.search.phase.ReaderRenewal;
+import io.diagon.coordinator.core.search.phase.SearchPhases;
+import io.diagon.protocol.search.SearchContext;
+import java.util.List;
+
+/**
+ * A point in time whose shards are searched separately: that of the user, or else one that ends with the request. No
+ * reader expires while it waits for its turn.
+ */
+public final class ShardReaders implements AutoCloseable {
+    private final PointsInTime pointsInTime;
+    private final SearchPhases phases;
+    private final SearchContext context;
+    private final boolean endsWithRequest;
+    private final ReaderRenewal.HeldReaders held;
+
+    ShardReaders(PointsInTime pointsInTime, SearchPhases phases, SearchContexts contexts, SearchRequest search) {
+        this.pointsInTime = pointsInTime;
+        this.phases = phases;
+        endsWithRequest = search.body().getPitId().isEmpty();
+        context = endsWithRequest
+                ? pointsInTime
+                        .open(phases.plan(search), pointsInTime.defaultKeepAliveMillis(), ByteString.EMPTY, true)
+                        .context()
+                : contexts.decode(search.body().getPitId(), SearchContexts.Kind.POINT_IN_TIME);
+        List<PlannedShard> permitted = pointsInTime.plan(search, context).shards();
+        held = phases.renewal().hold();
+        permitted.forEach(held::add);
+    }
+
+    /** Every request on a point in time gets the same order. */
+    public List<SearchContext.Reader> all() {
+        return context.getReadersList();
+    }
+
+    /** Searches some of {@link #all} readers, and waits. The caller is the task, and cancels the search. */
+    public SearchResponse search(SearchRequest search, List<SearchContext.Reader> readers) {
+        SearchContext part =
+                context.toBuilder().clearReaders().addAllReaders(readers).build();
+        return phases.start(search, each -> pointsInTime.plan(each, part)).finish();
+    }
+
+    @Override
+    public void close() {
+        held.close();
+        if (endsWithRequest) {
+            pointsInTime.close(List.of(context));
+        }
+    }
+}

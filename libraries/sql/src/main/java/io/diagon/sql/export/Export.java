@@ -1,0 +1,106 @@
+package io.diagon.sql.export;
+
+import io.diagon.dsl.json.Json;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.memory.MemoryAccount;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.sql.search.Field;
+import io.diagon.sql.search.ShardScan;
+import io.diagon.sql.value.Type;
+import io.diagon.sql.value.Values;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Streams the matches of shards as rows, one shard after the other. It serves one request, on one thread. */
+public final class Export {
+    /** Each is compared with each field. */
+    private static final int MAX_PATTERNS = 1000;
+
+    private final ExportFormat format;
+    private final List<Column> columns;
+    private final long limit;
+    private final MemoryAccount memory;
+
+    /**
+     * @param body has the members {@code fields}, {@code arrays} and {@code size}
+     * @param indices of all slices, as the user sees them
+     */
+    public Export(ExportFormat format, Json body, Collection<IndexMetadata> indices, MemoryAccount memory) {
+        this.format = format;
+        this.memory = memory;
+        limit = body.find("size").map(Json::asLong).orElse(Long.MAX_VALUE);
+        if (limit < 0) {
+            throw SearchException.invalid("[size] cannot be negative [" + limit + "]");
+        }
+        columns = new Columns(indices, memory)
+                .select(
+                        body.find("fields")
+                                .map(Export::names)
+                                .orElse(format == ExportFormat.ARROW ? List.of("*") : IndexFields.METADATA),
+                        body.find("arrays").map(Export::names).orElse(List.of()));
+    }
+
+    private static List<String> names(Json list) {
+        List<String> names = list.asTexts();
+        if (names.stream()
+                        .filter(name -> name.startsWith("-") || Wildcards.isPattern(name))
+                        .count()
+                > MAX_PATTERNS) {
+            throw SearchException.invalid("a list of fields has more patterns than [" + MAX_PATTERNS + "]");
+        }
+        return names;
+    }
+
+    /** The most rows that the request wants. */
+    public long limit() {
+        return limit;
+    }
+
+    /** @param count of the matches, up to the {@link #limit}. The stream fails unless it has as many rows */
+    public void send(List<ShardScan.Shard> shards, long count, RecordStream.Sink sink) {
+        format.send(
+                columns,
+                count,
+                writer -> {
+                    long rows = 0;
+                    for (int i = 0; i < shards.size() && count > 0 && rows < limit; i++) {
+                        rows += write(shards.get(i), limit - rows, writer);
+                    }
+                    if (rows != count) {
+                        throw SearchException.invalid("the matches of the query have changed during the export, from ["
+                                + count + "] to [" + rows + "]");
+                    }
+                },
+                sink,
+                memory);
+    }
+
+    private long write(ShardScan.Shard shard, long maxRows, RowWriter writer) {
+        IndexFields index = new IndexFields(shard.index());
+        @Nullable Object[] row = new Object[columns.size()];
+        List<Field> fields = new ArrayList<>();
+        int[] positions = new int[row.length];
+        for (int i = 0; i < row.length; i++) {
+            String name = columns.get(i).name();
+            Field field =
+                    IndexFields.METADATA.contains(name) ? Field.ofHit(name, Type.KEYWORD) : index.byName.get(name);
+            if (name.equals(IndexFields.INDEX)) {
+                row[i] = columns.get(i).cast(shard.index().getName());
+            } else if (field != null) {
+                positions[fields.size()] = i;
+                fields.add(field);
+            }
+        }
+        ShardScan scan = new ShardScan(shard, fields, maxRows, values -> {
+            for (int i = 0; i < values.length; i++) {
+                row[positions[i]] = columns.get(positions[i])
+                        .cast(Values.printable(values[i], fields.get(i).type()));
+            }
+            writer.write(row);
+        });
+        return scan.run(fields.stream().anyMatch(index::mayBeMappedLate));
+    }
+}
