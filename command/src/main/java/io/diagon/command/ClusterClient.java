@@ -55,6 +55,12 @@ final class ClusterClient {
     /** Returns a response of any status. */
     HttpResponse<String> send(String method, String path, HttpRequest.BodyPublisher body)
             throws IOException, InterruptedException {
+        return send(method, path, body, HttpResponse.BodyHandlers.ofString());
+    }
+
+    <T> HttpResponse<T> send(
+            String method, String path, HttpRequest.BodyPublisher body, HttpResponse.BodyHandler<T> reader)
+            throws IOException, InterruptedException {
         String base = base();
         boolean usesDirectory = url == null && directory.isSecure();
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + RemoteCluster.escapePath(path)))
@@ -75,7 +81,7 @@ final class ClusterClient {
             http = RemoteCluster.connect(Tls.trusting(Stream.ofNullable(trusted).toList()), Duration.ofSeconds(10));
         }
         try {
-            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            return http.send(request.build(), reader);
         } catch (IOException failure) {
             throw new CommandFailure(
                     "no answer from [" + base + "]: "
@@ -102,15 +108,16 @@ final class ClusterClient {
     String text(String method, String path, String body) throws IOException, InterruptedException {
         HttpResponse<String> response = send(method, path, HttpRequest.BodyPublishers.ofString(body));
         if (response.statusCode() >= 300) {
-            throw new CommandFailure("status " + response.statusCode() + ": "
-                    + (response.body().startsWith("{")
-                            ? JsonMapper.shared()
-                                    .readTree(response.body())
-                                    .at("/error/reason")
-                                    .asString(response.body())
-                            : response.body()));
+            throw failure(response.statusCode(), response.body());
         }
         return response.body();
+    }
+
+    static CommandFailure failure(int status, String body) {
+        return new CommandFailure("status " + status + ": "
+                + (body.startsWith("{")
+                        ? JsonMapper.shared().readTree(body).at("/error/reason").asString(body)
+                        : body));
     }
 
     JsonNode json(String method, String path, String body) throws IOException, InterruptedException {

@@ -15,7 +15,8 @@ import java.util.function.Function;
  * Prints how far a phase is, with its rate and the time that is left: each second on a terminal, and else every five.
  * Thread-safe.
  */
-final class Progress implements AutoCloseable {
+public final class Progress implements AutoCloseable {
+    private static final int BAR_WIDTH = 10;
     private static final boolean IS_TERMINAL =
             Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
 
@@ -28,12 +29,18 @@ final class Progress implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     /** @param total in the estimates of the parts, like {@code doneBefore} */
-    Progress(String phase, long total, long doneBefore) {
+    public Progress(String phase, long total, long doneBefore) {
         this.phase = phase;
         this.total = Math.max(1, total);
         this.doneBefore = doneBefore;
         int seconds = IS_TERMINAL ? 1 : 5;
         var _ = timer.scheduleAtFixedRate(this::print, seconds, seconds, TimeUnit.SECONDS);
+    }
+
+    /** For a phase whose total is exact. */
+    public void add(long count) {
+        documents.add(count);
+        estimated.add(count);
     }
 
     /** Reads a part, and sums up the digests of its documents. */
@@ -55,10 +62,12 @@ final class Progress implements AutoCloseable {
     private void print() {
         long done = estimated.sum();
         long left = Math.max(0, total - doneBefore - done);
+        int open = (int) Math.ceilDiv(BAR_WIDTH * left, total);
         show(
-                "%s: %d %%, %,d documents, %,.0f a second, %s left"
+                "%s: %s%d %%, %,d documents, %,.0f a second, %s left"
                         .formatted(
                                 phase,
+                                IS_TERMINAL ? "█".repeat(BAR_WIDTH - open) + "░".repeat(open) + " " : "",
                                 100 - Math.ceilDiv(100 * left, total),
                                 documents.sum(),
                                 documents.sum() / seconds(),

@@ -204,7 +204,7 @@ class ExportTest extends SharedClusterTest {
     /** Its export is larger than the buffers of the sockets. The last document has several values. */
     private static void createLarge(String name) {
         String value = "x".repeat(30_000);
-rest.put(name, """
+        rest.put(name, """
             {"mappings": {"properties": {"k": {"type": "constant_keyword", "value": "%s"}}}}""".formatted(value));
         rest.bulk(
                 name + "/_bulk?refresh",

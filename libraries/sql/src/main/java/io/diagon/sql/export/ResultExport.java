@@ -1,11 +1,11 @@
 package io.diagon.sql.export;
 
-import java.time.temporal.ChronoField;
 import com.google.common.collect.Lists;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.sql.Result;
 import io.diagon.sql.value.Times;
 import io.diagon.sql.value.Values;
+import java.time.temporal.ChronoField;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,8 @@ public record ResultExport(Result result) {
         if (type == ColumnType.INT32) {
             type = ColumnType.INT64; // SQL computes integers in 64 bits
         } else if (type == ColumnType.MICROS
-                && Values.each(values).anyMatch(time -> Times.toTimestamp(time).get(ChronoField.NANO_OF_SECOND) % 1000 != 0)) {
+                && Values.each(values)
+                        .anyMatch(time -> Times.toTimestamp(time).get(ChronoField.NANO_OF_SECOND) % 1000 != 0)) {
             type = ColumnType.NANOS;
         }
         boolean isList = type != ColumnType.JSON
