@@ -21,10 +21,10 @@
 #include "encoding/zstd_frame.h"
 #include "mapping/analyze.h"
 #include "mapping/schema.h"
-#include "query/may_match.h"
 #include "query/percolate/needed_terms.h"
 #include "query/script/script.h"
 #include "query/script/script_call.h"
+#include "query/time_range.h"
 #include "search/fetcher.h"
 #include "search/get_fields.h"
 #include "search/search.h"
@@ -280,8 +280,9 @@ int32_t diagon_describe_commit(const uint8_t* path, int64_t path_length, diagon_
   return guarded([&] { write_response(diagon::describe_commit(std::string(view(path, path_length))), out); });
 }
 
-int32_t diagon_may_match(const uint8_t* request, int64_t request_length, int32_t* out) noexcept {
-  return guarded_read([&] { *out = diagon::may_match(decode<MayMatchRequest>(request, request_length)) ? 1 : 0; });
+int32_t diagon_may_match(const uint8_t* request, int64_t request_length, diagon_buffer* out) noexcept {
+  return guarded_read(
+      [&] { write_response(diagon::wanted_time_range(decode<MayMatchRequest>(request, request_length)), out); });
 }
 
 int32_t diagon_verify_file(const uint8_t* path, int64_t path_length) noexcept {
@@ -554,6 +555,7 @@ int32_t diagon_searcher_segments(diagon_searcher searcher, diagon_buffer* out) n
     const auto snapshot = searchers().get(searcher);
     diagon::v1::EngineStats stats;
     for (const auto& segment : snapshot->segments()) *stats.add_searchable_segments() = diagon::segment_stats(segment);
+    diagon::add_time_ranges(*snapshot, stats);
     write_response(stats, out);
   });
 }

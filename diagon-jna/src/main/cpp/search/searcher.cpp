@@ -91,6 +91,7 @@ ShardSearcher::ShardSearcher(const QueryContext& context, const v1::ShardSearchR
       top_fields_ = std::move(groups);
     } else {
       top_fields_ = std::make_unique<TopFieldCollector>(std::move(comparators), size, request.search_after());
+      if (request.has_sort_bound()) top_fields_->set_bound(request.sort_bound());
     }
     scores_needed_ = report_scores_ || top_fields_->needs_scores();
   }

@@ -21,6 +21,12 @@ bool TopFieldCollector::needs_scores() const {
                      [](const auto& comparator) { return comparator->needs_scores(); });
 }
 
+void TopFieldCollector::set_bound(int64_t value) {
+  const auto kind = comparators_[0]->format().kind();
+  if (kind == v1::ValueFormat::LONG || kind == v1::ValueFormat::DATE || kind == v1::ValueFormat::DATE_NANOS)
+    bound_.emplace().set_long_value(value);
+}
+
 void TopFieldCollector::begin_segment(size_t segment, uint32_t base) {
   base_ = base;
   collected_end_ = 0;
@@ -38,7 +44,10 @@ TopFieldCollector::Hits& TopFieldCollector::open(uint32_t owner) {
   Hits& hits = owners_[owner];
   hits.in_segment = true;
   // Keys are comparable only within a segment. So the worst hit so far is converted from its value.
-  hits.max_first_key = hits.earlier.size() < size_ ? INT64_MAX : segment_keys_[0]->key_of(hits.earlier.back().key[0]);
+  if (hits.earlier.size() >= size_)
+    hits.max_first_key = segment_keys_[0]->key_of(hits.earlier.back().key[0]);
+  else
+    hits.max_first_key = bound_ ? segment_keys_[0]->key_of(*bound_) : INT64_MAX;
   opened_.push_back(owner);
   return hits;
 }
@@ -70,6 +79,7 @@ bool TopFieldCollector::may_compete(uint32_t first, uint32_t last) const {
   if (!after_keys_.empty() && (keys.greatest < after_keys_[0] || (keys.greatest == after_keys_[0] && is_only_key)))
     return false;
   const Hits& hits = owners_[0];
+  if (keys.least > hits.max_first_key) return false;
   // Segments and batches may come in any order. So a range loses a tie only if it is known to follow the worst hit.
   if (hits.earlier.size() >= size_ && loses_to(hits.max_first_key, base_ + first > hits.earlier.back().doc))
     return false;

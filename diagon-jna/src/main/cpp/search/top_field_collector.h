@@ -35,6 +35,8 @@ class TopFieldCollector {
   // The following are about the top hits of owner 0.
   // Whether documents can be skipped by the bounds of their keys.
   bool has_bounds() const { return comparators_[0]->has_bounds(); }
+  // Leaves out the hits whose first value sorts after this one, if the values of that field are longs.
+  void set_bound(int64_t value);
   // Returns the segments, those with the best possible hit first.
   std::vector<size_t> order_segments(const Snapshot& snapshot) const;
   // Whether a document from `first` to `last` may be among the top hits.
@@ -127,6 +129,7 @@ class TopFieldCollector {
   std::vector<std::unique_ptr<FieldComparator>> comparators_;
   uint32_t size_;
   std::vector<v1::SortValue> after_;
+  std::optional<v1::SortValue> bound_;
   std::vector<Hits> owners_;
   size_t hit_count_ = 0;
 

@@ -1,5 +1,7 @@
 #include "shard/segment_stats.h"
 
+#include <set>
+
 #include "shard/commit.h"
 
 namespace diagon {
@@ -30,6 +32,26 @@ v1::SegmentStats segment_stats(const Segment& segment) {
   one.set_nested_docs(live_nested_docs(segment));
   one.set_committed(segment.core()->committed());
   return one;
+}
+
+// The cluster state has the ranges of each uploaded shard, so they are few. `@timestamp` sorts before other names.
+void add_time_ranges(const ShardSnapshot& snapshot, v1::EngineStats& stats) {
+  constexpr int kMaxRanges = 2;
+  std::set<std::string_view> dates;
+  for (const auto& [name, field] : snapshot.schema().fields()) {
+    if ((field.type == v1::DATE || field.type == v1::DATE_NANOS) && field.nested == nullptr) dates.insert(field.name);
+  }
+  for (auto name = dates.begin(); name != dates.end() && stats.time_ranges_size() < kMaxRanges; ++name) {
+    v1::TimeRange* range = nullptr;
+    for (const Segment& segment : snapshot.segments()) {
+      const Column* column = segment.column(*name);
+      if (column == nullptr) continue;
+      const bool is_first = range == nullptr;
+      if (is_first) (range = stats.add_time_ranges())->set_field(std::string(*name));
+      range->set_min(is_first ? column->min : std::min(range->min(), column->min));
+      range->set_max(is_first ? column->max : std::max(range->max(), column->max));
+    }
+  }
 }
 
 }  // namespace diagon

@@ -245,26 +245,6 @@ void Shard::next_view_locked(int64_t checkpoint) {
   view_ = std::make_shared<const View>(View{view_->generation + 1, checkpoint, snapshot_->segments()});
 }
 
-// The cluster state has the ranges of each uploaded shard, so they are few. `@timestamp` sorts before other names.
-static void add_time_ranges(const ShardSnapshot& snapshot, v1::EngineStats& stats) {
-  constexpr int kMaxRanges = 2;
-  std::set<std::string_view> dates;
-  for (const auto& [name, field] : snapshot.schema().fields()) {
-    if ((field.type == v1::DATE || field.type == v1::DATE_NANOS) && field.nested == nullptr) dates.insert(field.name);
-  }
-  for (auto name = dates.begin(); name != dates.end() && stats.time_ranges_size() < kMaxRanges; ++name) {
-    v1::TimeRange* range = nullptr;
-    for (const Segment& segment : snapshot.segments()) {
-      const Column* column = segment.column(*name);
-      if (column == nullptr) continue;
-      const bool is_first = range == nullptr;
-      if (is_first) (range = stats.add_time_ranges())->set_field(std::string(*name));
-      range->set_min(is_first ? column->min : std::min(range->min(), column->min));
-      range->set_max(is_first ? column->max : std::max(range->max(), column->max));
-    }
-  }
-}
-
 v1::EngineStats Shard::stats() const {
   v1::EngineStats stats;
   auto searchable = snapshot();

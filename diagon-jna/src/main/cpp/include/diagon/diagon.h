@@ -126,8 +126,8 @@ DIAGON_API int32_t diagon_shard_cache_vectors(diagon_shard shard, int32_t cached
 DIAGON_API int32_t diagon_combine(const uint8_t* request, int64_t request_length) DIAGON_NOEXCEPT;
 /* The path of a directory -> a ShardView with the names and the locations of the segments in its commit */
 DIAGON_API int32_t diagon_describe_commit(const uint8_t* path, int64_t path_length, diagon_buffer* out) DIAGON_NOEXCEPT;
-/* request is a MayMatchRequest. Sets out to 0 or 1. */
-DIAGON_API int32_t diagon_may_match(const uint8_t* request, int64_t request_length, int32_t* out) DIAGON_NOEXCEPT;
+/* MayMatchRequest -> TimeRange */
+DIAGON_API int32_t diagon_may_match(const uint8_t* request, int64_t request_length, diagon_buffer* out) DIAGON_NOEXCEPT;
 /* Compresses bytes into one zstd frame, which states the size of its content. */
 DIAGON_API int32_t diagon_compress(const uint8_t* bytes, int64_t length, diagon_buffer* out) DIAGON_NOEXCEPT;
 /* Fails with CORRUPT_INDEX if the frame is malformed, or has more than max_length bytes of content. */

@@ -35,7 +35,7 @@ public interface EngineSearcher extends AutoCloseable {
     /** Returns the {@code TermStatistics} of all terms that the query of a {@code ShardSearchRequest} scores. */
     ByteString statistics(ByteString request);
 
-    /** Has only the segments that this searcher reads; none if the engine has no files. */
+    /** Has only the segments that this searcher reads, and their time ranges; none if the engine has no files. */
     default EngineStats segments() {
         return EngineStats.getDefaultInstance();
     }

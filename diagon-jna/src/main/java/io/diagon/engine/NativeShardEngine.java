@@ -10,6 +10,7 @@ import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.MayMatchRequest;
 import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.protocol.view.ShardView;
+import io.diagon.protocol.view.TimeRange;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteBatch;
@@ -75,9 +76,9 @@ public final class NativeShardEngine implements ShardEngine {
         }
     }
 
-    /** Returns false if no document within the time ranges can match. */
-    public static boolean mayMatch(MayMatchRequest request) {
-        return ask(request, DiagonLibrary::diagon_may_match);
+    /** The values that a range query accepts in a date field. The minimum is above the maximum if there are none. */
+    public static TimeRange wantedTimeRange(MayMatchRequest request) {
+        return NativeCall.exchange(request, DiagonLibrary::diagon_may_match, TimeRange.parser());
     }
 
     /** Analyzes with the built-in analyzers and those that the request defines. */

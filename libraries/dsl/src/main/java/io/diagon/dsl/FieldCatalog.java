@@ -58,28 +58,9 @@ public final class FieldCatalog {
             return types().get(field);
         }
         for (IndexMapping mapping : mappings.get()) {
-            FieldMapping found = find(mapping.getPropertiesList(), field);
+            FieldMapping found = FieldTypes.find(mapping.getPropertiesList(), field);
             if (found != null) {
                 return FieldDeclarations.get(found.getType()).basicType();
-            }
-        }
-        return null;
-    }
-
-    /** Does not find the fields for the ids of parents, whose names have a {@code #}. */
-    private static @Nullable FieldMapping find(List<FieldMapping> fields, String path) {
-        for (FieldMapping field : fields) {
-            String name = field.getName();
-            if (path.equals(name)) {
-                return field;
-            }
-            if (path.startsWith(name) && path.charAt(name.length()) == '.') {
-                String rest = path.substring(name.length() + 1);
-                FieldMapping inner = find(field.getPropertiesList(), rest);
-                inner = inner == null ? find(field.getFieldsList(), rest) : inner;
-                if (inner != null) {
-                    return inner;
-                }
             }
         }
         return null;
@@ -137,7 +118,8 @@ public final class FieldCatalog {
 
     /** The mappings of a field, in the order of the indices. */
     private Stream<FieldMapping> definitions(String name) {
-        return mappings.get().stream().flatMap(mapping -> Stream.ofNullable(find(mapping.getPropertiesList(), name)));
+        return mappings.get().stream()
+                .flatMap(mapping -> Stream.ofNullable(FieldTypes.find(mapping.getPropertiesList(), name)));
     }
 
     private Map<String, FieldType> types() {

@@ -127,6 +127,8 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.ShardSearchRequest.rules", 2),
             Map.entry("diagon.v1.FetchSpec.rules", 2),
             Map.entry("diagon.v1.SearchBody.continues_scroll", 2),
+            Map.entry("diagon.v1.NodeQueryRequest.hit_window", 2),
+            Map.entry("diagon.v1.ShardSearchRequest.sort_bound", 2),
             Map.entry("diagon.v1.NodeQueryRequest.continues_scroll", 2),
             Map.entry("diagon.v1.SchemaSettings.refuses_unmapped_fields", 2),
             Map.entry("diagon.v1.AwaitMappingsRequest.revisions", 2),

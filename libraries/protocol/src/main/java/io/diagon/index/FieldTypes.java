@@ -5,6 +5,7 @@ import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldMappingOrBuilder;
 import io.diagon.protocol.mapping.FieldType;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What field types have in common. */
 public final class FieldTypes {
@@ -71,5 +72,24 @@ public final class FieldTypes {
             }
         }
         return false;
+    }
+
+    /** The field with this path. Does not find those for the ids of parents, whose names have a {@code #}. */
+    public static @Nullable FieldMapping find(List<FieldMapping> fields, String path) {
+        for (FieldMapping field : fields) {
+            String name = field.getName();
+            if (path.equals(name)) {
+                return field;
+            }
+            if (path.startsWith(name) && path.charAt(name.length()) == '.') {
+                String rest = path.substring(name.length() + 1);
+                FieldMapping inner = find(field.getPropertiesList(), rest);
+                inner = inner == null ? find(field.getFieldsList(), rest) : inner;
+                if (inner != null) {
+                    return inner;
+                }
+            }
+        }
+        return null;
     }
 }

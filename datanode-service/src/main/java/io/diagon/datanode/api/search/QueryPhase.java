@@ -30,6 +30,7 @@ import io.diagon.protocol.search.ShardSearchResponse;
 import io.diagon.settings.BackpressureSettings;
 import io.diagon.tracing.Trace;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -135,13 +136,29 @@ public final class QueryPhase {
                 arrivalNanos + TimeUnit.MILLISECONDS.toNanos(request.getTimeoutMillis()),
                 cancellation,
                 memory,
-                request.hasRequestCache() ? request.getRequestCache() : cachedByDefault(request));
+                request.hasRequestCache() ? request.getRequestCache() : cachedByDefault(request),
+                request.getCanMatch() ? new TimeFilter(request.getShardSearchRequest()) : null,
+                request.hasHitWindow() ? new SortBound(request.getHitWindow()) : null);
         List<ShardQuery> queries = new ArrayList<>(request.getTargetsCount());
         CompletableFuture<?>[] results = new CompletableFuture<?>[request.getTargetsCount()];
         for (int i = 0; i < results.length; i++) {
             queries.add(new ShardQuery(request.getTargets(i), shared));
             results[i] = queries.get(i).result;
         }
+        start(
+                shared.bound == null
+                        ? queries
+                        : queries.stream()
+                                .sorted(Comparator.comparing(query -> query.target, shared.bound.order()))
+                                .toList());
+        return CompletableFuture.allOf(results).thenApply(all -> {
+            NodeResponse.Builder response = NodeResponse.newBuilder().setQueueSize(pool.queued());
+            queries.forEach(query -> response.addResults(query.finish()));
+            return response.build();
+        });
+    }
+
+    private static void start(List<ShardQuery> queries) {
         if (queries.size() > MAX_TASKS) {
             queries.stream()
                     .collect(Collectors.groupingBy(ShardQuery::threads))
@@ -155,11 +172,6 @@ public final class QueryPhase {
                 }
             }
         }
-        return CompletableFuture.allOf(results).thenApply(all -> {
-            NodeResponse.Builder response = NodeResponse.newBuilder().setQueueSize(pool.queued());
-            queries.forEach(query -> response.addResults(query.finish()));
-            return response.build();
-        });
     }
 
     /** All targets share one request, so an index without a request cache disables it for the whole request. */
@@ -182,7 +194,9 @@ public final class QueryPhase {
             long deadlineNanos,
             Cancellation cancellation,
             ResponseMemory memory,
-            boolean cached) {
+            boolean cached,
+            @Nullable TimeFilter timeFilter,
+            @Nullable SortBound bound) {
         boolean limited() {
             return request.getTimeoutMillis() > 0;
         }
@@ -276,7 +290,7 @@ public final class QueryPhase {
          * @return false if the search has to run in the pool
          */
         boolean runIfShort(int count) {
-            if (shared.request.getShape() == 0) {
+            if (shared.request.getShape() == 0 || shared.timeFilter != null) { // time ranges may need the disk
                 return false;
             }
             try {
@@ -332,10 +346,13 @@ public final class QueryPhase {
             if (onCaller > 0 && target.getReaderId().isEmpty() && shard.remote().isSuspended()) {
                 return IN_POOL;
             }
-            if (shared.request.getCanMatch()
-                    && target.getReaderId().isEmpty()
-                    && !shard.remote().mayMatch(shared.request.getShardSearchRequest())) {
-                return new Attempt.Done<>(result().setResponse(ByteString.EMPTY).build());
+            ByteString known = shared.timeFilter == null
+                    ? null
+                    : shared.timeFilter.answer(
+                            shard.index().getMapping(),
+                            readers.timeRanges(shard, target.getReaderId(), shared.request.getKeepAliveMillis()));
+            if (known != null) {
+                return new Attempt.Done<>(result().setResponse(known).build());
             }
             List<ShardCounters.Operation> counters = shard.counters()
                     .ofSearch(
@@ -385,6 +402,9 @@ public final class QueryPhase {
                 observer.queried(started - shared.arrivalNanos, took);
                 SearchUsage usage = lease.searcher().lastUsage();
                 QuerySpans.add(trace, shared.arrivalNanos, started, usage);
+                if (shared.bound != null) {
+                    shared.bound.update(response);
+                }
                 return new Attempt.Done<>(answer.setResponse(response)
                         .setTookNanos(took)
                         .setCpuNanos(usage.cpuNanos())
@@ -411,9 +431,10 @@ public final class QueryPhase {
         }
 
         private ByteString searchEngine(ReaderLeases.Lease lease, long limitMillis) {
+            ByteString request = readers.searchRequest(shared.request, target);
             Supplier<ByteString> call = () -> lease.searcher()
                     .search(
-                            readers.searchRequest(shared.request, target),
+                            shared.bound == null ? request : shared.bound.addTo(request),
                             target.getOrdinal(),
                             limitMillis,
                             shared.cancellation);

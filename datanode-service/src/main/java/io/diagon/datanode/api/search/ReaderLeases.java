@@ -4,12 +4,15 @@ import io.diagon.datanode.storage.shard.IndexShard;
 import io.diagon.engine.EngineSearcher;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.view.TimeRange;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The readers of shards that are in use. A reader that returned hits stays open for their fetch phase. Thread-safe.
@@ -52,6 +55,16 @@ public final class ReaderLeases {
         /** Identifies the reader, and the opening of its shard, for the fetch phase. */
         public long generation() {
             return generation;
+        }
+
+        /** Asks the engine only once for the reader of a shard that does not change. */
+        List<TimeRange> timeRanges() {
+            KnownRanges known = owner.ranges;
+            if (known == null || known.generation != generation) {
+                known = new KnownRanges(generation, searcher.segments().getTimeRangesList());
+                owner.ranges = known;
+            }
+            return known.ranges;
         }
 
         /** Begins another use, also after the shard has closed. */
@@ -110,9 +123,12 @@ public final class ReaderLeases {
         return shards.values().stream().mapToInt(ShardLeases::size).sum();
     }
 
+    private record KnownRanges(long generation, List<TimeRange> ranges) {}
+
     private final class ShardLeases {
         private final long opening = (long) RandomGenerator.getDefault().nextInt(1, Integer.MAX_VALUE) << 32;
         private final Map<Long, Lease> byGeneration = new ConcurrentHashMap<>();
+        private volatile @Nullable KnownRanges ranges;
         private boolean closed;
 
         Lease current(IndexShard shard) {

@@ -1,10 +1,7 @@
 package io.diagon.datanode.storage.shard;
 
-import com.google.protobuf.ByteString;
 import io.diagon.cluster.Uploads;
-import io.diagon.engine.NativeShardEngine;
 import io.diagon.error.SearchException;
-import io.diagon.protocol.shard.MayMatchRequest;
 import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.protocol.view.ViewFile;
 import java.util.List;
@@ -82,19 +79,5 @@ public final class RemoteState {
                 && (shard.settings().isPartial()
                         || shard.recentStats().getRemoteBytes() > 0
                         || shard.recentStats().getMappedBytes() == 0);
-    }
-
-    /**
-     * Returns false if the shard is suspended, and has no document in the time ranges of the search.
-     *
-     * @param search a {@code ShardSearchRequest} with a bool query of filters
-     */
-    public boolean mayMatch(ByteString search) {
-        return !(shard.engine() instanceof OnDemandEngine engine && engine.isSuspended())
-                || NativeShardEngine.mayMatch(MayMatchRequest.newBuilder()
-                        .setConfig(engine.config())
-                        .addAllRanges(engine.stats().getTimeRangesList())
-                        .setSearch(search)
-                        .build());
     }
 }
