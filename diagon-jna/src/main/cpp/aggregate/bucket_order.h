@@ -61,8 +61,14 @@ void order_buckets(std::vector<Candidate>& all, size_t wanted, const v1::TermsAg
     }
     return compare_keys(all[a].key, all[b].key) < 0;
   };
-  std::partial_sort(positions.begin(), positions.begin() + static_cast<std::ptrdiff_t>(wanted), positions.end(),
-                    before);
+  const auto end = positions.begin() + static_cast<std::ptrdiff_t>(wanted);
+  constexpr size_t kFewOfMany = 64;  // then most buckets lose against the top of a heap at once
+  if (wanted < all.size() / kFewOfMany) {
+    std::partial_sort(positions.begin(), end, positions.end(), before);
+  } else if (!std::is_sorted(positions.begin(), positions.end(), before)) {
+    std::nth_element(positions.begin(), end, positions.end(), before);
+    std::sort(positions.begin(), end, before);
+  }
   std::vector<Candidate> ordered(wanted);
   for (size_t i = 0; i < wanted; ++i) ordered[i] = all[positions[i]];
   all = std::move(ordered);

@@ -22,7 +22,7 @@ class CardinalityAggregator final : public StreamingAggregator {
     add_seen();
     column_ = source_.column(segment);
     max_doc_ = context_.snapshot.segment(segment).max_doc();
-    hashes_ = nullptr;
+    hashes_ = source_.is_string() && column_ != nullptr ? TermHashes::of(*column_).find_by_ordinal() : nullptr;
     hashed_ = 0;
   }
   bool can_precompute_segment() const override { return source_.is_string() && !has_range_sets(); }
@@ -49,6 +49,8 @@ class CardinalityAggregator final : public StreamingAggregator {
     const bool terms = owners == nullptr && source_.is_string() && column_ != nullptr &&
                        (!seen_.empty() || hashed_ + docs.size() > column_->terms.size() / kBitsPerHash);
     if (terms && !prepare_seen(docs.size())) return;
+    if (owners != nullptr && hashes_ != nullptr && !column_->multi_valued() && !source_.missing_term())
+      return add_cached_hashes({docs, owners});
     each_value(
         column_, docs,
         [&](size_t i, int64_t value) {
@@ -103,6 +105,14 @@ class CardinalityAggregator final : public StreamingAggregator {
     }
   }
 
+  // Reads all hashes first, so that their cache misses overlap.
+  void add_cached_hashes(OwnedDocs all) {
+    all = batch_.read(*column_, all);
+    const std::span<uint64_t> hashes = batch_.codes;
+    for (uint64_t& each : hashes) each = hashes_[column_->value_of(each)];
+    for (size_t i = 0; i < hashes.size(); ++i) add(all.owners[i], hashes[i]);
+  }
+
   void add_missing(uint32_t owner) {
     if (source_.missing_term())
       add(owner, murmur3_64(*source_.missing_term()));
@@ -143,7 +153,7 @@ class CardinalityAggregator final : public StreamingAggregator {
   }
   // Once an eighth of the segment's terms is hashed, hashes of all terms are computed and cached with the column.
   uint64_t hash_term(uint32_t ordinal) {
-    if (hashes_ == nullptr && ++hashed_ > column_->terms.size() / 8) hashes_ = TermHashes::of(*column_).by_ordinal();
+    if (++hashed_ > column_->terms.size() / 8 && hashes_ == nullptr) hashes_ = TermHashes::of(*column_).by_ordinal();
     return hashes_ == nullptr ? murmur3_64(column_->term(ordinal)) : hashes_[ordinal];
   }
   uint64_t hash_number(int64_t value) const {
@@ -157,7 +167,8 @@ class CardinalityAggregator final : public StreamingAggregator {
     return murmur3_64({bytes, 8});
   }
   void add(uint32_t owner, uint64_t hash) {
-    if (uint64_t grown = sketch_of(owner).add(hash)) reserve_memory(context_, grown);
+    HyperLogLog* known = find(owner);
+    if (uint64_t grown = (known != nullptr ? *known : sketch_of(owner)).add(hash)) reserve_memory(context_, grown);
   }
   HyperLogLog& sketch_of(uint32_t owner) {
     make_room(sketches_, owner, context_);
@@ -181,6 +192,7 @@ class CardinalityAggregator final : public StreamingAggregator {
   const uint64_t* hashes_ = nullptr;
   uint32_t hashed_ = 0;  // number of terms of the segment that were hashed one by one
   std::vector<std::unique_ptr<HyperLogLog>> sketches_;
+  BatchCodes<uint64_t> batch_;
 };
 
 }  // namespace

@@ -121,7 +121,7 @@ class HistogramAggregator final : public StreamingAggregator {
   // Finding the end of a bucket in the sorted values takes as long as counting this many documents.
   static constexpr uint64_t kDocsPerSearch = 64;
   // If buckets have this many neighbours, their zones are counted without their values.
-  static constexpr uint32_t kLongRun = 4 * ZoneMap::kDocs;
+  static constexpr uint32_t kLongRun = 2 * ZoneMap::kDocs;
 
   void collect_each(const auto* values, std::span<const uint32_t> docs, const uint32_t* owners) {
     matched_.clear();
@@ -272,20 +272,47 @@ class HistogramAggregator final : public StreamingAggregator {
                      group = column_->zones->group(doc / ZoneMap::kGroupDocs);
     return zone.least <= zone.greatest && zone.greatest - zone.least < (group.greatest - group.least) / 8;
   }
-  // Passes windows or zones that are in one bucket on as bit sets. Returns false if few are.
+  // Calls on_run(run, place) for each run of zones that are in one bucket, and on_mixed(zone) for the other zones.
+  void each_run(const DocWindow& window, auto&& on_run, auto&& on_mixed) const {
+    constexpr uint64_t kMixed = UINT64_MAX;
+    std::array<uint64_t, kBatch / kPackedBlock> places;
+    ZoneMap::Cursor zones(*column_->zones);
+    with_places([&](auto place_of) {
+      for (uint32_t at = 0; at < window.size; at += kPackedBlock) {
+        const CodeBounds bounds =
+            zones.of_docs(window.from + at, window.from + std::min(at + kPackedBlock, window.size) - 1);
+        const uint64_t place = bounds.least <= bounds.greatest ? place_of(bounds.least) : kMixed;
+        places[at / kPackedBlock] = place != kMixed && place == place_of(bounds.greatest) ? place : kMixed;
+      }
+    });
+    for (uint32_t at = 0, end; at < window.size; at = end) {
+      const uint64_t place = places[at / kPackedBlock];
+      end = at + kPackedBlock;
+      while (place != kMixed && end < window.size && places[end / kPackedBlock] == place) end += kPackedBlock;
+      DocWindow run{window.from + at, std::min(end, window.size) - at, window.words + at / 64, 0};
+      run.count = count_bits(run.words, run.word_count());
+      if (run.count != 0) place == kMixed ? on_mixed(run) : on_run(run, place);
+    }
+  }
+  // Passes documents that are in one bucket on as bit sets. Returns false if few zones are.
   bool try_collect_runs(const DocWindow& window) {
     if (window.count == 0) return true;
+    auto collect_run = [this](const DocWindow& run, uint64_t place) {
+      const uint32_t bucket = buckets_.find_or_add(0, first_ + static_cast<int64_t>(place));
+      buckets_.counts[bucket] += run.count;
+      sub_aggregators_.collect_bucket(run, bucket);
+    };
     const auto [first, last] = places_of(window.from, window.from + window.size - 1);
     if (first == last) {
-      const uint32_t bucket = buckets_.find_or_add(0, first_ + static_cast<int64_t>(first));
-      buckets_.counts[bucket] += window.count;
-      sub_aggregators_.collect_bucket(window, bucket);
+      collect_run(window, first);
       return true;
     }
     if (last - first >= window.size / kLongRun || !sub_aggregators_.prefers_windows() || !has_long_runs(window.from))
       return false;
-    window.each_zone_or_list([this](const DocWindow& zone) { return try_collect_runs(zone); },
-                             [this](std::span<const uint32_t> docs) { collect_single(docs, nullptr); });
+    each_run(window, collect_run, [this](const DocWindow& zone) {
+      std::array<uint32_t, kPackedBlock> docs;
+      collect_single({docs.data(), list_bits(zone.words, zone.word_count(), zone.from, docs.data())}, nullptr);
+    });
     return true;
   }
   // Counts the documents of the window, all of which have a value. Returns their number.
@@ -297,7 +324,9 @@ class HistogramAggregator final : public StreamingAggregator {
       return window.count;
     }
     if (last - first < window.size / kLongRun && has_long_runs(window.from)) {
-      window.each_zone([this](const DocWindow& zone) { count_window(zone); });
+      each_run(
+          window, [this](const DocWindow& run, uint64_t place) { counts_[place] += run.count; },
+          [this](const DocWindow& zone) { count_window(zone); });
       return window.count;
     }
     alignas(64) std::array<uint32_t, kBatch + kCodePadding> slots;

@@ -6,7 +6,10 @@
 #include <cstring>
 #include <limits>
 #include <numbers>
+#include <utility>
 #include <vector>
+
+#include "columns/sorted_values.h"
 
 namespace diagon {
 namespace {
@@ -48,40 +51,55 @@ uint64_t HyperLogLog::expect_distinct(uint64_t distinct) {
 
 uint64_t HyperLogLog::merge(const HyperLogLog& other) {
   uint64_t grown = other.registers_.empty() ? 0 : expect_distinct(UINT64_MAX);
-  for (uint64_t hash : other.hashes_) grown += add(hash);
+  for (uint64_t hash : other.hashes()) grown += add(hash);
   std::transform(other.registers_.begin(), other.registers_.end(), registers_.begin(), registers_.begin(),
-                 [](char a, char b) { return std::max(a, b); });
+                 [](uint8_t a, uint8_t b) { return std::max(a, b); });
   return grown;
+}
+
+uint64_t& HyperLogLog::slot_of(uint64_t hash) noexcept {
+  for (size_t slot = hash;; ++slot) {
+    uint64_t& found = slots_[slot & (slots_.size() - 1)];
+    if (found == hash || found == 0) return found;
+  }
 }
 
 uint64_t HyperLogLog::add_sparse(uint64_t hash) {
-  size_t before = hashes_.capacity();
-  hashes_.push_back(hash);
-  uint64_t grown = (hashes_.capacity() - before) * sizeof(uint64_t);
-  if (hashes_.size() - distinct_ < std::max<size_t>(max_hashes(), 64)) return grown;
-  compact();  // the registers take no more memory than the hashes did
+  const size_t before = slots_.size();
+  if (distinct_ * 2 >= before && distinct_ < max_hashes()) {
+    for (uint64_t each : std::exchange(slots_, std::vector<uint64_t>(std::max<size_t>(4, 2 * before)))) {
+      if (each != 0) slot_of(each) = each;
+    }
+  }
+  const uint64_t grown = (slots_.size() - before) * sizeof(uint64_t);
+  distinct_ += hash == 0 ? !std::exchange(has_zero_, true) : std::exchange(slot_of(hash), hash) == 0;
+  if (distinct_ > max_hashes()) to_registers();  // they take less memory than the table did
   return grown;
 }
 
-void HyperLogLog::compact() {
-  std::sort(hashes_.begin(), hashes_.end());
-  hashes_.erase(std::unique(hashes_.begin(), hashes_.end()), hashes_.end());
-  distinct_ = hashes_.size();
-  if (distinct_ > max_hashes()) to_registers();
+std::vector<uint64_t> HyperLogLog::hashes() const {
+  std::vector<uint64_t> all(distinct_ + 1);
+  size_t size = 0;
+  for (uint64_t hash : slots_) {
+    all[size] = hash;
+    size += hash != 0;
+  }
+  all.pop_back();  // one 0 stays if it is among the hashes
+  return all;
 }
 
 void HyperLogLog::to_registers() {
-  registers_.assign(size_t{1} << precision_, '\0');
-  for (uint64_t hash : hashes_) add_register(hash);
-  hashes_ = {};
+  registers_.resize(size_t{1} << precision_);
+  for (uint64_t hash : hashes()) add_register(hash);
+  slots_ = std::vector<uint64_t>();
+  distinct_ = 0;
 }
 
-double HyperLogLog::estimate() {
-  compact();
-  if (registers_.empty()) return static_cast<double>(hashes_.size());
+double HyperLogLog::estimate() const {
+  if (registers_.empty()) return static_cast<double>(distinct_);
   uint32_t ranks = 64 - precision_;
   std::vector<double> counts(ranks + 2);
-  for (char rank : registers_) ++counts[std::min<uint32_t>(static_cast<uint8_t>(rank), ranks + 1)];
+  for (uint8_t rank : registers_) ++counts[std::min<uint32_t>(rank, ranks + 1)];
   auto m = static_cast<double>(registers_.size());
   double z = m * tau(1 - counts[ranks + 1] / m);
   for (uint32_t rank = ranks; rank >= 1; --rank) z = 0.5 * (z + counts[rank]);
@@ -89,13 +107,12 @@ double HyperLogLog::estimate() {
   return std::round(m * m / (2 * std::numbers::ln2 * z));
 }
 
-void HyperLogLog::write(v1::CardinalityPartial& out) {
+void HyperLogLog::write(v1::CardinalityPartial& out) const {
   out.set_precision(precision_);
-  compact();
-  if (registers_.empty())
-    out.mutable_hashes()->Add(hashes_.begin(), hashes_.end());
-  else
-    out.set_registers(registers_);
+  if (!registers_.empty()) return out.set_registers(std::string(registers_.begin(), registers_.end()));
+  std::vector<uint64_t> sorted = hashes();
+  sort_codes(sorted);
+  out.mutable_hashes()->Add(sorted.begin(), sorted.end());
 }
 
 }  // namespace diagon

@@ -1,9 +1,8 @@
 #pragma once
 
+#include <algorithm>
 #include <bit>
 #include <cstdint>
-#include <string>
-#include <string_view>
 #include <vector>
 
 #include "diagon/v1/partial_aggregation.pb.h"
@@ -29,30 +28,33 @@ class HyperLogLog {
   // Adds the hashes of a sketch with the same precision. Returns by how many bytes the memory grew.
   uint64_t merge(const HyperLogLog& other);
   // Equal to HyperLogLog.estimate of the coordinator.
-  double estimate();
-  void write(v1::CardinalityPartial& out);
+  double estimate() const;
+  void write(v1::CardinalityPartial& out) const;
   // The precision, between 4 and 18, at which counts up to the threshold are close to exact.
   static uint32_t precision_for(uint32_t threshold) noexcept;
 
  private:
   uint64_t add_sparse(uint64_t hash);
-  // Removes duplicate hashes. Switches to registers if too many remain.
-  void compact();
+  // The slot of the hash, or the free one where it belongs.
+  uint64_t& slot_of(uint64_t hash) noexcept;
+  std::vector<uint64_t> hashes() const;
   void to_registers();
   void add_register(uint64_t hash) noexcept {
     size_t index = hash >> (64 - precision_);
     // The bit behind the hash limits the rank if the rest of the hash is 0.
     uint64_t rest = hash << precision_ | uint64_t{1} << (precision_ - 1);
-    auto rank = static_cast<char>(std::countl_zero(rest) + 1);
-    if (rank > registers_[index]) registers_[index] = rank;
+    auto rank = static_cast<uint8_t>(std::countl_zero(rest) + 1);
+    registers_[index] = std::max(registers_[index], rank);  // a branch would be mispredicted in small sketches
   }
   // The number of hashes that need as much memory as the registers.
   size_t max_hashes() const noexcept { return (size_t{1} << precision_) / sizeof(uint64_t); }
 
   uint32_t precision_;
-  size_t distinct_ = 0;           // the first distinct_ hashes are sorted and distinct
-  std::vector<uint64_t> hashes_;  // while there are few
-  std::string registers_;         // afterwards
+  // While the hashes are few, a hash table has them. 0 marks its free slots.
+  std::vector<uint64_t> slots_;
+  bool has_zero_ = false;
+  size_t distinct_ = 0;
+  std::vector<uint8_t> registers_;  // afterwards
 };
 
 }  // namespace diagon

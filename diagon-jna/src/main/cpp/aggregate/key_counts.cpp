@@ -191,28 +191,29 @@ void KeyCounts::count_segment(const Column* column, uint32_t max_doc) {
 KeyCounts::Top KeyCounts::top(size_t wanted, uint32_t min_count) const {
   constexpr size_t kBlock = 128;
   Top top;
-  std::vector<uint64_t> heap;      // count << 32 | ~slot, so that the greatest entry is the best; the worst is on top
+  std::vector<uint64_t> best;      // ~count << 32 | slot, so that the least entry is the best
   uint32_t worst = min_count - 1;  // a count has to be greater than this
+  // To halve the entries now and then costs less than a heap.
+  auto keep_wanted = [&] {
+    std::nth_element(best.begin(), best.begin() + static_cast<std::ptrdiff_t>(wanted) - 1, best.end());
+    best.resize(wanted);
+    worst = ~static_cast<uint32_t>(best.back() >> 32);
+  };
   for (size_t from = 0; from < counts_.size(); from += kBlock) {
     const uint32_t* block = counts_.data() + from;
     size_t size = std::min(kBlock, counts_.size() - from);
-    // This first pass does not touch the heap. Its maximum lets the second pass skip blocks without a competitive
-    // count.
+    // The maximum of this first pass lets the second pass skip blocks without a competitive count.
     if (scan_counts({block, size}, min_count, top.documents) <= worst || wanted == 0) continue;
     for (size_t i = 0; i < size; ++i) {
       // Keys ascend, so a key with an equal count loses the tie.
       if (block[i] <= worst) continue;
-      if (heap.size() == wanted) {
-        std::pop_heap(heap.begin(), heap.end(), std::greater<>());
-        heap.pop_back();
-      }
-      heap.push_back(uint64_t{block[i]} << 32 | static_cast<uint32_t>(~(from + i)));
-      std::push_heap(heap.begin(), heap.end(), std::greater<>());
-      if (heap.size() == wanted) worst = static_cast<uint32_t>(heap.front() >> 32);
+      best.push_back(uint64_t{~block[i]} << 32 | (from + i));
+      if (best.size() == 2 * wanted) keep_wanted();
     }
   }
-  std::sort_heap(heap.begin(), heap.end(), std::greater<>());
-  for (uint64_t entry : heap) top.keys.push_back(static_cast<int64_t>(first() + static_cast<uint32_t>(~entry)));
+  if (best.size() > wanted) keep_wanted();
+  std::sort(best.begin(), best.end());
+  for (uint64_t entry : best) top.keys.push_back(static_cast<int64_t>(first() + static_cast<uint32_t>(entry)));
   return top;
 }
 

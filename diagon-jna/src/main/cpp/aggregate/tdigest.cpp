@@ -20,13 +20,23 @@ constexpr double kBufferGrowth = 8;
 // final size once, at the end, because every pass adds to the error.
 constexpr double kFiner = 4;
 
-// The highest quantile that a centroid starting at q may reach: one step of the scale function k(q) = compression / (2
-// pi) * asin(2q - 1).
-double next_limit(double q, double compression) {
-  double k = compression / (2 * std::numbers::pi) * std::asin(2 * q - 1) + 1;
-  double angle = k * 2 * std::numbers::pi / compression;
-  return angle >= std::numbers::pi / 2 ? 1 : (std::sin(angle) + 1) / 2;
-}
+// One step of the scale function k(q) = compression / (2 pi) * asin(2q - 1).
+class ScaleStep {
+ public:
+  explicit ScaleStep(double compression) {
+    const double angle = 2 * std::numbers::pi / std::max(compression, 2.0);
+    sin_ = std::sin(angle);
+    cos_ = std::cos(angle);
+  }
+  // The highest quantile that a centroid starting at q may reach: sin(asin(x) + angle), without these slow functions.
+  double limit(double q) const {
+    const double x = 2 * q - 1;
+    return x >= cos_ ? 1 : (x * cos_ + std::sqrt(1 - x * x) * sin_ + 1) / 2;
+  }
+
+ private:
+  double sin_, cos_;
+};
 
 // Moves the values of some ascending ranks, which count from `first`, to their places, with no greater value before
 // and no lesser one behind each. It is a radix sort from the highest digit on that leaves out the buckets without a
@@ -96,9 +106,9 @@ void TDigest::add_ascending(std::span<const double> values) { add_centroids(valu
 std::vector<size_t> TDigest::centroid_ranks(size_t count) const {
   std::vector<size_t> ranks;
   const auto total = static_cast<double>(count);
+  const ScaleStep step(kFiner * compression_);
   for (size_t from = 0; from < count; from = ranks.back() + 1) {
-    const double limit =
-        count < kLeastBuffer ? 0 : total * next_limit(static_cast<double>(from) / total, kFiner * compression_);
+    const double limit = count < kLeastBuffer ? 0 : total * step.limit(static_cast<double>(from) / total);
     ranks.push_back(from);
     ranks.push_back(std::clamp(static_cast<size_t>(limit), from + 1, count) - 1);
   }
@@ -125,7 +135,8 @@ void TDigest::compress(double compression) {
   if (backward) std::reverse(centroids_.begin(), centroids_.end());
   size_t kept = 0;
   double before = 0;
-  double limit = total_ * next_limit(0, compression);
+  const ScaleStep step(compression);
+  double limit = total_ * step.limit(0);
   for (size_t i = 1; i < centroids_.size(); ++i) {
     Centroid& last = centroids_[kept];
     const Centroid& next = centroids_[i];
@@ -135,7 +146,7 @@ void TDigest::compress(double compression) {
       last.mean = std::lerp(last.mean, next.mean, next.weight / last.weight);
     } else {
       before += last.weight;
-      limit = total_ * next_limit(before / total_, compression);
+      limit = total_ * step.limit(before / total_);
       centroids_[++kept] = next;
     }
   }
@@ -227,6 +238,8 @@ void TDigest::write(v1::PercentilesPartial& out) {
   out.set_min(min_);
   out.set_max(max_);
   out.set_compression(compression_);
+  out.mutable_means()->Reserve(static_cast<int>(centroids_.size()));
+  out.mutable_weights()->Reserve(static_cast<int>(centroids_.size()));
   for (const Centroid& centroid : centroids_) {
     out.add_means(centroid.mean);
     out.add_weights(centroid.weight);

@@ -20,6 +20,8 @@ class TermHashes final : public ColumnIndex {
 
   // Takes 8 bytes for each term.
   const uint64_t* by_ordinal() const;
+  // The same; null if no search has needed them yet.
+  const uint64_t* find_by_ordinal() const { return by_ordinal_.find() == nullptr ? nullptr : by_ordinal(); }
   // A sketch of all terms. It takes about 2^precision bytes at most.
   const HyperLogLog& sketch(uint32_t precision) const;
 

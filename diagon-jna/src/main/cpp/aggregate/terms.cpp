@@ -173,22 +173,29 @@ class TermsAggregator final : public StreamingAggregator {
   }
   // Numbers the buckets, and passes their documents to the sub-aggregations.
   void collect_deferred(std::span<Candidate> buckets) {
-    reserve_memory(context_, keys_.size() * sizeof(uint32_t));
+    reserve_memory(context_, keys_.size() * (sizeof(uint32_t) + 1));
     std::vector<uint32_t> by_key(keys_.size(), kNoBucket);
     auto bucket_of = [&](int64_t key) -> uint32_t& {
       return by_key[static_cast<uint64_t>(key) - static_cast<uint64_t>(keys_.first())];
     };
     for (uint32_t i = 0; i < buckets.size(); ++i) bucket_of(buckets[i].key) = buckets[i].bucket = i;
+    std::vector<uint8_t> is_wanted(keys_.size());  // fits into a faster cache than by_key
+    for (const Candidate& each : buckets) is_wanted[static_cast<size_t>(&bucket_of(each.key) - by_key.data())] = 1;
     auto select_single = [&](std::span<const uint32_t> docs) {
+      docs = read_places({docs, nullptr}).docs;
+      uint32_t* const codes = batch_.codes.data();
       matched_.resize(docs.size());
-      matched_buckets_.resize(docs.size());
+      uint32_t* const positions = matched_.data();
       size_t count = 0;
-      auto add = [&](size_t i, int64_t value) {  // without a branch, which would often be mispredicted
-        matched_[count] = docs[i];
-        matched_buckets_[count] = bucket_of(keys_.key_of(value));
-        count += matched_buckets_[count] != kNoBucket;
-      };
-      each_value(column_, docs, add, [](size_t) {});
+      for (uint32_t i = 0; i < docs.size(); ++i) {  // without a branch, which would often be mispredicted
+        positions[count] = i;
+        count += is_wanted[codes[i]];
+      }
+      matched_buckets_.resize(count);
+      for (size_t i = 0; i < count; ++i) {
+        matched_buckets_[i] = by_key[codes[positions[i]]];
+        positions[i] = docs[positions[i]];
+      }
       matched_.resize(count);
     };
     auto select_any = [&](std::span<const uint32_t> docs) {
@@ -253,12 +260,17 @@ class TermsAggregator final : public StreamingAggregator {
     return column_ != nullptr && !column_->multi_valued() && keys_.size() != 0 && !filter_.active() && !duplicates_ &&
            (column_->is_dense() || !keys_.missing());
   }
-  void collect_single(std::span<const uint32_t> docs, const uint32_t* owners) {
-    const OwnedDocs with = batch_.read(*column_, {docs, owners});
+  // Sets batch_ to the keys, counted from the first one, of the documents that have a value. Returns these.
+  OwnedDocs read_places(OwnedDocs all) {
+    const OwnedDocs with = batch_.read(*column_, all);
     const uint32_t* map = keys_.map();
     const auto shift =
         static_cast<uint32_t>(static_cast<uint64_t>(column_->base) - static_cast<uint64_t>(keys_.first()));
     for (uint32_t& code : batch_.codes) code = map == nullptr ? code + shift : map[code];
+    return with;
+  }
+  void collect_single(std::span<const uint32_t> docs, const uint32_t* owners) {
+    const OwnedDocs with = read_places({docs, owners});
     matched_buckets_.resize(with.docs.size());
     buckets_.count_all(batch_.codes, with.owners, matched_buckets_.data());
     sub_aggregators_.collect(with.docs, matched_buckets_.data());

@@ -1,3 +1,4 @@
+// Over 400 lines, because the tests share their random shards and aggregations.
 #include <gtest/gtest.h>
 
 #include <functional>
@@ -261,6 +262,27 @@ TEST_F(AggregationPathsTest, AllWaysToMatchAgree) {
     hits_of_batches.set_size(5);
     EXPECT_EQ(fixture_.ids(compare(with_hits)), fixture_.ids(compare(hits_of_batches)));
     ASSERT_FALSE(HasFailure());
+  }
+}
+
+TEST_F(AggregationPathsTest, RunsOfZonesFillTheBucketsThatListsFill) {
+  for (int i = 0; i < 9000; ++i) {
+    const std::string number = i / 300 % 7 == 3 ? "null" : std::to_string(i + pick(20));
+    fixture_.index(std::to_string(i), R"({"number":)" + number + "}");
+  }
+  fixture_.shard().refresh();
+  for (int n = 0; n < 50; ++n) fixture_.remove(std::to_string(pick(9000)));
+  fixture_.shard().refresh();
+  for (int round = 0; round < 40; ++round) {
+    v1::ShardSearchRequest windows;
+    windows.mutable_query()->mutable_match_all();
+    auto& histogram = *windows.add_aggregations();
+    histogram.mutable_histogram()->mutable_source()->set_field("number");
+    histogram.mutable_histogram()->set_interval(200 + pick(2000));
+    if (round % 2 == 0) histogram.add_sub_aggregations()->mutable_stats()->set_field("number");
+    v1::ShardSearchRequest lists = windows;
+    lists.set_min_score(0);
+    expect_same(answer(windows), answer(lists));
   }
 }
 
