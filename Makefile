@@ -1,7 +1,7 @@
 CLANG_FORMAT ?= clang-format-16
 CPP := $(shell find diagon-jna/src -name '*.cpp' -o -name '*.h' 2>/dev/null)
 
-.PHONY: help docs generate run build test test-full test-arm64 dist bench bench-vectors bench-knn bench-hybrid bench-cluster bench-quality bench-rest bench-logs bench-scripts bench-snapshots bench-indices images instructions coverage sanitize fuzz format check clean
+.PHONY: help docs generate run build test test-full test-arm64 dist bench bench-vectors bench-knn bench-hybrid bench-cluster bench-replay bench-quality bench-rest bench-logs bench-scripts bench-snapshots bench-indices images instructions coverage sanitize fuzz format check clean
 
 # Builds, starts a cluster and shows searches
 # RUN: --secure turns on TLS and logins
@@ -100,6 +100,10 @@ bench-hybrid: build
 # BENCH: options such as "docs=100000 nodes=1,2,4 shards=4 rates=10,50,100 warm-up=60 seconds=30 seed=42"
 bench-cluster: build
 	$(BENCHMARK) io.diagon.benchmarks.cluster.ClusterBenchmark $(BENCH)
+
+# One coordinator with the replayed responses of 100 nodes and 10,000 shards
+bench-replay: build
+	scripts/test ReplayBenchmark
 
 # Searches over HTTP, beside OpenSearch
 # BENCH: options such as "docs=100000 shards=4 classes=match,all queries=20"; see testing/benchmarks/README.md

@@ -27,7 +27,7 @@ final class CoordinatorProcess implements AutoCloseable {
     private final Process process;
     private final int port;
 
-    CoordinatorProcess(ClusterStateMessage state, String heap, String... settings) throws IOException {
+    CoordinatorProcess(ClusterStateMessage state, List<String> jvmOptions, String... settings) throws IOException {
         byte[] body = state.toByteArray();
         master = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         master.createContext("/cluster/state", exchange -> {
@@ -44,9 +44,7 @@ final class CoordinatorProcess implements AutoCloseable {
         }
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx" + heap,
                 "-XX:+ExitOnOutOfMemoryError",
-                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
                 CoordinatorApplication.class.getName(),
@@ -55,6 +53,7 @@ final class CoordinatorProcess implements AutoCloseable {
                 "--diagon.masters=127.0.0.1:1",
                 "--diagon.master-http=http://127.0.0.1:" + master.getAddress().getPort(),
                 "--diagon.discovery.long-poll=false"));
+        command.addAll(1, jvmOptions);
         command.addAll(List.of(settings));
         process = new ProcessBuilder(command).inheritIO().start();
         awaitReady();
@@ -81,6 +80,10 @@ final class CoordinatorProcess implements AutoCloseable {
 
     int port() {
         return port;
+    }
+
+    long pid() {
+        return process.pid();
     }
 
     boolean alive() {

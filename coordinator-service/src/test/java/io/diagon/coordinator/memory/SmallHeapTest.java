@@ -67,7 +67,10 @@ class SmallHeapTest {
                                 .setState(ShardRouting.State.STARTED)))
                 .build();
         coordinator = new CoordinatorProcess(
-                state, "128m", "--diagon.http.max-connections=" + MAX_CONNECTIONS, "--diagon.http.read-timeout=5s");
+                state,
+                List.of("-Xmx128m", "-XX:TieredStopAtLevel=1"),
+                "--diagon.http.max-connections=" + MAX_CONNECTIONS,
+                "--diagon.http.read-timeout=5s");
     }
 
     @AfterAll

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -68,6 +69,30 @@ class OpenSearchComparisonTest {
     @Test
     void ofThreeShards() {
         compare("/random3/_search", "three", SEARCHES, new RandomSearches(random("three"))::next);
+    }
+
+    @Test
+    @Tag("full")
+    void ofFourShards() {
+        compareOnShards(4);
+    }
+
+    /** The data node merges the aggregations of so many shards. */
+    @Test
+    @Tag("full")
+    void ofFortyShards() {
+        compareOnShards(40);
+    }
+
+    private void compareOnShards(int shards) {
+        String name = "shards" + shards;
+        create("/" + name, shards, RandomDocuments.MAPPING, new RandomDocuments(random("")).bulk(0, DOCUMENTS));
+        RandomSource random = random(name);
+        RandomSearches searches = new RandomSearches(random);
+        String path = "/" + name + "/_search";
+        compare(path, name, SEARCHES / 2, searches::next);
+        compare(path, name + "-aggregations", SEARCHES / 2, searches::nextAggregations);
+        compare(path, name + "-terms", SEARCHES / 10, new RandomTermsSearches(random)::next);
     }
 
     /** In one index, fields have other types or are not mapped. Another one is empty. */

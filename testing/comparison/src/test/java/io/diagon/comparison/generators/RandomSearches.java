@@ -27,6 +27,11 @@ public final class RandomSearches extends RandomParts {
         this.aggregations = new RandomAggregations(random, queries);
     }
 
+    /** A search that only aggregates all documents. */
+    public String nextAggregations() {
+        return json(Map.of("size", 0, "aggs", aggregations.some(2)));
+    }
+
     public String next() {
         Map<String, Object> search = some(
                 3,
