@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>io.diagon</groupId>
+      <artifactId>diagon-dsl</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.diagon</groupId>
       <artifactId>diagon-node</artifactId>
     </dependency>
     <dependency>

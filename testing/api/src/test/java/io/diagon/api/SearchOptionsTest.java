@@ -194,6 +194,18 @@ class SearchOptionsTest extends SharedClusterTest {
                 "aggs": {"a": {"avg": {"field": "n"}}}}}},
                   "r": {"range": {"field": "n", "ranges": [{"to": 20}, {"from": 20}]}, \
                 "aggs": {"c": {"cardinality": {"field": "n"}}}},
+                  "exact": {"terms": {"field": "n", "size": 3, "shard_size": 20}},
+                  "cut": {"terms": {"field": "n", "size": 3, "shard_size": 3, "show_term_doc_count_error": true},
+                          "aggs": {"t": {"terms": {"field": "k.keyword", "size": 1, "shard_size": 1}}}},
+                  "unsorted": {"range": {"field": "n", "ranges": [{"from": 30}, {"to": 5}, {"from": 7}]}},
+                  "largest": {"histogram": {"field": "n", "interval": 7, "order": {"_count": "asc"}}},
+                  "rare": {"rare_terms": {"field": "n"}},
+                  "pairs": {"multi_terms": {"terms": [{"field": "k.keyword"}, {"field": "n"}]}},
+                  "page": {"composite": {"sources": [{"n": {"terms": {"field": "n"}}}]}},
+                  "widths": {"variable_width_histogram": {"field": "n", "buckets": 3}},
+                  "low": {"filter": {"term": {"k": "a"}}, "aggs": {
+                    "s": {"significant_terms": {"field": "k.keyword"}}, "top": {"top_hits": {"from": 1}},
+                    "p": {"percentiles": {"field": "n"}}, "hdr": {"percentiles": {"field": "n", "hdr": {}}}}},
                   "m": {"terms": {"field": "n", "min_doc_count": 2, "order": {"_key": "desc"}}}}}""";
         String path = "/batched/_search?filter_path=num_reduce_phases,aggregations";
         String once = send("POST", path, aggregations);

@@ -105,6 +105,11 @@ public final class NodeClient {
         return limits.concurrentCalls();
     }
 
+    /** The level that each request is checked against. */
+    public int featureLevel() {
+        return featureLevel;
+    }
+
     /** Whether this coordinator has no search or get in flight to the node. */
     public boolean isIdle(Node node) {
         Guarded guarded = guards.get(node.getId());

@@ -151,10 +151,11 @@ public final class QueryPhase {
                         : queries.stream()
                                 .sorted(Comparator.comparing(query -> query.target, shared.bound.order()))
                                 .toList());
-        return CompletableFuture.allOf(results).thenApply(all -> {
+        NodeReduce reduce = new NodeReduce(request, memory, shared::hasEnded);
+        return CompletableFuture.allOf(results).thenCompose(all -> {
             NodeResponse.Builder response = NodeResponse.newBuilder().setQueueSize(pool.queued());
             queries.forEach(query -> response.addResults(query.finish()));
-            return response.build();
+            return reduce.start(response.build(), pool);
         });
     }
 
@@ -205,7 +206,7 @@ public final class QueryPhase {
             return limited() && now - deadlineNanos >= 0;
         }
 
-        boolean endsScripts() {
+        boolean hasEnded() {
             return cancellation.cancelled() || expired(System.nanoTime());
         }
 
@@ -438,7 +439,7 @@ public final class QueryPhase {
                             target.getOrdinal(),
                             limitMillis,
                             shared.cancellation);
-            return hasScripts ? scripts.host(target.getShard(), shared::endsScripts, call) : call.get();
+            return hasScripts ? scripts.host(target.getShard(), shared::hasEnded, call) : call.get();
         }
 
         private @Nullable ByteString cached(IndexShard shard, ReaderLeases.Lease lease) {

@@ -23,6 +23,11 @@ public final class ResponseMemory implements AutoCloseable {
         memory.add(bytes, label);
     }
 
+    /** Memory for work that ends before the response is sent. */
+    public RequestMemory part() {
+        return memory.part();
+    }
+
     /** Adds documents, which also count towards the portion. */
     public void addDocuments(long bytes) {
         memory.add(bytes, "<documents>");

@@ -1,8 +1,10 @@
 package io.diagon.dsl.reduce;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.aggregation.metric.Metric;
 import io.diagon.dsl.aggregation.metric.Metrics;
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
@@ -12,9 +14,10 @@ import io.diagon.protocol.aggregation.RangePartial;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.script.Scripts;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,9 @@ public final class AggregationReducer {
     /** The formats of aggregations, for empty buckets that no shard has returned. */
     private final IdentityHashMap<Aggregation, ValueFormat> formats = new IdentityHashMap<>();
 
+    private final Map<ByteString, ValueFormat> decodedFormats = new HashMap<>();
+    private final IdentityHashMap<Aggregation, HistogramMerger> histograms = new IdentityHashMap<>();
+    private final boolean finishes;
     private long buckets;
 
     /**
@@ -46,6 +52,11 @@ public final class AggregationReducer {
      *     ({@code search.max_buckets})
      */
     public AggregationReducer(int maxBuckets, MemoryAccount memory, Scripts scripts) {
+        this(maxBuckets, memory, scripts, true);
+    }
+
+    private AggregationReducer(int maxBuckets, MemoryAccount memory, Scripts scripts, boolean finishes) {
+        this.finishes = finishes;
         this.scripts = scripts;
         this.memory = memory.inSteps();
         this.maxBuckets = maxBuckets;
@@ -56,53 +67,66 @@ public final class AggregationReducer {
         this(maxBuckets, memory, INLINE_SCRIPTS);
     }
 
+    /** For results that are merged again. It runs no scripts, and neither sorts, adds nor drops buckets. */
+    static AggregationReducer unfinished(MemoryAccount memory) {
+        return new AggregationReducer(Integer.MAX_VALUE, memory, INLINE_SCRIPTS, false);
+    }
+
+    /** Whether this is the last reduce. */
+    boolean finishes() {
+        return finishes;
+    }
+
     /**
      * Returns one result for each aggregation, in the order of the request.
      *
-     * @param shards for each shard, its partial results in the same order; none if it has timed out
+     * @param shards for each shard, its encoded partial results in the same order; none if it has timed out
      * @param mergeTimes gets the type of each aggregation and the nanoseconds of its merge
      */
     public List<PartialAggregation> reduce(
-            List<Aggregation> aggregations, List<List<PartialAggregation>> shards, ObjLongConsumer<String> mergeTimes) {
-        List<List<PartialAggregation>> complete =
-                shards.stream().filter(shard -> !shard.isEmpty()).toList();
+            List<Aggregation> aggregations, List<List<ByteString>> shards, ObjLongConsumer<String> mergeTimes) {
+        List<ByteString> all = new ArrayList<>();
+        shards.forEach(all::addAll);
         List<PartialAggregation> reduced = new ArrayList<>(aggregations.size());
         for (int i = 0; i < aggregations.size(); i++) {
             long start = System.nanoTime();
-            reduced.add(merge(aggregations.get(i), column(complete, i)));
+            reduced.add(merge(aggregations.get(i), column(all, i, aggregations.size())));
             mergeTimes.accept(AggregationWriter.typeName(aggregations.get(i)), System.nanoTime() - start);
         }
         return reduced;
     }
 
-    PartialAggregation merge(Aggregation aggregation, List<PartialAggregation> partials) {
+    private PartialAggregation merge(Aggregation aggregation, List<EncodedPartial> partials) {
+        // An automatic histogram chooses its buckets by those of all shards.
+        if (!finishes && (partials.size() == 1 || aggregation.hasAutoHistogram())) {
+            PartialAggregation.Builder unchanged = PartialAggregation.newBuilder();
+            partials.forEach(partial -> unchanged.addParts(partial.bytes()));
+            return unchanged.build();
+        }
         Metric metric = Metrics.find(aggregation);
-        if (partials.size() == 1 && (metric != null || aggregation.hasTable())) {
-            return partials.getFirst();
+        if (partials.size() == 1 && !partials.getFirst().isUnfinished() && (metric != null || aggregation.hasTable())) {
+            return partials.getFirst().decode();
         }
         if (partials.isEmpty()) {
             addResults(1);
         }
-        PartialAggregation.Builder merged = PartialAggregation.newBuilder();
-        partials.stream()
-                .filter(partial -> partial.getFormat().getKind() != ValueFormat.Kind.KIND_UNSPECIFIED)
-                .max(Comparator.comparing(partial -> aggregation.hasTerms() && TermsMerger.hasDecimals(partial)))
-                .ifPresent(partial -> {
-                    formats.putIfAbsent(aggregation, partial.getFormat());
-                    merged.setFormat(partial.getFormat());
-                });
-        if (partials.isEmpty() && formats.containsKey(aggregation)) {
-            merged.setFormat(formats.get(aggregation));
+        PartialAggregation.Builder merged = PartialAggregation.newBuilder().setIsUnfinished(!finishes);
+        ValueFormat format = partials.isEmpty() ? formats.get(aggregation) : format(aggregation, partials);
+        if (format != null) {
+            formats.putIfAbsent(aggregation, format);
+            merged.setFormat(format);
         }
         switch (aggregation.getKindCase()) {
-            case TERMS -> merged.setTerms(new TermsMerger(aggregation, this).merge(partials));
+            case TERMS -> merged.setTerms(new TermsMerger(aggregation, this).merge(partials, merged.getFormat()));
             case HISTOGRAM, DATE_HISTOGRAM ->
-                merged.setHistogram(new HistogramMerger(aggregation, this).merge(partials));
+                merged.setHistogram(histograms
+                        .computeIfAbsent(aggregation, _ -> new HistogramMerger(aggregation, this))
+                        .merge(partials));
             case RANGE -> merged.setRange(RangeMerger.ranges(aggregation, partials, this));
             case FILTERS, NESTED, SAMPLER, JOIN -> merged.setFilters(RangeMerger.filters(aggregation, partials, this));
             case TABLE ->
-                partials.forEach(partial ->
-                        merged.getTableBuilder().addAllShards(partial.getTable().getShardsList()));
+                partials.forEach(partial -> merged.getTableBuilder()
+                        .addAllShards(partial.decode().getTable().getShardsList()));
 
             case COMPOSITE -> merged.setTerms(CompositeMerger.merge(aggregation, partials, this));
             case AUTO_HISTOGRAM ->
@@ -115,12 +139,28 @@ public final class AggregationReducer {
         return merged.build();
     }
 
+    /** Returns the format of the first shard that has the field. For terms, decimals win over other types. */
+    private @Nullable ValueFormat format(Aggregation aggregation, List<EncodedPartial> partials) {
+        ValueFormat first = null;
+        for (EncodedPartial partial : partials) {
+            ValueFormat format = decodedFormats.computeIfAbsent(partial.encodedFormat(), _ -> partial.format());
+            if (format.getKind() == ValueFormat.Kind.KIND_UNSPECIFIED) {
+                continue;
+            }
+            if (!aggregation.hasTerms() || format.getKind() == ValueFormat.Kind.DOUBLE) {
+                return format;
+            }
+            first = first == null ? format : first;
+        }
+        return first;
+    }
+
     /**
      * Returns the sub-aggregations of one bucket.
      *
      * @param all the sub-aggregations of all buckets of {@code parent}, bucket by bucket
      */
-    static List<PartialAggregation> ofBucket(Aggregation parent, List<PartialAggregation> all, int bucket) {
+    static <T> List<T> ofBucket(Aggregation parent, List<T> all, int bucket) {
         int count = parent.getSubAggregationsCount();
         return all.subList(bucket * count, (bucket + 1) * count);
     }
@@ -128,24 +168,24 @@ public final class AggregationReducer {
     /**
      * Merges the sub-aggregations of one bucket.
      *
-     * @param shards for each shard that has the bucket, its partial results in the order of the request
+     * @param shards the partial results of the shards that have the bucket, shard by shard
      */
-    List<PartialAggregation> mergeSubAggregations(Aggregation parent, List<List<PartialAggregation>> shards) {
+    List<PartialAggregation> mergeSubAggregations(Aggregation parent, List<ByteString> shards) {
         int count = parent.getSubAggregationsCount();
         if (count == 0) {
             return List.of();
         }
         List<PartialAggregation> merged = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            merged.add(merge(parent.getSubAggregations(i), column(shards, i)));
+            merged.add(merge(parent.getSubAggregations(i), column(shards, i, count)));
         }
         return merged;
     }
 
-    private static List<PartialAggregation> column(List<List<PartialAggregation>> shards, int aggregation) {
-        List<PartialAggregation> partials = new ArrayList<>(shards.size());
-        for (List<PartialAggregation> shard : shards) {
-            partials.add(shard.get(aggregation));
+    private static List<EncodedPartial> column(List<ByteString> shards, int aggregation, int aggregations) {
+        List<EncodedPartial> partials = new ArrayList<>(shards.size() / aggregations);
+        for (int i = aggregation; i < shards.size(); i += aggregations) {
+            EncodedPartial.addTo(partials, shards.get(i));
         }
         return partials;
     }
@@ -154,13 +194,13 @@ public final class AggregationReducer {
      * Returns the bounds that a shard resolved for a range aggregation. They are the same in every bucket of its
      * parent.
      *
-     * @param shards the partial results of one bucket
+     * @param shard a partial result of one bucket; null if there is none
      * @return null if no shard has sent a partial result for this aggregation so far
      */
     @Nullable
-    RangePartial bounds(Aggregation aggregation, List<RangePartial> shards) {
-        if (!shards.isEmpty()) {
-            ranges.putIfAbsent(aggregation, shards.getFirst());
+    RangePartial bounds(Aggregation aggregation, @Nullable RangePartial shard) {
+        if (shard != null) {
+            ranges.putIfAbsent(aggregation, shard);
         }
         return ranges.get(aggregation);
     }

@@ -6,6 +6,7 @@ import io.diagon.dsl.RequestParts;
 import io.diagon.dsl.aggregation.metric.Metric;
 import io.diagon.dsl.aggregation.metric.Metrics;
 import io.diagon.dsl.aggregation.metric.TopHitsMetric;
+import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
@@ -26,9 +27,13 @@ public final class AggregationWriter {
         void write(InnerHits request, FetchedHits hits);
     }
 
+    /** A formatter with a pattern costs far more than a value, so the buckets share it. */
+    private record Formatter(ValueFormat field, ValueFormatter values) {}
+
     private final JsonGenerator json;
     private final TopHitsWriter topHits;
     private final IdentityHashMap<Aggregation, InnerHits> topHitsRequests = new IdentityHashMap<>();
+    private final IdentityHashMap<Aggregation, Formatter> formatters = new IdentityHashMap<>();
     private final boolean typedKeys;
     private final BucketWriter buckets;
 
@@ -71,9 +76,19 @@ public final class AggregationWriter {
                 topHits.write(
                         topHitsRequests.computeIfAbsent(aggregation, RequestParts::topHits),
                         TopHitsMetric.hits(partial));
-            default -> Objects.requireNonNull(Metrics.find(aggregation)).write(aggregation, partial, json);
+            default -> writeMetric(aggregation, partial);
         }
         json.writeEndObject();
+    }
+
+    private void writeMetric(Aggregation aggregation, PartialAggregation partial) {
+        Metric metric = Objects.requireNonNull(Metrics.find(aggregation));
+        Formatter formatter = formatters.get(aggregation);
+        if (formatter == null || !formatter.field.equals(partial.getFormat())) {
+            formatter = new Formatter(partial.getFormat(), metric.formatter(aggregation, partial.getFormat()));
+            formatters.put(aggregation, formatter);
+        }
+        metric.write(aggregation, partial, formatter.values, json);
     }
 
     private static String typeKey(Aggregation aggregation, PartialAggregation partial) {

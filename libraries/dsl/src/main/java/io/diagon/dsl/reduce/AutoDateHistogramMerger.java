@@ -1,11 +1,11 @@
 package io.diagon.dsl.reduce;
 
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.AutoHistogramAggregation;
 import io.diagon.protocol.aggregation.CalendarUnit;
 import io.diagon.protocol.aggregation.DateHistogramAggregation;
 import io.diagon.protocol.aggregation.HistogramPartial;
-import io.diagon.protocol.aggregation.PartialAggregation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -59,17 +59,17 @@ final class AutoDateHistogramMerger {
         }
     }
 
-    HistogramPartial merge(List<PartialAggregation> partials) {
+    HistogramPartial merge(List<EncodedPartial> partials) {
+        List<ShardHistogram> shards = partials.stream().map(ShardHistogram::of).toList();
         interval = Stream.concat(
                         Stream.of(request.getMinimumUnit()),
-                        partials.stream().map(partial -> partial.getHistogram().getUnit()))
+                        shards.stream().map(shard -> shard.buckets().getUnit()))
                 .mapToInt(AutoDateHistogramMerger::index)
                 .max()
                 .orElse(0);
-        for (PartialAggregation partial : partials) {
-            HistogramPartial shard = partial.getHistogram();
-            for (int i = 0; i < shard.getDocCountsCount(); i++) {
-                long key = roundings.get(interval).floor(shard.getLongKeys(i));
+        for (ShardHistogram shard : shards) {
+            for (int i = 0; i < shard.buckets().getDocCountsCount(); i++) {
+                long key = roundings.get(interval).floor(shard.buckets().getLongKeys(i));
                 buckets.computeIfAbsent(key, Bucket::new).add(aggregation, shard, i);
             }
         }

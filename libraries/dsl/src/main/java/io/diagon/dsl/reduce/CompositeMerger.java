@@ -1,18 +1,18 @@
 package io.diagon.dsl.reduce;
 
+import com.google.common.collect.Ordering;
+import com.google.protobuf.ByteString;
 import io.diagon.dsl.SortKeyComparator;
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.CompositeAggregation;
-import io.diagon.protocol.aggregation.CompositeValue;
-import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.TermsPartial;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.search.SortField;
 import io.diagon.protocol.search.SortKey;
-import io.diagon.protocol.search.SortValue;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -20,30 +20,29 @@ import java.util.Map;
 final class CompositeMerger {
     private CompositeMerger() {}
 
-    static TermsPartial merge(Aggregation aggregation, List<PartialAggregation> partials, AggregationReducer reducer) {
+    static TermsPartial merge(Aggregation aggregation, List<EncodedPartial> partials, AggregationReducer reducer) {
         CompositeAggregation request = aggregation.getComposite();
-        Map<List<CompositeValue>, Bucket> byKey = new HashMap<>();
-        for (PartialAggregation partial : partials) {
-            for (TermsPartial.Bucket bucket : partial.getTerms().getBucketsList()) {
-                byKey.computeIfAbsent(bucket.getCompositeKeyList(), Bucket::new)
-                        .add(bucket.getDocCount(), bucket.getSubAggregationsList());
+        TermsPartial.Builder merged = withFormats(request.getSourcesCount());
+        Map<TermKey, Bucket> byKey = new LinkedHashMap<>();
+        TermBucketReader reader = new TermBucketReader();
+        for (EncodedPartial partial : partials) {
+            TermsPartial.Builder shard = TermsPartial.newBuilder();
+            for (ByteString bucket : partial.split(TermsPartial.BUCKETS_FIELD_NUMBER, shard)) {
+                reader.read(bucket);
+                byKey.computeIfAbsent(reader.key, Bucket::new).add(reader.docCount, reader.subAggregations);
             }
+            mergeFormats(shard, merged);
         }
-        List<Bucket> buckets = new ArrayList<>(byKey.values());
-        buckets.sort(Comparator.comparing(bucket -> bucket.sortKey, order(request)));
-        TermsPartial.Builder merged =
-                TermsPartial.newBuilder().addAllFormats(formats(request.getSourcesCount(), partials));
-        List<Bucket> page = buckets.subList(0, Math.min(request.getSize(), buckets.size()));
+        List<Bucket> page = Ordering.from(Comparator.comparing((Bucket bucket) -> bucket.sortKey, order(request)))
+                .leastOf(byKey.values(), request.getSize());
         reducer.addBuckets(page.size());
         for (Bucket bucket : page) {
             bucket.mergeSubAggregations(aggregation, reducer);
-            merged.addBuckets(TermsPartial.Bucket.newBuilder()
-                    .addAllCompositeKey(bucket.key)
-                    .setDocCount(bucket.docCount)
-                    .addAllSubAggregations(bucket.subAggregations));
+            merged.addBuckets(
+                    bucket.key.toBucket().setDocCount(bucket.docCount).addAllSubAggregations(bucket.subAggregations));
         }
         if (!page.isEmpty()) {
-            merged.addAllAfterKey(page.getLast().key);
+            merged.addAllAfterKey(merged.getBuckets(page.size() - 1).getCompositeKeyList());
         }
         return merged.build();
     }
@@ -57,42 +56,28 @@ final class CompositeMerger {
                 .toList());
     }
 
-    /** Returns the format of each source, from the first shard that has its field. */
-    static List<ValueFormat> formats(int sources, List<PartialAggregation> partials) {
-        List<ValueFormat> formats = new ArrayList<>(sources);
-        for (int source = 0; source < sources; source++) {
-            ValueFormat format = ValueFormat.getDefaultInstance();
-            for (PartialAggregation partial : partials) {
-                TermsPartial shard = partial.getTerms();
-                if (format.getKind() == ValueFormat.Kind.KIND_UNSPECIFIED && source < shard.getFormatsCount()) {
-                    format = shard.getFormats(source);
-                }
-            }
-            formats.add(format);
-        }
-        return formats;
+    /** Begins a result with an unknown format for each source. */
+    static TermsPartial.Builder withFormats(int sources) {
+        return TermsPartial.newBuilder().addAllFormats(Collections.nCopies(sources, ValueFormat.getDefaultInstance()));
     }
 
-    static SortValue sortValue(CompositeValue value) {
-        SortValue.Builder out = SortValue.newBuilder();
-        switch (value.getKindCase()) {
-            case STRING_VALUE -> out.setStringValue(value.getStringValue());
-            case LONG_VALUE -> out.setLongValue(value.getLongValue());
-            case DOUBLE_VALUE -> out.setDoubleValue(value.getDoubleValue());
-            case UNSIGNED_LONG_VALUE -> out.setUnsignedLongValue(value.getUnsignedLongValue());
-            case KIND_NOT_SET -> out.setNullValue(true);
+    /** Each source gets the format of the first shard that has its field. */
+    static void mergeFormats(TermsPartial.Builder shard, TermsPartial.Builder merged) {
+        for (int source = 0; source < shard.getFormatsCount(); source++) {
+            if (merged.getFormats(source).getKind() == ValueFormat.Kind.KIND_UNSPECIFIED) {
+                merged.setFormats(source, shard.getFormats(source));
+            }
         }
-        return out.build();
     }
 
     private static final class Bucket extends MergedBucket {
-        private final List<CompositeValue> key;
+        private final TermKey key;
         private final SortKey sortKey;
 
-        Bucket(List<CompositeValue> key) {
+        Bucket(TermKey key) {
             this.key = key;
             this.sortKey = SortKey.newBuilder()
-                    .addAllValues(key.stream().map(CompositeMerger::sortValue).toList())
+                    .addAllValues(key.values().stream().map(TermKey::sortValue).toList())
                     .build();
         }
     }

@@ -1,14 +1,15 @@
 package io.diagon.dsl.reduce;
 
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
 import io.diagon.protocol.aggregation.DateHistogramAggregation;
 import io.diagon.protocol.aggregation.HistogramAggregation;
 import io.diagon.protocol.aggregation.HistogramPartial;
-import io.diagon.protocol.aggregation.PartialAggregation;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.DoubleUnaryOperator;
 
 /**
@@ -84,19 +85,21 @@ final class HistogramMerger {
         }
     }
 
-    HistogramPartial merge(List<PartialAggregation> partials) {
+    HistogramPartial merge(List<EncodedPartial> partials) {
         List<Bucket> buckets = byKey(partials);
         reducer.addBuckets(buckets.size());
-        if (minDocCount == 0) {
+        if (reducer.finishes() && minDocCount == 0) {
             buckets = withEmptyBuckets(buckets);
-        } else {
+        } else if (reducer.finishes()) {
             buckets.removeIf(bucket -> bucket.docCount < minDocCount);
         }
         // Range aggregations take the bounds of their ranges from the shards' results, and empty buckets have none.
         // So the buckets with documents come first, and the reducer remembers their bounds.
         buckets.stream().filter(bucket -> !bucket.isEmpty()).forEach(this::mergeSubAggregations);
         buckets.stream().filter(MergedBucket::isEmpty).forEach(this::mergeSubAggregations);
-        buckets.sort(MergedBucket.comparator(aggregation, orders, Bucket::compareKey));
+        if (reducer.finishes()) {
+            buckets.sort(MergedBucket.comparator(aggregation, orders, Bucket::compareKey));
+        }
         HistogramPartial.Builder merged = HistogramPartial.newBuilder();
         for (Bucket bucket : buckets) {
             if (dates) {
@@ -113,29 +116,19 @@ final class HistogramMerger {
         bucket.mergeSubAggregations(aggregation, reducer);
     }
 
-    private List<Bucket> byKey(List<PartialAggregation> partials) {
-        List<Bucket> all = new ArrayList<>();
-        for (PartialAggregation partial : partials) {
-            HistogramPartial shard = partial.getHistogram();
-            for (int i = 0; i < shard.getDocCountsCount(); i++) {
-                Bucket bucket = new Bucket(dates ? shard.getLongKeys(i) : shard.getKeys(i));
-                bucket.add(aggregation, shard, i);
-                all.add(bucket);
+    private List<Bucket> byKey(List<EncodedPartial> partials) {
+        Map<Double, Bucket> byKey = new LinkedHashMap<>(); // keeps the ascending runs, which sort fast
+        for (EncodedPartial partial : partials) {
+            ShardHistogram shard = ShardHistogram.of(partial);
+            for (int i = 0; i < shard.buckets().getDocCountsCount(); i++) {
+                double key =
+                        dates ? shard.buckets().getLongKeys(i) : shard.buckets().getKeys(i);
+                byKey.computeIfAbsent(key, Bucket::new).add(aggregation, shard, i);
             }
         }
-        if (partials.size() == 1) {
-            return all; // a shard returns its buckets by ascending key
-        }
-        all.sort(Comparator.comparingDouble(bucket -> bucket.key));
-        List<Bucket> merged = new ArrayList<>();
-        for (Bucket bucket : all) {
-            if (!merged.isEmpty() && merged.getLast().compareKey(bucket) == 0) {
-                merged.getLast().add(bucket);
-            } else {
-                merged.add(bucket);
-            }
-        }
-        return merged;
+        List<Bucket> buckets = new ArrayList<>(byKey.values());
+        buckets.sort(Bucket::compareKey);
+        return buckets;
     }
 
     /** Adds empty buckets between the given buckets and out to the extended bounds. */

@@ -1,31 +1,38 @@
 package io.diagon.dsl.reduce;
 
+import com.google.common.collect.Ordering;
+import com.google.protobuf.ByteString;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
-import io.diagon.protocol.aggregation.HistogramPartial;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A bucket during the merge. */
 class MergedBucket {
-    /** The sub-aggregations of the bucket from each shard that has it. */
-    private final List<List<PartialAggregation>> shards = new ArrayList<>(4);
+    /** The encoded sub-aggregations of the bucket, shard by shard. */
+    private final List<ByteString> shards = new ArrayList<>();
+    /** By order of the request: the value of its sub-aggregation. Null before the first comparison by one. */
+    private double @Nullable [] orderValues;
 
     long docCount;
     List<PartialAggregation> subAggregations = List.of();
 
-    void add(long docs, List<PartialAggregation> partials) {
+    void add(long docs, List<ByteString> partials) {
         docCount += docs;
-        shards.add(partials);
+        for (int i = 0; i < partials.size(); i++) {
+            shards.add(partials.get(i));
+        }
     }
 
     /** Adds the bucket at this position of a shard's histogram. */
-    void add(Aggregation aggregation, HistogramPartial shard, int position) {
+    void add(Aggregation aggregation, ShardHistogram shard, int position) {
         add(
-                shard.getDocCounts(position),
-                AggregationReducer.ofBucket(aggregation, shard.getSubAggregationsList(), position));
+                shard.buckets().getDocCounts(position),
+                AggregationReducer.ofBucket(aggregation, shard.subAggregations(), position));
     }
 
     /** @param other a bucket with the same key */
@@ -34,7 +41,7 @@ class MergedBucket {
         shards.addAll(other.shards);
     }
 
-    /** Returns whether no shard has the bucket, so that the merger added it. */
+    /** Returns whether no shard has sent sub-aggregations for the bucket. */
     boolean isEmpty() {
         return shards.isEmpty();
     }
@@ -46,24 +53,40 @@ class MergedBucket {
     /** Compares buckets by the orders of the request, then by ascending key. */
     static <B extends MergedBucket> Comparator<B> comparator(
             Aggregation aggregation, List<BucketOrder> orders, Comparator<B> byKey) {
-        return (a, b) -> {
-            for (BucketOrder order : orders) {
-                int result =
-                        switch (order.getPath()) {
-                            case "_count" -> direction(order, Long.compareUnsigned(a.docCount, b.docCount));
-                            case "_key" -> direction(order, byKey.compare(a, b));
-                            default ->
-                                metric(
-                                        order,
-                                        OrderPaths.value(aggregation, order.getPath(), a.subAggregations),
-                                        OrderPaths.value(aggregation, order.getPath(), b.subAggregations));
-                        };
-                if (result != 0) {
-                    return result;
-                }
-            }
-            return byKey.compare(a, b);
-        };
+        List<Comparator<B>> criteria = new ArrayList<>();
+        for (int i = 0; i < orders.size(); i++) {
+            int position = i;
+            BucketOrder order = orders.get(i);
+            Comparator<B> next =
+                    switch (order.getPath()) {
+                        case "_count" -> (a, b) -> direction(order, Long.compareUnsigned(a.docCount, b.docCount));
+                        case "_key" -> order.getAscending() ? byKey : byKey.reversed();
+                        default ->
+                            (a, b) -> metric(
+                                    order,
+                                    a.orderValues(aggregation, orders)[position],
+                                    b.orderValues(aggregation, orders)[position]);
+                    };
+            criteria.add(next);
+        }
+        criteria.add(byKey);
+        return Ordering.compound(criteria);
+    }
+
+    double[] orderValues(Aggregation aggregation, List<BucketOrder> orders) {
+        if (orderValues == null) {
+            orderValues = new double[orders.size()];
+            Arrays.setAll(
+                    orderValues,
+                    i -> isByMetric(orders.get(i))
+                            ? OrderPaths.value(aggregation, orders.get(i).getPath(), subAggregations)
+                            : 0);
+        }
+        return orderValues;
+    }
+
+    static boolean isByMetric(BucketOrder order) {
+        return !order.getPath().equals("_count") && !order.getPath().equals("_key");
     }
 
     private static int direction(BucketOrder order, int natural) {

@@ -1,54 +1,95 @@
 package io.diagon.dsl.reduce;
 
-import io.diagon.dsl.aggregation.metric.Metric;
-import io.diagon.dsl.aggregation.metric.Metrics;
+import com.google.protobuf.ByteString;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
- * Merges the aggregations of some shards into what one shard with all their documents could have returned, for a later
- * reduce with the other shards.
+ * Collects the encoded aggregations of some shards, and merges them into an unfinished result, for a later reduce with
+ * the other shards. The response is that of one reduce, but for the rounding of sums and for t-digests of many shards.
+ * Not thread-safe.
  */
 public final class PartialReduce {
-    private final Aggregation aggregations;
+    /** A merge takes about this many times the memory of its encoded input. */
+    private static final int HEAP_FACTOR = 8;
+    /** The columns of SQL stay bytes, which are copied once. */
+    private static final int TABLE_FACTOR = 2;
+    /** Results merge on their own once they have this size together, and are at least {@link #MIN_BATCH}. */
+    private static final int BATCH_BYTES = 4 << 20;
 
-    /** @param aggregations for which {@link #isPossible} is true */
-    public PartialReduce(List<Aggregation> aggregations) {
-        this.aggregations = withAllBuckets(
-                Aggregation.newBuilder().addAllSubAggregations(aggregations).build());
+    private static final int MIN_BATCH = 8;
+
+    private record Result(int ordinal, List<ByteString> aggregations) {}
+
+    private final List<Aggregation> aggregations;
+    private final MemoryAccount memory;
+    private final boolean hasTable;
+    private final List<Result> results = new ArrayList<>();
+    private long heldBytes;
+    private long paidBytes;
+    /** The size of the last merged result. The next merge waits for twice as much, so the work stays linear. */
+    private long mergedBytes;
+
+    /** @param memory pays for the largest merge, which includes the last reduce */
+    public PartialReduce(List<Aggregation> aggregations, MemoryAccount memory) {
+        this.aggregations = aggregations;
+        this.memory = memory.inSteps();
+        this.hasTable = !aggregations.isEmpty() && aggregations.getFirst().hasTable();
     }
 
-    /** Whether a merged result can be merged again. */
-    public static boolean isPossible(Aggregation aggregation) {
-        Metric metric = Metrics.find(aggregation);
-        boolean own =
-                switch (aggregation.getKindCase()) {
-                    case TERMS -> TermsKind.of(aggregation.getTerms()).mergesEarly();
-                    case HISTOGRAM, DATE_HISTOGRAM, RANGE, FILTERS, NESTED -> true;
-                    default -> metric != null && metric.mergesAgain();
-                };
-        return own && aggregation.getSubAggregationsList().stream().allMatch(PartialReduce::isPossible);
+    /** Whether a merge can make the results smaller. */
+    public boolean canShrink() {
+        return !aggregations.isEmpty() && !hasTable;
     }
 
-    /** @param shards for each shard, its partial results in the order of the request */
-    public List<PartialAggregation> merge(List<List<PartialAggregation>> shards, MemoryAccount memory) {
-        return new AggregationReducer(Integer.MAX_VALUE, memory).mergeSubAggregations(aggregations, shards);
-    }
-
-    /** Lets the aggregation keep the buckets that have too few documents so far, and add no empty ones. */
-    private static Aggregation withAllBuckets(Aggregation aggregation) {
-        Aggregation.Builder all = aggregation.toBuilder();
-        switch (aggregation.getKindCase()) {
-            case TERMS -> all.getTermsBuilder().setSize(Integer.MAX_VALUE).setMinDocCount(0);
-            case HISTOGRAM -> all.getHistogramBuilder().setMinDocCount(1);
-            case DATE_HISTOGRAM -> all.getDateHistogramBuilder().setMinDocCount(1);
-            default -> {}
+    /**
+     * Adds the results of a shard, or an unfinished result. Throws CIRCUIT_BREAKING.
+     *
+     * @param ordinal of the shard; it orders equal hits
+     * @param partials in the order of the request
+     */
+    public void add(int ordinal, List<ByteString> partials) {
+        if (canShrink() && results.size() >= MIN_BATCH && heldBytes >= Math.max(BATCH_BYTES, 2 * mergedBytes)) {
+            merge();
         }
-        for (int i = 0; i < aggregation.getSubAggregationsCount(); i++) {
-            all.setSubAggregations(i, withAllBuckets(aggregation.getSubAggregations(i)));
+        results.add(new Result(ordinal, partials));
+        for (ByteString partial : partials) {
+            heldBytes += partial.size();
         }
-        return all.build();
+        if (heldBytes > paidBytes) {
+            memory.add((hasTable ? TABLE_FACTOR : HEAP_FACTOR) * (heldBytes - paidBytes), "<reduce_aggs>");
+            paidBytes = heldBytes;
+        }
+    }
+
+    /** Replaces all results by their unfinished result, and returns it. It is empty if there is none. */
+    public List<ByteString> merge() {
+        if (results.size() > 1) {
+            List<ByteString> merged =
+                    AggregationReducer.unfinished(memory).reduce(aggregations, partials(), (_, _) -> {}).stream()
+                            .map(PartialAggregation::toByteString)
+                            .toList();
+            int first = results.getFirst().ordinal;
+            results.clear();
+            heldBytes = 0;
+            add(first, merged);
+            mergedBytes = heldBytes;
+        }
+        return results.isEmpty() ? List.of() : results.getFirst().aggregations;
+    }
+
+    /** The number of results that are held. */
+    public int size() {
+        return results.size();
+    }
+
+    /** The input of {@link AggregationReducer#reduce}, in the order of the shards. */
+    public List<List<ByteString>> partials() {
+        results.sort(Comparator.comparingInt(Result::ordinal));
+        return results.stream().map(Result::aggregations).toList();
     }
 }

@@ -2,10 +2,11 @@ package io.diagon.dsl.reduce;
 
 import static io.diagon.dsl.reduce.AggregationReducer.ofBucket;
 
+import com.google.protobuf.ByteString;
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.FiltersAggregation;
 import io.diagon.protocol.aggregation.FiltersPartial;
-import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.RangeAggregation;
 import io.diagon.protocol.aggregation.RangePartial;
 import java.util.Comparator;
@@ -20,30 +21,45 @@ import java.util.stream.IntStream;
 final class RangeMerger {
     private RangeMerger() {}
 
-    static RangePartial ranges(Aggregation aggregation, List<PartialAggregation> partials, AggregationReducer reducer) {
-        List<RangePartial> shards = partials.stream()
-                .map(PartialAggregation::getRange)
-                .filter(shard -> shard.getDocCountsCount() > 0)
-                .toList();
+    private static List<MergedBucket> emptyBuckets(int count, AggregationReducer reducer) {
+        reducer.addBuckets(count);
+        return IntStream.range(0, count).mapToObj(_ -> new MergedBucket()).toList();
+    }
+
+    static RangePartial ranges(Aggregation aggregation, List<EncodedPartial> partials, AggregationReducer reducer) {
         RangeAggregation request = aggregation.getRange();
-        reducer.addBuckets(request.getRangesCount());
-        RangePartial resolvedBounds = reducer.bounds(aggregation, shards);
+        List<MergedBucket> buckets = emptyBuckets(request.getRangesCount(), reducer);
+        RangePartial first = null;
+        for (EncodedPartial partial : partials) {
+            RangePartial.Builder shard = RangePartial.newBuilder();
+            List<ByteString> subAggregations = partial.split(RangePartial.SUB_AGGREGATIONS_FIELD_NUMBER, shard);
+            for (int i = 0; i < shard.getDocCountsCount(); i++) {
+                buckets.get(i).add(shard.getDocCounts(i), ofBucket(aggregation, subAggregations, i));
+            }
+            if (first == null && shard.getDocCountsCount() > 0) {
+                first = shard.build();
+            }
+        }
+        if (first == null && !reducer.finishes()) {
+            return RangePartial.getDefaultInstance();
+        }
+        RangePartial resolvedBounds = reducer.bounds(aggregation, first);
         ToDoubleFunction<Integer> from = range -> resolvedBounds != null
                 ? resolvedBounds.getFrom(range)
                 : request.getRanges(range).hasFrom() ? request.getRanges(range).getFrom() : Double.NEGATIVE_INFINITY;
         ToDoubleFunction<Integer> to = range -> resolvedBounds != null
                 ? resolvedBounds.getTo(range)
                 : request.getRanges(range).hasTo() ? request.getRanges(range).getTo() : Double.POSITIVE_INFINITY;
-        List<Integer> byBounds = IntStream.range(0, request.getRangesCount())
+        List<Integer> positions = IntStream.range(0, request.getRangesCount())
                 .boxed()
-                .sorted(Comparator.comparingDouble(from).thenComparingDouble(to))
+                .sorted(
+                        reducer.finishes()
+                                ? Comparator.comparingDouble(from).thenComparingDouble(to)
+                                : Comparator.<Integer>naturalOrder())
                 .toList();
-        RangePartial.Builder merged = RangePartial.newBuilder().addAllPositions(byBounds);
-        for (int range : byBounds) {
-            MergedBucket bucket = new MergedBucket();
-            for (RangePartial shard : shards) {
-                bucket.add(shard.getDocCounts(range), ofBucket(aggregation, shard.getSubAggregationsList(), range));
-            }
+        RangePartial.Builder merged = RangePartial.newBuilder().addAllPositions(positions);
+        for (int range : positions) {
+            MergedBucket bucket = buckets.get(range);
             bucket.mergeSubAggregations(aggregation, reducer);
             merged.addDocCounts(bucket.docCount).addAllSubAggregations(bucket.subAggregations);
             merged.addFrom(from.applyAsDouble(range)).addTo(to.applyAsDouble(range));
@@ -51,21 +67,22 @@ final class RangeMerger {
         return merged.build();
     }
 
-    static FiltersPartial filters(
-            Aggregation aggregation, List<PartialAggregation> partials, AggregationReducer reducer) {
+    static FiltersPartial filters(Aggregation aggregation, List<EncodedPartial> partials, AggregationReducer reducer) {
         FiltersAggregation filters = aggregation.getFilters();
-        int buckets =
-                filters.getFiltersCount() == 0 ? 1 : filters.getFiltersCount() + (filters.getOtherBucket() ? 1 : 0);
-        reducer.addBuckets(buckets);
-        FiltersPartial.Builder merged = FiltersPartial.newBuilder();
-        for (int i = 0; i < buckets; i++) {
-            MergedBucket bucket = new MergedBucket();
-            for (PartialAggregation partial : partials) {
-                FiltersPartial shard = partial.getFilters();
-                if (i < shard.getDocCountsCount()) {
-                    bucket.add(shard.getDocCounts(i), ofBucket(aggregation, shard.getSubAggregationsList(), i));
-                }
+        int count = filters.getFiltersCount() == 0 ? 1 : filters.getFiltersCount() + (filters.getOtherBucket() ? 1 : 0);
+        List<MergedBucket> buckets = emptyBuckets(count, reducer);
+        int sent = 0;
+        for (EncodedPartial partial : partials) {
+            FiltersPartial.Builder shard = FiltersPartial.newBuilder();
+            List<ByteString> subAggregations = partial.split(FiltersPartial.SUB_AGGREGATIONS_FIELD_NUMBER, shard);
+            for (int i = 0; i < Math.min(count, shard.getDocCountsCount()); i++) {
+                buckets.get(i).add(shard.getDocCounts(i), ofBucket(aggregation, subAggregations, i));
+                sent = Math.max(sent, i + 1);
             }
+        }
+        FiltersPartial.Builder merged = FiltersPartial.newBuilder();
+        for (int i = 0; i < (reducer.finishes() ? count : sent); i++) {
+            MergedBucket bucket = buckets.get(i);
             bucket.mergeSubAggregations(aggregation, reducer);
             merged.addDocCounts(bucket.docCount).addPositions(i).addAllSubAggregations(bucket.subAggregations);
         }

@@ -44,9 +44,4 @@ public enum TermsKind {
     boolean countsOthers() {
         return this == TERMS || this == MULTI_TERMS;
     }
-
-    /** Whether the results of some shards can be merged before the others have answered. */
-    boolean mergesEarly() {
-        return this == TERMS || this == ADJACENCY_MATRIX || isGrid();
-    }
 }

@@ -1,17 +1,17 @@
 package io.diagon.dsl.reduce;
 
-import io.diagon.dsl.SortKeyComparator;
+import com.google.common.collect.Ordering;
+import com.google.protobuf.ByteString;
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
-import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.TermsAggregation;
 import io.diagon.protocol.aggregation.TermsPartial;
 import io.diagon.protocol.common.ValueFormat;
-import io.diagon.protocol.search.SortValue;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,217 +30,155 @@ final class TermsMerger {
     private final Aggregation aggregation;
     private final TermsAggregation terms;
     private final AggregationReducer reducer;
+    private final TermsPartial.Builder merged;
+    private final TermBucketReader reader = new TermBucketReader();
+    /** It keeps the order of the shards' buckets, which sort fast. */
+    private final Map<TermKey, Bucket> byKey = new LinkedHashMap<>();
+    /** For {@code rare_terms}: a term can have few documents on one shard and many on another. */
+    private final Set<Long> frequent = new HashSet<>();
+
+    private long errors;
 
     TermsMerger(Aggregation aggregation, AggregationReducer reducer) {
         this.aggregation = aggregation;
         this.terms = aggregation.getTerms();
         this.reducer = reducer;
+        this.merged = CompositeMerger.withFormats(terms.getKeySourcesCount());
     }
 
-    TermsPartial merge(List<PartialAggregation> partials) {
-        Map<Object, Bucket> byKey = new HashMap<>();
-        boolean hasDecimals = partials.stream().anyMatch(TermsMerger::hasDecimals);
-        long otherDocCount = 0;
-        long errors = 0;
-        for (PartialAggregation partial : partials) {
-            TermsPartial shard = partial.getTerms();
-            otherDocCount += shard.getSumOtherDocCount();
-            long error = error(shard);
-            errors = sum(errors, error);
-            for (TermsPartial.Bucket shardBucket : shard.getBucketsList()) {
-                TermsPartial.Bucket bucket = hasDecimals ? withDecimalKey(shardBucket) : shardBucket;
-                byKey.computeIfAbsent(key(bucket), key -> new Bucket(bucket)).add(bucket, error);
+    /** Must be called once. */
+    TermsPartial merge(List<EncodedPartial> partials, ValueFormat format) {
+        partials.forEach(partial -> add(partial, format.getKind() == ValueFormat.Kind.DOUBLE));
+        if (partials.size() == 1 && !partials.getFirst().isUnfinished() && errors != UNKNOWN) {
+            errors = 0; // the counts of a single shard are exact
+        }
+        List<Bucket> buckets = new ArrayList<>(byKey.values());
+        if (!frequent.isEmpty()) {
+            buckets.removeIf(bucket -> frequent.contains(bucket.keyHash));
+        }
+        if (reducer.finishes()) {
+            buckets = TermsKind.of(terms).isSignificant() ? significantBuckets(buckets) : topBuckets(buckets);
+        } else {
+            merged.addAllFrequentHashes(frequent);
+        }
+        reducer.addBuckets(buckets.size());
+        for (Bucket bucket : buckets) {
+            if (bucket.subAggregations.isEmpty()) {
+                bucket.mergeSubAggregations(aggregation, reducer);
             }
+            merged.addBuckets(bucket.write(errors));
         }
-        if (TermsKind.of(terms) == TermsKind.RARE_TERMS) {
-            // A term can have few documents on one shard and many on another.
-            Set<Long> frequent = new HashSet<>();
-            partials.forEach(partial -> frequent.addAll(partial.getTerms().getFrequentHashesList()));
-            byKey.values().removeIf(bucket -> frequent.contains(bucket.first.getKeyHash()));
-        }
-        if (TermsKind.of(terms).isSignificant()) {
-            return keepSignificantBuckets(new ArrayList<>(byKey.values()), partials);
-        }
-        // The counts of a single shard are exact.
-        return keepTopBuckets(
-                        new ArrayList<>(byKey.values()),
-                        otherDocCount,
-                        partials.size() == 1 && errors != UNKNOWN
-                                ? partials.getFirst().getTerms().getDocCountErrorUpperBound()
-                                : errors)
-                .addAllFormats(CompositeMerger.formats(terms.getKeySourcesCount(), partials))
-                .build();
+        return merged.setDocCountErrorUpperBound(errors).build();
     }
 
-    /**
-     * Keeps the top buckets in the order of the request. Only their sub-aggregations are merged, unless the order
-     * depends on sub-aggregations.
-     */
-    private TermsPartial.Builder keepTopBuckets(List<Bucket> buckets, long shardsOtherDocCount, long errors) {
-        buckets.removeIf(bucket -> bucket.docCount < terms.getMinDocCount()
-                || TermsKind.of(terms) == TermsKind.RARE_TERMS && bucket.docCount > terms.getMaxDocCount());
-        boolean byMetric = terms.getOrderList().stream()
-                .anyMatch(order ->
-                        !order.getPath().equals("_count") && !order.getPath().equals("_key"));
-        long otherDocCount = shardsOtherDocCount;
-        if (byMetric) {
-            buckets.forEach(this::mergeSubAggregations);
+    private void add(EncodedPartial partial, boolean hasDecimals) {
+        TermsPartial.Builder shard = TermsPartial.newBuilder();
+        List<ByteString> buckets = partial.split(TermsPartial.BUCKETS_FIELD_NUMBER, shard);
+        long error = partial.isUnfinished() ? shard.getDocCountErrorUpperBound() : error(buckets);
+        errors = sum(errors, error);
+        for (ByteString bucket : buckets) {
+            reader.read(bucket);
+            byKey.computeIfAbsent(hasDecimals ? reader.key.asDecimal() : reader.key, Bucket::new)
+                    .add(reader, error);
         }
-        buckets.sort(MergedBucket.comparator(aggregation, terms.getOrderList(), Bucket::compareKey));
-        int kept = Math.min(terms.getSize(), buckets.size());
-        for (Bucket dropped : buckets.subList(kept, buckets.size())) {
-            otherDocCount += dropped.docCount;
-        }
-        List<Bucket> top = buckets.subList(0, kept);
-        reducer.addBuckets(kept);
-        if (!byMetric) {
-            top.forEach(this::mergeSubAggregations);
-        }
-        TermsPartial.Builder merged =
-                TermsPartial.newBuilder().setSumOtherDocCount(otherDocCount).setDocCountErrorUpperBound(errors);
-        top.forEach(bucket -> merged.addBuckets(bucket.write(errors)));
-        return merged;
+        merged.setSumOtherDocCount(merged.getSumOtherDocCount() + shard.getSumOtherDocCount())
+                .setDocCount(merged.getDocCount() + shard.getDocCount())
+                .setBackgroundDocCount(merged.getBackgroundDocCount() + shard.getBackgroundDocCount());
+        frequent.addAll(shard.getFrequentHashesList());
+        CompositeMerger.mergeFormats(shard, merged);
     }
 
-    private TermsPartial keepSignificantBuckets(List<Bucket> buckets, List<PartialAggregation> partials) {
-        long documents = 0;
-        long background = 0;
-        for (PartialAggregation partial : partials) {
-            documents += partial.getTerms().getDocCount();
-            background += partial.getTerms().getBackgroundDocCount();
+    /** Merges sub-aggregations only if the order depends on them. */
+    private List<Bucket> topBuckets(List<Bucket> buckets) {
+        long maxDocCount = TermsKind.of(terms) == TermsKind.RARE_TERMS ? terms.getMaxDocCount() : Long.MAX_VALUE;
+        buckets.removeIf(bucket -> bucket.docCount < terms.getMinDocCount() || bucket.docCount > maxDocCount);
+        if (terms.getOrderList().stream().anyMatch(MergedBucket::isByMetric)) {
+            buckets.forEach(bucket -> bucket.mergeSubAggregations(aggregation, reducer));
         }
+        List<Bucket> top =
+                first(buckets, MergedBucket.comparator(aggregation, terms.getOrderList(), Bucket::compareKey));
+        merged.setSumOtherDocCount(merged.getSumOtherDocCount() + docCount(buckets) - docCount(top));
+        return top;
+    }
+
+    private List<Bucket> significantBuckets(List<Bucket> buckets) {
         for (Bucket bucket : buckets) {
             bucket.score = TermSignificance.of(
                     terms.getSignificance(),
                     bucket.docCount,
-                    documents,
+                    merged.getDocCount(),
                     bucket.backgroundDocCount,
-                    background,
+                    merged.getBackgroundDocCount(),
                     reducer.scripts());
         }
         buckets.removeIf(bucket -> bucket.docCount < terms.getMinDocCount() || !(bucket.score > 0));
-        buckets.sort(Comparator.<Bucket>comparingDouble(bucket -> -bucket.score).thenComparing(Bucket::compareKey));
-        List<Bucket> top = buckets.subList(0, Math.min(terms.getSize(), buckets.size()));
-        reducer.addBuckets(top.size());
-        TermsPartial.Builder merged =
-                TermsPartial.newBuilder().setDocCount(documents).setBackgroundDocCount(background);
-        for (Bucket bucket : top) {
-            mergeSubAggregations(bucket);
-            merged.addBuckets(bucket.write(0));
-        }
-        return merged.build();
+        return first(
+                buckets,
+                Comparator.<Bucket>comparingDouble(bucket -> -bucket.score).thenComparing(Bucket::compareKey));
     }
 
-    private long error(TermsPartial shard) {
-        if (shard.getDocCountErrorUpperBound() != 0) {
-            return shard.getDocCountErrorUpperBound(); // the result of an earlier merge
+    private List<Bucket> first(List<Bucket> buckets, Comparator<Bucket> order) {
+        return Ordering.from(order).leastOf(buckets, terms.getSize());
+    }
+
+    private static long docCount(List<Bucket> buckets) {
+        long sum = 0;
+        for (Bucket bucket : buckets) {
+            sum += bucket.docCount;
         }
+        return sum;
+    }
+
+    /** @param buckets of one shard */
+    private long error(List<ByteString> buckets) {
         BucketOrder first = terms.getOrder(0);
-        if (shard.getBucketsCount() < terms.getShardSize() || first.getPath().equals("_key")) {
+        if (buckets.isEmpty()
+                || buckets.size() < terms.getShardSize()
+                || first.getPath().equals("_key")) {
             return 0;
         }
-        return first.getPath().equals("_count") && !first.getAscending()
-                ? shard.getBucketsList().getLast().getDocCount()
-                : UNKNOWN;
+        reader.read(buckets.getLast());
+        return first.getPath().equals("_count") && !first.getAscending() ? reader.docCount : UNKNOWN;
     }
 
     private static long sum(long a, long b) {
         return a == UNKNOWN || b == UNKNOWN ? UNKNOWN : a + b;
     }
 
-    private void mergeSubAggregations(MergedBucket bucket) {
-        bucket.mergeSubAggregations(aggregation, reducer);
-    }
-
-    static boolean hasDecimals(PartialAggregation partial) {
-        return partial.getFormat().getKind() == ValueFormat.Kind.DOUBLE;
-    }
-
-    /** If one index maps the field to integers and another one to decimals, all keys are decimals. */
-    private static TermsPartial.Bucket withDecimalKey(TermsPartial.Bucket bucket) {
-        return switch (bucket.getKeyCase()) {
-            case LONG_KEY, UNSIGNED_LONG_KEY ->
-                bucket.toBuilder()
-                        .setDoubleKey(SortKeyComparator.number(Bucket.sortValue(bucket)))
-                        .build();
-            case STRING_KEY, DOUBLE_KEY, KEY_NOT_SET -> bucket;
-        };
-    }
-
-    /** Returns the key as a map key. */
-    private static Object key(TermsPartial.Bucket bucket) {
-        if (bucket.getCompositeKeyCount() > 0) {
-            return bucket.getCompositeKeyList();
-        }
-        return switch (bucket.getKeyCase()) {
-            case STRING_KEY -> bucket.getStringKey();
-            case LONG_KEY -> bucket.getLongKey();
-            case DOUBLE_KEY -> bucket.getDoubleKey();
-            case UNSIGNED_LONG_KEY -> Long.toUnsignedString(bucket.getUnsignedLongKey());
-            case KEY_NOT_SET -> "";
-        };
-    }
-
     private static final class Bucket extends MergedBucket {
-        private final TermsPartial.Bucket first;
-        private final List<SortValue> key;
-        private long ownErrors;
-        private long errorsOfItsShards;
+        private final TermKey key;
+        private long keyHash;
+        /** The part of the errors of all shards that does not apply, because these shards have returned the bucket. */
+        private long excludedErrors;
+
         private long backgroundDocCount;
         private double score;
 
-        Bucket(TermsPartial.Bucket first) {
-            this.first = first;
-            this.key = first.getCompositeKeyCount() == 0
-                    ? List.of(sortValue(first))
-                    : first.getCompositeKeyList().stream()
-                            .map(CompositeMerger::sortValue)
-                            .toList();
+        Bucket(TermKey key) {
+            this.key = key;
         }
 
-        void add(TermsPartial.Bucket bucket, long shardError) {
-            add(bucket.getDocCount(), bucket.getSubAggregationsList());
-            backgroundDocCount += bucket.getBackgroundDocCount();
-            ownErrors = sum(ownErrors, bucket.getDocCountError());
-            errorsOfItsShards = sum(errorsOfItsShards, shardError);
+        void add(TermBucketReader bucket, long shardError) {
+            add(bucket.docCount, bucket.subAggregations);
+            keyHash = bucket.keyHash;
+            backgroundDocCount += bucket.backgroundDocCount;
+            excludedErrors += shardError - bucket.docCountError;
         }
 
-        /**
-         * @param errors the sum of the errors of all shards. Those of the shards that returned this bucket do not apply
-         *     to it.
-         */
+        /** @param errors the sum of the errors of all shards */
         TermsPartial.Bucket write(long errors) {
-            long error = errors == UNKNOWN || ownErrors == UNKNOWN || errorsOfItsShards == UNKNOWN
-                    ? UNKNOWN
-                    : Math.max(0, errors - errorsOfItsShards + ownErrors);
-            return first.toBuilder()
+            return key.toBucket()
+                    .setKeyHash(keyHash)
                     .setDocCount(docCount)
-                    .setDocCountError(error)
+                    .setDocCountError(errors == UNKNOWN ? UNKNOWN : Math.max(0, errors - excludedErrors))
                     .setBackgroundDocCount(backgroundDocCount)
                     .setScore(score)
-                    .clearSubAggregations()
                     .addAllSubAggregations(subAggregations)
                     .build();
         }
 
         int compareKey(Bucket other) {
-            int order = 0;
-            for (int i = 0; i < key.size() && order == 0; i++) {
-                order = SortKeyComparator.compareAscending(key.get(i), other.key.get(i));
-            }
-            return order;
-        }
-
-        private static SortValue sortValue(TermsPartial.Bucket bucket) {
-            SortValue.Builder value = SortValue.newBuilder();
-            switch (bucket.getKeyCase()) {
-                case STRING_KEY -> value.setStringValue(bucket.getStringKey());
-                case LONG_KEY -> value.setLongValue(bucket.getLongKey());
-                case DOUBLE_KEY -> value.setDoubleValue(bucket.getDoubleKey());
-                case UNSIGNED_LONG_KEY -> value.setUnsignedLongValue(bucket.getUnsignedLongKey());
-                case KEY_NOT_SET -> {}
-            }
-            return value.build();
+            return key.compareTo(other.key);
         }
     }
 }

@@ -2,9 +2,9 @@ package io.diagon.dsl.reduce;
 
 import static java.util.Objects.requireNonNull;
 
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.HistogramPartial;
-import io.diagon.protocol.aggregation.PartialAggregation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -49,14 +49,14 @@ final class VariableWidthHistogramMerger {
         }
     }
 
-    static HistogramPartial merge(
-            Aggregation aggregation, List<PartialAggregation> partials, AggregationReducer reducer) {
+    static HistogramPartial merge(Aggregation aggregation, List<EncodedPartial> partials, AggregationReducer reducer) {
         List<Bucket> buckets = new ArrayList<>();
-        for (PartialAggregation partial : partials) {
-            HistogramPartial shard = partial.getHistogram();
+        for (EncodedPartial partial : partials) {
+            ShardHistogram histogram = ShardHistogram.of(partial);
+            HistogramPartial shard = histogram.buckets();
             for (int i = 0; i < shard.getDocCountsCount(); i++) {
                 Bucket bucket = new Bucket(shard.getKeys(i), shard.getMinimums(i), shard.getMaximums(i));
-                bucket.add(aggregation, shard, i);
+                bucket.add(aggregation, histogram, i);
                 buckets.add(bucket);
             }
         }

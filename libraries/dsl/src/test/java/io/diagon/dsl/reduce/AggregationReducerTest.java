@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.aggregation.metric.Metrics;
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
@@ -30,8 +31,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Over 400 lines, because the tests share the results of shards that they build. */
 class AggregationReducerTest {
     private static final long[] SEEDS = {1, 42, 4711};
     private static final double[] QUANTILES = {0.01, 0.25, 0.5, 0.75, 0.99};
@@ -51,9 +54,7 @@ class AggregationReducerTest {
             StatsPartial one = stats(values).getStats();
             Collections.shuffle(shards, random);
 
-            StatsPartial merged = new AggregationReducer(10, MemoryAccount.ofDefinition())
-                    .merge(stats, shards)
-                    .getStats();
+            StatsPartial merged = merge(stats, shards).getStats();
 
             assertThat(merged.getCount()).as("seed %d", seed).isEqualTo(one.getCount());
             assertThat(merged.getMin()).isEqualTo(one.getMin());
@@ -82,7 +83,7 @@ class AggregationReducerTest {
                     .build());
         }
 
-        PartialAggregation merged = new AggregationReducer(10, MemoryAccount.ofDefinition()).merge(percentiles, shards);
+        PartialAggregation merged = merge(percentiles, shards);
 
         double last = -1.7e308;
         for (int percent = 0; percent <= 100; percent++) {
@@ -112,8 +113,7 @@ class AggregationReducerTest {
             }
             Aggregation request = nested;
 
-            assertThatThrownBy(() ->
-                            new AggregationReducer(65_535, MemoryAccount.ofDefinition()).merge(request, List.of()))
+            assertThatThrownBy(() -> merge(request, List.of()))
                     .isInstanceOf(SearchException.class)
                     .hasMessageContaining("Trying to create too many buckets");
         }
@@ -135,10 +135,9 @@ class AggregationReducerTest {
                 }
                 shards.add(terms(counts, 0, 0));
             }
-            PartialAggregation flat = new AggregationReducer(1000, MemoryAccount.ofDefinition()).merge(terms, shards);
+            PartialAggregation flat = merge(terms, shards);
             Collections.shuffle(shards, random);
-            PartialAggregation shuffled =
-                    new AggregationReducer(1000, MemoryAccount.ofDefinition()).merge(terms, shards);
+            PartialAggregation shuffled = merge(terms, shards);
 
             assertThat(shuffled).as("seed %d", seed).isEqualTo(flat);
             Map<String, Long> counts = new TreeMap<>();
@@ -154,9 +153,7 @@ class AggregationReducerTest {
         PartialAggregation first = terms(Map.of("a", 10L, "b", 5L), 7, 5);
         PartialAggregation second = terms(Map.of("a", 4L, "c", 3L), 2, 3);
 
-        TermsPartial merged = new AggregationReducer(10, MemoryAccount.ofDefinition())
-                .merge(terms(1), List.of(first, second))
-                .getTerms();
+        TermsPartial merged = merge(terms(1), List.of(first, second)).getTerms();
 
         assertThat(merged.getBucketsList()).hasSize(1);
         assertThat(merged.getBuckets(0).getDocCount()).isEqualTo(14);
@@ -177,9 +174,7 @@ class AggregationReducerTest {
         PartialAggregation first = histogram(new double[] {0, 15}, 1, 2);
         PartialAggregation second = histogram(new double[] {0}, 4);
 
-        HistogramPartial merged = new AggregationReducer(100, MemoryAccount.ofDefinition())
-                .merge(histogram, List.of(first, second))
-                .getHistogram();
+        HistogramPartial merged = merge(histogram, List.of(first, second)).getHistogram();
 
         assertThat(merged.getKeysList()).containsExactly(-5d, 0d, 5d, 10d, 15d, 20d);
         assertThat(merged.getDocCountsList()).containsExactly(0L, 5L, 0L, 0L, 2L, 0L);
@@ -212,9 +207,7 @@ class AggregationReducerTest {
                         .addSubAggregations(known))
                 .build();
 
-        HistogramPartial merged = new AggregationReducer(10, MemoryAccount.ofDefinition())
-                .merge(histogram, List.of(shard))
-                .getHistogram();
+        HistogramPartial merged = merge(histogram, List.of(shard)).getHistogram();
 
         assertThat(merged.getDocCountsList()).containsExactly(1L, 0L, 1L);
         RangePartial empty = merged.getSubAggregations(1).getRange();
@@ -256,6 +249,49 @@ class AggregationReducerTest {
         }
     }
 
+    @Test
+    void percentilesOfManyShardsStayAccurate() {
+        double[] values = new Random(1).doubles(60_000).toArray();
+        PercentilesPartial merged = mergedDigests(IntStream.range(0, 200)
+                .mapToObj(shard -> Arrays.copyOfRange(values, shard * 300, shard * 300 + 300))
+                .toList());
+        for (double q : QUANTILES) {
+            assertThat(rank(merged, q, values)).isCloseTo(q, within(0.003));
+        }
+    }
+
+    @Test
+    void manyLargeResultsMergeWithinBoundedMemory() {
+        PartialReduce reduce = new PartialReduce(List.of(terms(1)), MemoryAccount.upTo(40 << 20));
+        ByteString shard = terms(Map.of("a".repeat(100_000), 1L), 0, 0).toByteString();
+        for (int ordinal = 0; ordinal < 200; ordinal++) {
+            reduce.add(ordinal, List.of(shard));
+        }
+        assertThat(decode(reduce).getTerms().getBuckets(0).getDocCount()).isEqualTo(200);
+    }
+
+    private static PartialAggregation merge(Aggregation aggregation, List<PartialAggregation> shards) {
+        return new AggregationReducer(65_535, MemoryAccount.ofDefinition())
+                .reduce(List.of(aggregation), collect(aggregation, shards).partials(), (_, _) -> {})
+                .getFirst();
+    }
+
+    private static PartialAggregation mergeEarly(Aggregation aggregation, List<PartialAggregation> shards) {
+        return decode(collect(aggregation, shards));
+    }
+
+    private static PartialAggregation decode(PartialReduce reduce) {
+        List<EncodedPartial> merged = new ArrayList<>();
+        EncodedPartial.addTo(merged, reduce.merge().getFirst());
+        return merged.getFirst().decode();
+    }
+
+    private static PartialReduce collect(Aggregation aggregation, List<PartialAggregation> shards) {
+        PartialReduce reduce = new PartialReduce(List.of(aggregation), (_, _) -> {});
+        shards.forEach(shard -> reduce.add(0, List.of(shard.toByteString())));
+        return reduce;
+    }
+
     /** Merges a digest of each shard's values. */
     private static PercentilesPartial mergedDigests(List<double[]> shards) {
         Aggregation aggregation = Aggregation.newBuilder()
@@ -273,13 +309,9 @@ class AggregationReducerTest {
             all.setMax(sorted.length == 0 ? 0 : sorted[sorted.length - 1]);
             PartialAggregation shard =
                     PartialAggregation.newBuilder().setPercentiles(all).build();
-            PartialAggregation.Builder compressed = PartialAggregation.newBuilder();
-            Metrics.find(aggregation).merger().merge(aggregation, List.of(shard), compressed);
-            digests.add(compressed.build());
+            digests.add(merge(aggregation, List.of(shard, PartialAggregation.getDefaultInstance())));
         }
-        return new AggregationReducer(10, MemoryAccount.ofDefinition())
-                .merge(aggregation, digests)
-                .getPercentiles();
+        return merge(aggregation, List.of(mergeEarly(aggregation, digests))).getPercentiles();
     }
 
     private static double percentile(PercentilesPartial digest, double percent) {
@@ -321,8 +353,11 @@ class AggregationReducerTest {
                 shards.add(
                         PartialAggregation.newBuilder().setCardinality(partial).build());
             }
-            PartialAggregation merged =
-                    new AggregationReducer(10, MemoryAccount.ofDefinition()).merge(aggregation, shards);
+            PartialAggregation merged = merge(aggregation, shards);
+            List<PartialAggregation> sketches = shards.stream()
+                    .map(shard -> mergeEarly(aggregation, List.of(shard, shard)))
+                    .toList();
+            assertThat(merge(aggregation, sketches)).isEqualTo(merged);
             assertThat(Metrics.find(aggregation).read(aggregation, "value", merged))
                     .isCloseTo(distinct, within(distinct <= 2048 ? 0 : distinct * 0.02));
         }
@@ -343,7 +378,10 @@ class AggregationReducerTest {
         counts.forEach((key, count) -> terms.addBuckets(TermsPartial.Bucket.newBuilder()
                 .setStringKey(ByteString.copyFromUtf8(key))
                 .setDocCount(count)));
-        return PartialAggregation.newBuilder().setTerms(terms).build();
+        return PartialAggregation.newBuilder()
+                .setIsUnfinished(true)
+                .setTerms(terms)
+                .build();
     }
 
     private static PartialAggregation histogram(double[] keys, long... counts) {

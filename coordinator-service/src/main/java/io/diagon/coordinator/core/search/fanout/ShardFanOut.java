@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.cluster.NodeCall;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.cluster.TrackedRequest;
 import io.diagon.coordinator.core.search.fanout.PlannedShard.NodeGroup;
+import io.diagon.dsl.EncodedFields;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
@@ -41,9 +42,9 @@ import org.jspecify.annotations.Nullable;
  * malformed query, is not retried.
  *
  * <p><b>Hedging.</b> When a node is slower than its own 95th percentile, the shards that it still owes are requested
- * from another copy as well, and the first result counts. {@link Hedging} sets the delay and limits the share of such
- * requests. A shard has at most two calls in flight. A node that crashes is late as well, so requests of a kind that
- * has never been late before are hedged only after the time that a crash takes.
+ * from another copy as well, and the first result counts, unless a combined response replaces it. {@link Hedging} sets
+ * the delay and limits the share of such requests. A shard has at most two calls in flight. A node that crashes is late
+ * as well, so requests of a kind that has never been late before are hedged only after the time that a crash takes.
  *
  * <p><b>Shards per node.</b> With {@link #limitShardsPerNode}, further shards of a node wait until a call has ended.
  *
@@ -255,7 +256,9 @@ public final class ShardFanOut<R> {
         Map<Integer, PlannedShard> asked = group.byOrdinal();
         for (ShardResult result : response.getResultsList()) {
             PlannedShard shard = asked.get(result.getOrdinal());
-            if (shard == null || !reported.add(shard.ordinal()) || !open.containsKey(shard.ordinal())) {
+            if (shard == null
+                    || !reported.add(shard.ordinal())
+                    || !(response.getIsCombined() || open.containsKey(shard.ordinal()))) {
                 continue;
             }
             if (!result.hasResponse()) {
@@ -267,6 +270,9 @@ public final class ShardFanOut<R> {
                 failures.remove(shard.ordinal());
                 open.remove(shard.ordinal());
             } catch (IOException malformed) {
+                if (response.getIsCombined()) {
+                    throw EncodedFields.malformed(malformed); // the other results are wrong without it
+                }
                 onFailure(shard, group, internal("response of the shard is malformed: " + malformed.getMessage()));
             }
         }

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.search.model;
 
 import com.google.protobuf.ByteString;
+import io.diagon.dsl.EncodedFields;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.search.ShardFetchResponse;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.search.fanout.PlannedShard;
+import io.diagon.dsl.EncodedFields;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.search.ShardSearchResponse;
@@ -21,6 +22,7 @@ import java.util.List;
  * @param sortKeys an encoded {@link SortKey} for each hit, if the search has a sort; {@code response} lacks them
  * @param documents that the shard has sent with its hits; {@code response} does not have them
  * @param documentBytes their part of {@code encodedBytes}
+ * @param aggregations encoded, in the order of the request; {@code response} lacks them
  */
 public record ShardQueryResult(
         PlannedShard shard,
@@ -30,10 +32,11 @@ public record ShardQueryResult(
         long readerGeneration,
         List<ByteString> sortKeys,
         List<EncodedDocument> documents,
-        int documentBytes) {
+        int documentBytes,
+        List<ByteString> aggregations) {
     /**
-     * Leaves the sort keys and the documents encoded. Some are not on the page, and most others are written without
-     * being decoded.
+     * Leaves the aggregations, the sort keys and the documents encoded. Some are not on the page, and most others are
+     * written without being decoded.
      *
      * @param isOnlyShard whether the result may keep the bytes of the whole response, and so needs no copies
      */
@@ -42,6 +45,7 @@ public record ShardQueryResult(
         ShardSearchResponse.Builder response = ShardSearchResponse.newBuilder();
         List<ByteString> sortKeys = new ArrayList<>();
         List<EncodedDocument> documents = new ArrayList<>();
+        List<ByteString> aggregations = new ArrayList<>();
         int[] documentBytes = {0};
         EncodedFields.split(result.getResponse(), response, (field, value) -> {
             switch (field) {
@@ -51,6 +55,8 @@ public record ShardQueryResult(
                     response.setFetched(EncodedDocument.readAll(value, !isOnlyShard, documents));
                     documentBytes[0] = value.size();
                 }
+                case ShardSearchResponse.AGGREGATIONS_FIELD_NUMBER ->
+                    aggregations.add(isOnlyShard ? value : EncodedFields.copy(value));
                 default -> {
                     return false;
                 }
@@ -65,7 +71,8 @@ public record ShardQueryResult(
                 result.getReaderGeneration(),
                 sortKeys,
                 documents,
-                documentBytes[0]);
+                documentBytes[0],
+                aggregations);
     }
 
     private static TopHits readHits(ByteString encoded, List<ByteString> sortKeys) throws IOException {
@@ -92,17 +99,20 @@ public record ShardQueryResult(
         return !EventLoops.isShortWork(documentBytes());
     }
 
-    /** A copy whose response and {@code encodedBytes} no longer include the aggregations. */
+    /** A copy whose {@code encodedBytes} no longer include the aggregations. */
     public ShardQueryResult withoutAggregations() {
-        return with(response.toBuilder().clearAggregations().build(), sortKeys);
+        return with(response, sortKeys);
     }
 
-    /** A copy for the same shard and reader. Computes {@code encodedBytes} from the new response. */
+    /**
+     * A copy for the same shard and reader, without aggregations. Computes {@code encodedBytes} from the new response.
+     */
     public ShardQueryResult with(ShardSearchResponse other, List<ByteString> keys) {
         int bytes = other.getSerializedSize() + documentBytes;
         for (ByteString key : keys) {
             bytes += CodedOutputStream.computeBytesSize(TopHits.SORT_KEYS_FIELD_NUMBER, key);
         }
-        return new ShardQueryResult(shard, node, other, bytes, readerGeneration, keys, documents, documentBytes);
+        return new ShardQueryResult(
+                shard, node, other, bytes, readerGeneration, keys, documents, documentBytes, List.of());
     }
 }

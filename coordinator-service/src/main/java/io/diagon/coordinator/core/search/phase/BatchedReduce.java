@@ -1,72 +1,90 @@
 package io.diagon.coordinator.core.search.phase;
 
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.search.fanout.FanOutOptions;
+import io.diagon.coordinator.core.search.fanout.PlannedShard;
+import io.diagon.coordinator.core.search.fanout.PlannedShard.NodeGroup;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.dsl.reduce.PartialReduce;
 import io.diagon.memory.MemoryAccount;
-import io.diagon.protocol.aggregation.Aggregation;
-import io.diagon.protocol.aggregation.PartialAggregation;
-import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
 
 /**
- * Merges the aggregations of shards while others still search, so that those of at most {@code batched_reduce_size}
- * shards are in memory at once. Not thread-safe: the thread that reads the responses uses it.
+ * Merges the aggregations of shards while others still search, so that at most {@code batched_reduce_size} results
+ * are in memory at once. Not thread-safe: the thread that sends the requests and reads the responses uses it.
  */
 final class BatchedReduce {
     private final int batchSize;
     private final MemoryAccount memory;
-    /** Null: the aggregations are merged once, when all shards have answered. */
-    private final @Nullable PartialReduce reduce;
+    private final PartialReduce reduce;
+    /** By ordinal. */
+    private final BitSet asked = new BitSet();
 
-    private final List<List<PartialAggregation>> partials = new ArrayList<>();
+    private final BitSet askedAgain = new BitSet();
+    /** The results of hedged and retried shards wait until the end, because a combined response may replace them. */
+    private final Map<Integer, List<ByteString>> replaceable = new HashMap<>();
+
     private int phases = 1;
 
     BatchedReduce(SearchPlan plan) {
-        List<Aggregation> aggregations = plan.body().getShard().getAggregationsList();
-        memory = plan.request().memory();
+        memory = plan.request().memory().inSteps();
         batchSize = plan.request().options().fanOut().batchedReduceSize();
-        reduce = plan.shards().size() > batchSize && aggregations.stream().allMatch(PartialReduce::isPossible)
-                ? new PartialReduce(aggregations)
-                : null;
+        reduce = new PartialReduce(
+                plan.body().getShard().getAggregationsList(), plan.request().memory());
+    }
+
+    /**
+     * Must be told of each call. Returns whether the node may combine the results. Only the first call of a shard may,
+     * so no shard is in two combined responses. A search that asks for small batches gets them from the coordinator.
+     */
+    boolean onCall(NodeGroup group) {
+        boolean isFirst = true;
+        for (PlannedShard shard : group.shards()) {
+            if (asked.get(shard.ordinal())) {
+                askedAgain.set(shard.ordinal());
+                isFirst = false;
+            }
+            asked.set(shard.ordinal());
+        }
+        return isFirst && group.shards().size() > 1 && batchSize >= FanOutOptions.DEFAULT.batchedReduceSize();
     }
 
     /** Takes the aggregations of a shard and returns the rest of its result. */
     ShardQueryResult take(ShardQueryResult result) {
-        List<PartialAggregation> shard = result.response().getAggregationsList();
-        if (shard.isEmpty()) {
-            return result;
+        int ordinal = result.shard().ordinal();
+        if (askedAgain.get(ordinal)) {
+            result.aggregations().forEach(partial -> memory.add(partial.size(), "<reduce_aggs>"));
+            replaceable.put(ordinal, result.aggregations());
+        } else {
+            add(ordinal, result.aggregations());
         }
-        if (reduce != null && partials.size() == batchSize) {
-            List<PartialAggregation> merged = reduce.merge(partials, memory);
-            partials.clear();
-            partials.add(merged);
+        return result.aggregations().isEmpty() ? result : result.withoutAggregations();
+    }
+
+    private void add(int ordinal, List<ByteString> partials) {
+        if (partials.isEmpty()) {
+            return;
+        }
+        if (reduce.canShrink() && reduce.size() == batchSize) {
+            reduce.merge();
             phases++;
         }
-        partials.add(shard);
-        return reduce == null ? result : result.withoutAggregations();
+        reduce.add(ordinal, partials);
     }
 
-    /** The aggregations that the last reduce merges: for each shard or batch, those of the request in its order. */
-    List<List<PartialAggregation>> partials() {
-        return partials;
+    /** Returns the aggregations of all shards. Must be called after the last response. */
+    PartialReduce finish() {
+        replaceable.forEach(this::add);
+        replaceable.clear();
+        return reduce;
     }
 
-    /** How often aggregations are merged, including the last time. */
+    /** The number of batches, including the last one. */
     int phases() {
         return phases;
-    }
-
-    /**
-     * The encoded size of the aggregations that {@link #take} has removed from results and that are still in memory.
-     */
-    long heldBytes() {
-        return reduce == null
-                ? 0
-                : partials.stream()
-                        .flatMap(List::stream)
-                        .mapToLong(PartialAggregation::getSerializedSize)
-                        .sum();
     }
 }

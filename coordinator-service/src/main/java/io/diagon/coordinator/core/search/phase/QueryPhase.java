@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.search.phase;
 
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.coordinator.core.cluster.NodeCall;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.cluster.PendingResult;
@@ -80,6 +81,8 @@ public final class QueryPhase {
                 group -> {
                     NodeQueryRequest request = request(plan, group, requests, deadline)
                             .setShape(shape)
+                            .setMayCombine(
+                                    aggregations.onCall(group) && client.featureLevel() >= FeatureLevels.VERSION_1_1)
                             .setIsAlone(client.isIdle(group.node()))
                             .build();
                     NodeCall<NodeResponse> call = client.query(group.node(), request, group.hasOtherCopies());

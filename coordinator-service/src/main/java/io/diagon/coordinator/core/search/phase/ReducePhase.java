@@ -24,11 +24,8 @@ import java.util.function.Function;
 
 /** Merges the hits and the aggregations of the shards. */
 final class ReducePhase {
-    /** Decoded sort values and buckets take about this many times the memory of their encoding. */
+    /** Decoded sort values take about this many times the memory of their encoding. */
     private static final int HEAP_FACTOR = 8;
-
-    /** The columns of SQL stay bytes, which are copied once. */
-    private static final int TABLE_FACTOR = 2;
 
     private final SearchPlanner planner;
     private final SearchMetrics metrics;
@@ -90,7 +87,7 @@ final class ReducePhase {
             AggregationReducer reducer = new AggregationReducer(planner.maxBuckets(), memory, scripts);
             List<PartialAggregation> merged = reducer.reduce(
                     body.getShard().getAggregationsList(),
-                    results.aggregations().partials(),
+                    results.aggregations().finish().partials(),
                     metrics::merged);
             return new PipelineReducer(reducer).reduce(body.getAggregationsList(), merged);
         };
@@ -102,10 +99,8 @@ final class ReducePhase {
         long others = 0;
         for (ShardQueryResult result : results.shardResults()) {
             documents += result.hasLargeDocuments() ? 0 : result.documentBytes();
-            boolean hasTable = result.response().getAggregationsCount() > 0
-                    && result.response().getAggregations(0).hasTable();
-            others += (hasTable ? TABLE_FACTOR : HEAP_FACTOR) * (long) (result.encodedBytes() - result.documentBytes());
+            others += HEAP_FACTOR * (long) (result.encodedBytes() - result.documentBytes());
         }
-        return documents + others + HEAP_FACTOR * results.aggregations().heldBytes();
+        return documents + others;
     }
 }

@@ -23,8 +23,10 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 
 /** A data node whose responses to searches a test controls. */
 final class FakeSearchNode extends ShardSearchServiceGrpc.ShardSearchServiceImplBase implements AutoCloseable {
@@ -43,6 +45,9 @@ final class FakeSearchNode extends ShardSearchServiceGrpc.ShardSearchServiceImpl
     final Node node;
     final List<NodeQueryRequest> queries = new CopyOnWriteArrayList<>();
     final List<NodeFetchRequest> fetches = new CopyOnWriteArrayList<>();
+    /** The calls that hang. A test may answer them. */
+    final BlockingQueue<StreamObserver<NodeResponse>> hanging = new LinkedBlockingQueue<>();
+
     final CountDownLatch cancelled = new CountDownLatch(1);
     volatile Behaviour behaviour = Behaviour.ANSWER;
     /** Whether fetch requests fail, as if the node were lost after the query phase. */
@@ -71,7 +76,10 @@ final class FakeSearchNode extends ShardSearchServiceGrpc.ShardSearchServiceImpl
     public void query(NodeQueryRequest request, StreamObserver<NodeResponse> observer) {
         queries.add(request);
         switch (behaviour) {
-            case HANG -> ((ServerCallStreamObserver<NodeResponse>) observer).setOnCancelHandler(cancelled::countDown);
+            case HANG -> {
+                ((ServerCallStreamObserver<NodeResponse>) observer).setOnCancelHandler(cancelled::countDown);
+                hanging.add(observer);
+            }
             case BREAK -> observer.onError(Status.UNAVAILABLE.asRuntimeException());
             case CRASH ->
                 observer.onError(Status.UNAVAILABLE

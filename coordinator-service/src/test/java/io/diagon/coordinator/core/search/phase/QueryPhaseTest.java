@@ -21,6 +21,7 @@ import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.fanout.Deadline;
 import io.diagon.coordinator.core.search.fanout.FanOutOptions;
 import io.diagon.coordinator.core.search.fanout.Hedging;
+import io.diagon.coordinator.core.search.fanout.PlannedShard.NodeGroup;
 import io.diagon.coordinator.core.search.fanout.SearchMetrics;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.Caller;
@@ -35,14 +36,19 @@ import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestBreaker;
+import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.node.NodeResponse;
+import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
+import io.diagon.protocol.search.ShardSearchResponse;
 import io.diagon.script.ScriptThreads;
 import io.diagon.script.Scripts;
+import io.diagon.testing.Poll;
 import io.grpc.Status;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -50,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -252,6 +259,55 @@ class QueryPhaseTest {
         assertThat(count("diagon.search.hedges.sent")).isEqualTo(1);
         assertThat(count("diagon.search.hedges.won")).isEqualTo(1);
         assertThat(node("a").cancelled.await(1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    @Test
+    void aCombinedResponseReplacesTheResultOfAHedge() throws Exception {
+        measureLatency(1);
+        nodes.values().forEach(node -> node.behaviour = Behaviour.HANG);
+        var search = CompletableFuture.supplyAsync(() -> search("_primary_first", 1, LONG));
+        answer("b", NodeResponse.newBuilder().addResults(counted(1, 5)));
+        Poll.until("the hedge has won", () -> count("diagon.search.hedges.won") == 1);
+        answer(
+                "a",
+                NodeResponse.newBuilder()
+                        .setIsCombined(true)
+                        .addResults(counted(0, 12))
+                        .addResults(ShardResult.newBuilder().setOrdinal(1).setResponse(ByteString.EMPTY)));
+
+        assertThat(search.get().failures()).isEmpty();
+        assertThat(search.get().shardResults())
+                .map(result -> result.node().getId())
+                .containsExactly("a", "a");
+        assertThat(search.get().aggregations().finish().partials())
+                .map(partials -> PartialAggregation.parseFrom(partials.getFirst())
+                        .getStats()
+                        .getCount())
+                .containsExactly(12L);
+    }
+
+    @Test
+    void onlyTheFirstCallOfAShardMayBeCombined() {
+        SearchPlan plan = planner.plan(request(""), current);
+        BatchedReduce reduce = new BatchedReduce(plan);
+        assertThat(reduce.onCall(new NodeGroup(node("a").node, 0, plan.shards())))
+                .isTrue();
+        assertThat(reduce.onCall(new NodeGroup(node("b").node, 0, plan.shards())))
+                .isFalse();
+    }
+
+    private void answer(String id, NodeResponse.Builder response) throws InterruptedException {
+        var call = node(id).hanging.take();
+        call.onNext(response.build());
+        call.onCompleted();
+    }
+
+    private static ShardResult.Builder counted(int ordinal, long count) {
+        ShardSearchResponse.Builder response = ShardSearchResponse.newBuilder();
+        response.addAggregationsBuilder().getStatsBuilder().setCount(count);
+        return ShardResult.newBuilder()
+                .setOrdinal(ordinal)
+                .setResponse(response.build().toByteString());
     }
 
     @Test

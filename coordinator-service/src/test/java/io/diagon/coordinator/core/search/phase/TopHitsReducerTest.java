@@ -65,7 +65,8 @@ class TopHitsReducerTest {
                 0,
                 List.of(),
                 List.of(),
-                0);
+                0,
+                List.of());
     }
 
     private static SearchPlan plan(int from, int size) {

@@ -48,7 +48,7 @@ final class ExtendedStats {
                             MEMBERS,
                             each -> each.getExtendedStatsBuilder().setSigma(DEFAULT_SIGMA)),
                     request -> request.getExtendedStats().getSigma())
-            .mergedInStepsBy(Stats::merge)
+            .mergedBy(Stats::merge)
             // OpenSearch has the bounds with a suffix only in paths.
             .ordersNotBy(name -> name.startsWith("std_upper_") || name.startsWith("std_lower_"))
             .formattedBy(request -> request.getExtendedStats().getSource().getFormat());

@@ -2,12 +2,12 @@ package io.diagon.dsl.aggregation.metric;
 
 import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
 
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.dsl.aggregation.type.Input;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.GeoBoundsAggregation;
 import io.diagon.protocol.aggregation.GeoBoundsPartial;
 import io.diagon.protocol.aggregation.GeoCentroidPartial;
-import io.diagon.protocol.aggregation.PartialAggregation;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.ToDoubleFunction;
@@ -24,7 +24,8 @@ final class GeoMetrics {
                             .members(GeoBoundsAggregation.Builder::getSourceBuilder)
                             .optional("wrap_longitude", BOOLEAN, GeoBoundsAggregation.Builder::setWrapLongitude),
                     each -> each.getGeoBoundsBuilder().setWrapLongitude(true))
-            .mergedBy((_, shards, merged) -> merged.setGeoBounds(mergeBounds(shards)))
+            .mergedBy((_, shards, merged) ->
+                    merged.setGeoBounds(mergeBounds(EncodedPartial.readAll(shards, GeoBoundsPartial.parser()))))
             .writtenBy(out -> write(
                     out.result().getGeoBounds(), out.request().getGeoBounds().getWrapLongitude(), out.json()));
 
@@ -35,7 +36,7 @@ final class GeoMetrics {
 
     private GeoMetrics() {}
 
-    static GeoBoundsPartial mergeBounds(List<PartialAggregation> partials) {
+    static GeoBoundsPartial mergeBounds(List<GeoBoundsPartial> partials) {
         return GeoBoundsPartial.newBuilder()
                 .setTop(merge(partials, GeoBoundsPartial::getTop, Math::max, Double.NEGATIVE_INFINITY))
                 .setBottom(merge(partials, GeoBoundsPartial::getBottom, Math::min, Double.POSITIVE_INFINITY))
@@ -47,22 +48,18 @@ final class GeoMetrics {
     }
 
     private static double merge(
-            List<PartialAggregation> partials,
+            List<GeoBoundsPartial> partials,
             ToDoubleFunction<GeoBoundsPartial> side,
             DoubleBinaryOperator better,
             double none) {
-        return partials.stream()
-                .map(PartialAggregation::getGeoBounds)
-                .mapToDouble(side)
-                .reduce(none, better);
+        return partials.stream().mapToDouble(side).reduce(none, better);
     }
 
-    static GeoCentroidPartial mergeCentroids(List<PartialAggregation> partials) {
+    static GeoCentroidPartial mergeCentroids(List<EncodedPartial> partials) {
         long count = 0;
         double latitudes = 0;
         double longitudes = 0;
-        for (PartialAggregation partial : partials) {
-            GeoCentroidPartial shard = partial.getGeoCentroid();
+        for (GeoCentroidPartial shard : EncodedPartial.readAll(partials, GeoCentroidPartial.parser())) {
             count += shard.getCount();
             latitudes += shard.getCount() * shard.getLatitude();
             longitudes += shard.getCount() * shard.getLongitude();

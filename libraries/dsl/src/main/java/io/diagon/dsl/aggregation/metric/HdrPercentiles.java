@@ -1,7 +1,8 @@
 package io.diagon.dsl.aggregation.metric;
 
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.protocol.aggregation.HdrHistogramPartial;
-import io.diagon.protocol.aggregation.PartialAggregation;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,22 +19,25 @@ final class HdrPercentiles {
 
     /** @param digits the significant digits of values */
     HdrPercentiles(HdrHistogramPartial cells, int digits) {
-        for (int i = 0; i < cells.getValuesCount(); i++) {
-            counts.merge(cells.getValues(i), cells.getCounts(i), Long::sum);
-        }
+        add(cells, counts);
         total = counts.values().stream().mapToLong(Long::longValue).sum();
         int leadingBits = Long.SIZE - Long.numberOfLeadingZeros(2 * (long) Math.pow(10, digits) - 1);
         cellUlps = Math.pow(2, 53 - leadingBits);
     }
 
-    /** The constructor accepts cells in any order, and several times. */
-    static HdrHistogramPartial merge(List<PartialAggregation> partials) {
-        HdrHistogramPartial.Builder merged = HdrHistogramPartial.newBuilder();
-        for (PartialAggregation partial : partials) {
-            merged.addAllValues(partial.getHdr().getValuesList())
-                    .addAllCounts(partial.getHdr().getCountsList());
+    private static void add(HdrHistogramPartial cells, Map<Double, Long> counts) {
+        for (int i = 0; i < cells.getValuesCount(); i++) {
+            counts.merge(cells.getValues(i), cells.getCounts(i), Long::sum);
         }
-        return merged.build();
+    }
+
+    static HdrHistogramPartial merge(List<EncodedPartial> partials) {
+        Map<Double, Long> counts = new HashMap<>();
+        EncodedPartial.readAll(partials, HdrHistogramPartial.parser()).forEach(shard -> add(shard, counts));
+        return HdrHistogramPartial.newBuilder()
+                .addAllValues(counts.keySet())
+                .addAllCounts(counts.values())
+                .build();
     }
 
     /** Returns the highest value of the cell with the percentile, or NaN if there are no values. */

@@ -4,14 +4,16 @@ import static io.diagon.dsl.declaration.MemberType.COUNT;
 import static io.diagon.dsl.declaration.MemberType.INTEGER;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.dsl.aggregation.type.Input;
 import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.declaration.Members;
 import io.diagon.protocol.aggregation.CardinalityAggregation;
 import io.diagon.protocol.aggregation.CardinalityPartial;
-import io.diagon.protocol.aggregation.PartialAggregation;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,17 +40,17 @@ final class HyperLogLog {
                     "{'field': 'tag'}",
                     MEMBERS,
                     each -> each.getCardinalityBuilder().setPrecisionThreshold(DEFAULT_THRESHOLD))
-            .mergedInStepsBy((_, shards, merged) -> merged.setCardinality(merge(shards)))
+            .mergedBy((_, shards, merged) ->
+                    merged.setCardinality(merge(EncodedPartial.readAll(shards, CardinalityPartial.parser()))))
             .value(Metric.VALUE, (_, result) -> estimate(result.getCardinality()))
             .writtenBy(out -> out.writeCount(Metric.VALUE));
 
     private HyperLogLog() {}
 
-    static CardinalityPartial merge(List<PartialAggregation> partials) {
+    static CardinalityPartial merge(List<CardinalityPartial> shards) {
         int precision = 0;
         boolean dense = false;
-        for (PartialAggregation partial : partials) {
-            CardinalityPartial shard = partial.getCardinality();
+        for (CardinalityPartial shard : shards) {
             if (shard.getPrecision() != 0) {
                 precision = precision == 0 ? shard.getPrecision() : Math.min(precision, shard.getPrecision());
                 dense |= !shard.getRegisters().isEmpty();
@@ -58,8 +60,9 @@ final class HyperLogLog {
             return CardinalityPartial.getDefaultInstance();
         }
         if (!dense) {
-            long[] union = union(partials);
-            if (union.length <= 1 << precision >> 3) {
+            int maxHashes = 1 << precision >> 3;
+            long[] union = union(shards, maxHashes);
+            if (union.length <= maxHashes) {
                 CardinalityPartial.Builder sparse =
                         CardinalityPartial.newBuilder().setPrecision(precision);
                 for (long hash : union) {
@@ -68,32 +71,70 @@ final class HyperLogLog {
                 return sparse.build();
             }
         }
-        return dense(partials, precision);
+        return dense(shards, precision);
     }
 
-    private static long[] union(List<PartialAggregation> partials) {
-        LongStream hashes = partials.stream()
-                .flatMapToLong(partial ->
-                        partial.getCardinality().getHashesList().stream().mapToLong(Long::longValue));
-        return hashes.sorted().distinct().toArray();
+    /** Returns the distinct hashes. May stop as soon as it has found more than {@code limit}. */
+    private static long[] union(List<CardinalityPartial> shards, int limit) {
+        long all = shards.stream().mapToLong(CardinalityPartial::getHashesCount).sum();
+        long[] hashes = new long[(int) Math.min(all, 4L * limit)];
+        int size = 0;
+        for (CardinalityPartial shard : shards) {
+            for (int i = 0; i < shard.getHashesCount(); i++) {
+                if (size == hashes.length) {
+                    size = removeDuplicates(hashes, size);
+                    if (size > limit) {
+                        return Arrays.copyOf(hashes, size);
+                    }
+                }
+                hashes[size++] = shard.getHashes(i);
+            }
+        }
+        return Arrays.copyOf(hashes, removeDuplicates(hashes, size));
     }
 
-    private static CardinalityPartial dense(List<PartialAggregation> partials, int precision) {
+    /** Returns the new size. */
+    private static int removeDuplicates(long[] hashes, int size) {
+        Arrays.sort(hashes, 0, size);
+        int distinct = 0;
+        for (int i = 0; i < size; i++) {
+            if (i == 0 || hashes[i] != hashes[i - 1]) {
+                hashes[distinct++] = hashes[i];
+            }
+        }
+        return distinct;
+    }
+
+    private static CardinalityPartial dense(List<CardinalityPartial> shards, int precision) {
         byte[] registers = new byte[1 << precision];
-        for (PartialAggregation partial : partials) {
-            CardinalityPartial shard = partial.getCardinality();
+        for (CardinalityPartial shard : shards) {
             for (int i = 0; i < shard.getHashesCount(); i++) {
                 addHash(registers, shard.getHashes(i), precision);
             }
             ByteString other = shard.getRegisters();
+            if (shard.getPrecision() == precision) {
+                addRegisters(ByteBuffer.wrap(registers), other.asReadOnlyByteBuffer());
+                continue;
+            }
             for (int i = 0; i < other.size(); i++) {
                 addRegister(registers, i, other.byteAt(i), shard.getPrecision(), precision);
             }
         }
         return CardinalityPartial.newBuilder()
                 .setPrecision(precision)
-                .setRegisters(ByteString.copyFrom(registers))
+                .setRegisters(UnsafeByteOperations.unsafeWrap(registers))
                 .build();
+    }
+
+    /** Takes the maxima of eight registers at once. A rank is below 128, so no byte borrows from its neighbour. */
+    private static void addRegisters(ByteBuffer registers, ByteBuffer others) {
+        long highBits = 0x8080808080808080L;
+        for (int at = 0; at < others.remaining(); at += Long.BYTES) {
+            long own = registers.getLong(at);
+            long other = others.getLong(others.position() + at);
+            long keepsOwn = ((((own | highBits) - other) & highBits) >>> 7) * 0xff;
+            registers.putLong(at, (own & keepsOwn) | (other & ~keepsOwn));
+        }
     }
 
     private static void addHash(byte[] registers, long hash, int precision) {
@@ -126,8 +167,8 @@ final class HyperLogLog {
         ByteString registers = sketch.getRegisters();
         int ranks = Long.SIZE - sketch.getPrecision();
         int[] counts = new int[ranks + 2];
-        for (int i = 0; i < registers.size(); i++) {
-            counts[Math.min(registers.byteAt(i), ranks + 1)]++;
+        for (byte rank : registers.toByteArray()) {
+            counts[Math.min(rank, ranks + 1)]++;
         }
         double m = registers.size();
         double z = m * tau(1 - counts[ranks + 1] / m);

@@ -1,11 +1,11 @@
 package io.diagon.dsl.aggregation.metric;
 
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.aggregation.MatrixStatsAggregation;
 import io.diagon.protocol.aggregation.MatrixStatsPartial;
-import io.diagon.protocol.aggregation.PartialAggregation;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
@@ -49,9 +49,8 @@ final class MatrixStats {
                 .forEach(field -> request.addSourcesBuilder().setField(field));
     }
 
-    static MatrixStatsPartial merge(List<PartialAggregation> partials) {
-        return partials.stream()
-                .map(PartialAggregation::getMatrixStats)
+    static MatrixStatsPartial merge(List<EncodedPartial> partials) {
+        return EncodedPartial.readAll(partials, MatrixStatsPartial.parser()).stream()
                 .filter(shard -> shard.getCount() > 0)
                 .reduce(MatrixStats::merge)
                 .orElse(MatrixStatsPartial.getDefaultInstance());

@@ -1,11 +1,13 @@
 package io.diagon.dsl.aggregation.metric;
 
 import io.diagon.dsl.aggregation.type.AggregationType;
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.common.ValueFormat;
 import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -28,9 +30,9 @@ public final class Metric {
     /** The name of the only value of a metric such as {@code avg}. */
     public static final String VALUE = "value";
 
-    /** Sets the result of all shards. Without any, it sets that of an empty index. */
+    /** Sets the result of some shards, which can be merged again. Without any, it sets that of an empty index. */
     public interface Merger {
-        void merge(Aggregation request, List<PartialAggregation> shards, PartialAggregation.Builder merged);
+        void merge(Aggregation request, List<EncodedPartial> shards, PartialAggregation.Builder merged);
     }
 
     /** Returns NaN if there are too few documents. */
@@ -47,7 +49,6 @@ public final class Metric {
     private Consumer<MetricWriter> writer = out -> out.writeFinite(VALUE);
     private Function<Aggregation, String> typedKey;
     private @Nullable Merger merger;
-    private boolean mergesAgain;
 
     Metric(AggregationType type) {
         this.type = type;
@@ -59,15 +60,9 @@ public final class Metric {
         return new Metric(AggregationType.of(name, example, members, start));
     }
 
-    Metric mergedBy(Merger once) {
-        merger = once;
+    Metric mergedBy(Merger associative) {
+        merger = associative;
         return this;
-    }
-
-    /** For a merge whose result can be merged again without a loss of precision. */
-    Metric mergedInStepsBy(Merger associative) {
-        mergesAgain = true;
-        return mergedBy(associative);
     }
 
     Metric value(String name, Reader reader) {
@@ -119,11 +114,6 @@ public final class Metric {
         return Objects.requireNonNull(merger);
     }
 
-    /** Whether the result of some shards can be merged with those of the others. */
-    public boolean mergesAgain() {
-        return mergesAgain;
-    }
-
     /** The names of the values that every request of this type has. */
     public Set<String> valueNames() {
         return Collections.unmodifiableSet(values.keySet());
@@ -153,9 +143,13 @@ public final class Metric {
         return typedKey.apply(request);
     }
 
+    /** Formats the values of the results that have this format of their field. */
+    public ValueFormatter formatter(Aggregation request, ValueFormat field) {
+        return new ValueFormatter(field, format.apply(request), ZoneOffset.UTC);
+    }
+
     /** Writes the result as members of the current object. */
-    public void write(Aggregation request, PartialAggregation result, JsonGenerator json) {
-        ValueFormatter formatter = new ValueFormatter(result.getFormat(), format.apply(request), ZoneOffset.UTC);
+    public void write(Aggregation request, PartialAggregation result, ValueFormatter formatter, JsonGenerator json) {
         writer.accept(new MetricWriter(this, request, result, formatter, json));
     }
 

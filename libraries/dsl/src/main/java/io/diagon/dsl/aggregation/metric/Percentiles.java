@@ -5,6 +5,7 @@ import static io.diagon.dsl.declaration.MemberType.INTEGER;
 import static io.diagon.dsl.declaration.MemberType.NUMBER;
 import static io.diagon.dsl.json.JsonMembers.writeObjects;
 
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.dsl.aggregation.type.Input;
 import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.declaration.Members;
@@ -100,8 +101,8 @@ final class Percentiles {
                                     .where(number -> number <= MAX_COMPRESSION, "at most " + MAX_COMPRESSION),
                             Percentiles::setCompression),
                     each -> each.getMedianAbsoluteDeviationBuilder().setCompression(DEVIATION_COMPRESSION))
-            .mergedBy((request, shards, merged) -> merged.setPercentiles(
-                    TDigest.merge(shards, request.getMedianAbsoluteDeviation().getCompression())))
+            .mergedBy((request, shards, merged) ->
+                    Centroids.merge(shards, request.getMedianAbsoluteDeviation().getCompression(), merged))
             .value(Metric.VALUE, (_, result) -> new TDigest(result.getPercentiles()).medianAbsoluteDeviation())
             .formattedBy(
                     request -> request.getMedianAbsoluteDeviation().getSource().getFormat());
@@ -145,12 +146,11 @@ final class Percentiles {
         }
     }
 
-    private static void merge(
-            Aggregation aggregation, List<PartialAggregation> shards, PartialAggregation.Builder merged) {
+    private static void merge(Aggregation aggregation, List<EncodedPartial> shards, PartialAggregation.Builder merged) {
         if (request(aggregation).hasHdrDigits()) {
             merged.setHdr(HdrPercentiles.merge(shards));
         } else {
-            merged.setPercentiles(TDigest.merge(shards, request(aggregation).getCompression()));
+            Centroids.merge(shards, request(aggregation).getCompression(), merged);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.diagon.dsl.aggregation.metric;
 
 import io.diagon.dsl.ScriptParser;
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.declaration.Place;
@@ -9,6 +10,7 @@ import io.diagon.dsl.json.RawJson;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.aggregation.ScriptedMetricPartial;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
 import io.diagon.script.runtime.JsonMaps;
@@ -33,8 +35,8 @@ final class ScriptedMetric {
                     MEMBERS,
                     each -> each)
             .mergedBy((_, shards, merged) -> merged.getScriptedMetricBuilder()
-                    .addAllStates(shards.stream()
-                            .flatMap(shard -> shard.getScriptedMetric().getStatesList().stream())
+                    .addAllStates(EncodedPartial.readAll(shards, ScriptedMetricPartial.parser()).stream()
+                            .flatMap(shard -> shard.getStatesList().stream())
                             .toList()))
             .otherValues(name -> name.equals(Metric.VALUE) ? (_, result) -> number(result) : null)
             .writtenBy(out -> RawJson.write(

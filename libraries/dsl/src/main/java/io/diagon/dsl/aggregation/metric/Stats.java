@@ -1,5 +1,6 @@
 package io.diagon.dsl.aggregation.metric;
 
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.dsl.aggregation.type.Input;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
@@ -23,7 +24,7 @@ final class Stats {
             .writtenBy(out -> out.write(Metric.VALUE, false, out.value(Metric.VALUE)));
     static final Metric VALUE_COUNT = Metric.of(
                     "value_count", "{'field': 'tag'}", Input.KEYS.members(), Aggregation.Builder::getValueCountBuilder)
-            .mergedInStepsBy(Stats::merge)
+            .mergedBy(Stats::merge)
             .value(Metric.VALUE, of(StatsPartial::getCount))
             .writtenBy(out -> out.writeCount(Metric.VALUE));
     static final Metric STATS =
@@ -36,7 +37,7 @@ final class Stats {
             Function<Aggregation.Builder, ValueSource.Builder> start,
             Function<Aggregation, ValueSource> source) {
         return Metric.of(name, EXAMPLE, Input.NUMBERS.members(), start)
-                .mergedInStepsBy(Stats::merge)
+                .mergedBy(Stats::merge)
                 .formattedBy(source.andThen(ValueSource::getFormat));
     }
 
@@ -82,15 +83,14 @@ final class Stats {
     }
 
     /** Sums by the method of Kahan and Neumaier. */
-    static void merge(Aggregation request, List<PartialAggregation> partials, PartialAggregation.Builder merged) {
+    static void merge(Aggregation request, List<EncodedPartial> partials, PartialAggregation.Builder merged) {
         long count = 0;
         double min = Double.POSITIVE_INFINITY;
         double max = Double.NEGATIVE_INFINITY;
         CompensatedSum sum = new CompensatedSum();
         CompensatedSum squares = new CompensatedSum();
         CompensatedSum weight = new CompensatedSum();
-        for (PartialAggregation partial : partials) {
-            StatsPartial shard = partial.getStats();
+        for (StatsPartial shard : EncodedPartial.readAll(partials, StatsPartial.parser())) {
             if (shard.getCount() == 0) {
                 continue;
             }

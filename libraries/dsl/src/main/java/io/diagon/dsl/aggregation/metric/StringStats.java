@@ -2,9 +2,9 @@ package io.diagon.dsl.aggregation.metric;
 
 import static io.diagon.dsl.declaration.MemberType.BOOLEAN;
 
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.dsl.aggregation.type.Input;
 import io.diagon.protocol.aggregation.Aggregation;
-import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.StringStatsAggregation;
 import io.diagon.protocol.aggregation.StringStatsPartial;
 import java.util.Comparator;
@@ -34,11 +34,10 @@ final class StringStats {
 
     private StringStats() {}
 
-    private static StringStatsPartial merge(List<PartialAggregation> partials) {
+    private static StringStatsPartial merge(List<EncodedPartial> partials) {
         StringStatsPartial.Builder merged = StringStatsPartial.newBuilder().setMinLength(-1);
         Map<Integer, Long> characters = new TreeMap<>();
-        for (PartialAggregation partial : partials) {
-            StringStatsPartial shard = partial.getStringStats();
+        for (StringStatsPartial shard : EncodedPartial.readAll(partials, StringStatsPartial.parser())) {
             if (shard.getCount() == 0) {
                 continue;
             }

@@ -1,14 +1,10 @@
 package io.diagon.dsl.aggregation.metric;
 
-import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.PercentilesPartial;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
- * Merges the t-digests (Dunning and Ertl 2019) that the engines of the shards have built. Coordinators also run on
- * platforms without the engine's native library, so they merge in Java. The engine's {@code quantile} returns the same
+ * Reads a t-digest (Dunning and Ertl 2019). The engine's {@code quantile} returns the same
  * values, because shards choose their first terms by them.
  */
 final class TDigest {
@@ -24,67 +20,10 @@ final class TDigest {
         this.totalWeight = total;
     }
 
-    static PercentilesPartial merge(List<PartialAggregation> partials, double compression) {
-        List<double[]> centroids = new ArrayList<>();
-        double min = Double.POSITIVE_INFINITY;
-        double max = Double.NEGATIVE_INFINITY;
-        double total = 0;
-        for (PartialAggregation partial : partials) {
-            PercentilesPartial shard = partial.getPercentiles();
-            if (shard.getMeansCount() == 0) {
-                continue;
-            }
-            min = Math.min(min, shard.getMin());
-            max = Math.max(max, shard.getMax());
-            for (int i = 0; i < shard.getMeansCount(); i++) {
-                centroids.add(new double[] {shard.getMeans(i), shard.getWeights(i)});
-                total += shard.getWeights(i);
-            }
-        }
-        double[][] sorted = centroids.toArray(double[][]::new);
-        Arrays.sort(sorted, (a, b) -> {
-            int byMean = Double.compare(a[0], b[0]);
-            return byMean != 0 ? byMean : Double.compare(a[1], b[1]);
-        });
-        PercentilesPartial.Builder merged =
-                PercentilesPartial.newBuilder().setMin(min).setMax(max).setCompression(compression);
-        // Clusters of different shards overlap, but quantile() needs disjoint clusters.
-        return sorted.length == 0 ? merged.build() : compress(sorted, total, compression, merged);
-    }
-
-    /** Joins adjacent centroids while their cluster stays within one unit of the scale function k1. */
-    private static PercentilesPartial compress(
-            double[][] sorted, double total, double compression, PercentilesPartial.Builder merged) {
-        double mean = sorted[0][0];
-        double weight = sorted[0][1];
-        double before = 0;
-        double limit = total * nextQuantile(0, compression);
-        for (int i = 1; i < sorted.length; i++) {
-            double nextWeight = sorted[i][1];
-            if (before + weight + nextWeight <= limit) {
-                weight += nextWeight;
-                mean = interpolate(mean, sorted[i][0], nextWeight / weight);
-            } else {
-                merged.addMeans(mean).addWeights(weight);
-                before += weight;
-                limit = total * nextQuantile(before / total, compression);
-                mean = sorted[i][0];
-                weight = nextWeight;
-            }
-        }
-        return merged.addMeans(mean).addWeights(weight).build();
-    }
-
     /** Interpolates between two numbers. Their distance can exceed the range of a double. */
-    private static double interpolate(double from, double to, double part) {
+    static double interpolate(double from, double to, double part) {
         double distance = to - from;
         return Double.isInfinite(distance) ? from * (1 - part) + to * part : from + distance * part;
-    }
-
-    /** Returns the quantile one unit of the scale function further: k1(q) = compression / (2 pi) * asin(2q - 1). */
-    private static double nextQuantile(double quantile, double compression) {
-        double k = Math.asin(2 * Math.min(1, quantile) - 1) + 2 * Math.PI / compression;
-        return k >= Math.PI / 2 ? 1 : (Math.sin(k) + 1) / 2;
     }
 
     /**
@@ -168,9 +107,7 @@ final class TDigest {
                     .setMin(Math.min(deviations.getMin(), deviation))
                     .setMax(Math.max(deviations.getMax(), deviation));
         }
-        PartialAggregation unsorted =
-                PartialAggregation.newBuilder().setPercentiles(deviations).build();
-        return new TDigest(merge(List.of(unsorted), digest.getCompression())).quantile(0.5);
+        return new TDigest(new Centroids(List.of(deviations.build())).compress(digest.getCompression())).quantile(0.5);
     }
 
     private double amongCentroids(double index, double firstMiddle) {

@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.dsl.RequestParts;
 import io.diagon.dsl.SortKeyComparator;
 import io.diagon.dsl.aggregation.type.AggregationType;
+import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
@@ -64,12 +65,11 @@ public final class TopHitsMetric {
         }
     }
 
-    static ByteString merge(Aggregation aggregation, List<PartialAggregation> partials) {
+    static ByteString merge(Aggregation aggregation, List<EncodedPartial> partials) {
         InnerHits request = RequestParts.topHits(aggregation);
         TopHits.Builder top = TopHits.newBuilder();
         List<Hit> all = new ArrayList<>();
-        for (PartialAggregation partial : partials) {
-            FetchedHits shard = hits(partial);
+        for (FetchedHits shard : EncodedPartial.readAll(partials, FetchedHits.parser())) {
             TopHits found = shard.getTopHits();
             top.setTotalHits(top.getTotalHits() + found.getTotalHits());
             if (found.hasMaxScore() && !(top.hasMaxScore() && top.getMaxScore() >= found.getMaxScore())) {

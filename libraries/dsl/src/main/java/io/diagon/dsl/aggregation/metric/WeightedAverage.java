@@ -32,7 +32,7 @@ final class WeightedAverage {
                     "{'value': {'field': 'price'}, 'weight': {'field': 'stock'}}",
                     MEMBERS,
                     Aggregation.Builder::getWeightedAvgBuilder)
-            .mergedInStepsBy(Stats::merge)
+            .mergedBy(Stats::merge)
             .value(Metric.VALUE, Stats.of(stats -> stats.getSum() / stats.getWeight()))
             .formattedBy(request -> request.getWeightedAvg().getValue().getFormat());
 

@@ -1,4 +1,4 @@
-package io.diagon.coordinator.core.search.model;
+package io.diagon.dsl;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
@@ -9,19 +9,21 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.io.IOException;
 
-/** Decodes the responses of shards in part. A message for each hit would cost more than the hit costs the engine. */
+/**
+ * Decodes the responses of shards in part. A message for each hit or bucket would cost more than it costs the engine.
+ */
 public final class EncodedFields {
     private EncodedFields() {}
 
     /** Gets the fields that have a length, such as messages. */
     @FunctionalInterface
-    interface Receiver {
+    public interface Receiver {
         /** Returns false if the field is to be decoded. The value shares the bytes of its message. */
         boolean take(int field, ByteString value) throws IOException;
     }
 
     /** Decodes the fields that the receiver does not take into {@code rest}. */
-    static void split(ByteString message, MessageLite.Builder rest, Receiver receiver) throws IOException {
+    public static void split(ByteString message, MessageLite.Builder rest, Receiver receiver) throws IOException {
         CodedInputStream input = open(message);
         int done = 0;
         while (!input.isAtEnd()) {
@@ -42,19 +44,19 @@ public final class EncodedFields {
     }
 
     /** The fields of bytes that it reads share those of the message. */
-    static CodedInputStream open(ByteString message) {
+    public static CodedInputStream open(ByteString message) {
         CodedInputStream input = message.newCodedInput();
         input.enableAliasing(true);
         return input;
     }
 
     /** A copy does not keep the rest of its response in memory. */
-    static ByteString copy(ByteString field) {
+    public static ByteString copy(ByteString field) {
         return UnsafeByteOperations.unsafeWrap(field.toByteArray());
     }
 
     /** The failure of a field that is decoded after its response was accepted. */
     public static SearchException malformed(IOException cause) {
-        return new SearchException(ErrorCode.INTERNAL, "a hit of the shard is malformed", cause);
+        return new SearchException(ErrorCode.INTERNAL, "a result of the shard is malformed", cause);
     }
 }

@@ -1,0 +1,126 @@
+package io.diagon.datanode.api.search;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
+import com.google.protobuf.UnknownFieldSet;
+import io.diagon.datanode.base.admission.ResponseMemory;
+import io.diagon.datanode.base.admission.WorkerPool;
+import io.diagon.dsl.EncodedFields;
+import io.diagon.dsl.reduce.PartialReduce;
+import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.node.NodeQueryRequest;
+import io.diagon.protocol.node.NodeResponse;
+import io.diagon.protocol.node.ShardResult;
+import io.diagon.protocol.search.ShardSearchRequest;
+import io.diagon.protocol.search.ShardSearchResponse;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Merges the aggregations of the shards of one request, so that the coordinator's work grows with the nodes and not
+ * with the shards. The first result with aggregations gets those of all. Hits and failures stay with their shards. If
+ * the node lacks time, memory or a thread, it answers with the results as they are.
+ */
+final class NodeReduce {
+    /** Fewer shards save the coordinator less than another merge costs. */
+    private static final int MIN_SHARDS = 4;
+    /** So do small results, unless they are many. */
+    private static final int MIN_BYTES = 32 << 10;
+
+    private static final int MANY_SHARDS = 16;
+
+    private final NodeQueryRequest request;
+    private final ResponseMemory memory;
+    private final BooleanSupplier hasEnded;
+    private final Thread eventLoop = Thread.currentThread();
+
+    /**
+     * Must be called by the thread that has received the request.
+     *
+     * @param hasEnded whether the request is cancelled, or its time is up
+     */
+    NodeReduce(NodeQueryRequest request, ResponseMemory memory, BooleanSupplier hasEnded) {
+        this.request = request;
+        this.memory = memory;
+        this.hasEnded = hasEnded;
+    }
+
+    /** Merges on the thread of the last shard, or in the pool if that is the event loop. */
+    CompletableFuture<NodeResponse> start(NodeResponse response, WorkerPool pool) {
+        int shards = response.getResultsCount();
+        boolean pays = request.getMayCombine()
+                && (shards >= MANY_SHARDS || (shards >= MIN_SHARDS && response.getSerializedSize() >= MIN_BYTES));
+        try {
+            List<Aggregation> aggregations = pays ? aggregations() : List.of();
+            if (aggregations.isEmpty()) {
+                return CompletableFuture.completedFuture(response);
+            }
+            return CompletableFuture.supplyAsync(
+                    () -> merge(aggregations, response),
+                    Thread.currentThread().equals(eventLoop)
+                            ? task -> CurrentUser.run(request.getUser(), () -> pool.execute(task))
+                            : Runnable::run);
+        } catch (IOException | SearchException tooDeepOrRejected) {
+            return CompletableFuture.completedFuture(response);
+        }
+    }
+
+    /** Leaves the query encoded, which may be large. */
+    private List<Aggregation> aggregations() throws IOException {
+        ShardSearchRequest.Builder search = ShardSearchRequest.newBuilder();
+        EncodedFields.split(
+                request.getShardSearchRequest(),
+                search,
+                (field, _) -> field != ShardSearchRequest.AGGREGATIONS_FIELD_NUMBER);
+        return search.getAggregationsList();
+    }
+
+    private NodeResponse merge(List<Aggregation> aggregations, NodeResponse response) {
+        try (RequestMemory work = memory.part()) {
+            PartialReduce reduce = new PartialReduce(aggregations, work);
+            NodeResponse.Builder combined = response.toBuilder().setIsCombined(true);
+            ShardResult.Builder first = null;
+            for (ShardResult.Builder result : combined.getResultsBuilderList()) {
+                if (!reduce.canShrink() || hasEnded.getAsBoolean()) {
+                    return response;
+                }
+                List<ByteString> partials = new ArrayList<>();
+                Empty.Builder rest = Empty.newBuilder(); // keeps all fields encoded, because it knows none
+                EncodedFields.split(
+                        result.getResponse(),
+                        rest,
+                        (field, value) ->
+                                field == ShardSearchResponse.AGGREGATIONS_FIELD_NUMBER && partials.add(value));
+                if (!partials.isEmpty()) {
+                    reduce.add(result.getOrdinal(), partials);
+                    result.setResponse(rest.build().toByteString());
+                    first = first == null ? result : first;
+                }
+            }
+            if (first == null) {
+                return response;
+            }
+            first.setResponse(first.getResponse().concat(asAggregations(reduce.merge())));
+            memory.add(first.getResponse().size(), "<query_results>");
+            return combined.build();
+        } catch (IOException | SearchException failure) {
+            return response; // the coordinator has its own memory, and reports any other failure
+        }
+    }
+
+    /** Encodes a {@link ShardSearchResponse} that has only these aggregations. */
+    private static ByteString asAggregations(List<ByteString> partials) {
+        UnknownFieldSet.Field.Builder field = UnknownFieldSet.Field.newBuilder();
+        partials.forEach(field::addLengthDelimited);
+        return UnknownFieldSet.newBuilder()
+                .addField(ShardSearchResponse.AGGREGATIONS_FIELD_NUMBER, field.build())
+                .build()
+                .toByteString();
+    }
+}
