@@ -58,6 +58,7 @@ public final class IndexShard {
 
     private volatile ShardSettings settings;
     private volatile IndexMetadata appliedIndex;
+    private volatile boolean isRefusedByMarker;
     private volatile @Nullable OpenedShard opened;
     private volatile CompletableFuture<Void> wiped = CompletableFuture.completedFuture(null);
     private volatile AnalysisSettings appliedAnalysis;
@@ -313,9 +314,14 @@ public final class IndexShard {
             observer.recoveryFailed();
         }
         LOG.error("shard failed [{}][{}]", id.getIndexName(), id.getNumber(), cause);
-        if (cause instanceof SearchException e && e.code() == ErrorCode.CORRUPT_INDEX) {
+        if (cause instanceof SearchException e && e.code() == ErrorCode.CORRUPT_INDEX && !isRefusedByMarker) {
             store.mark(id, replicationState.record().allocationId(), CorruptionMarker.Cause.DAMAGED, e.getMessage());
         }
+    }
+
+    /** The failure that follows is no new damage. It must not bring back a marker that a repair has just removed. */
+    void onRefusedByMarker() {
+        isRefusedByMarker = true;
     }
 
     /** Closes the shard. A commit before makes the next opening faster. */

@@ -75,7 +75,8 @@ final class ShardOpener {
         return known;
     }
 
-    private static SearchException markedFailure(ErrorCode code, String what, CorruptionMarker marker) {
+    private SearchException markedFailure(ErrorCode code, String what, CorruptionMarker marker) {
+        shard.onRefusedByMarker();
         return new SearchException(
                 code,
                 what + ": " + marker.getReason() + "; delete [" + marker.getPath()

@@ -22,14 +22,14 @@ public final class OpenShards {
     }
 
     public static IndexShard open(Path data, ShardId id, ShardEngine engine) {
-        return open(new ShardStore(data), id, engine, true);
+        return open(new ShardStore(data), id, engine, true, ShardObserver.NONE);
     }
 
     public static IndexShard openReplica(ShardStore store, ShardId id, ShardEngine engine) {
-        return open(store, id, engine, false);
+        return open(store, id, engine, false, ShardObserver.NONE);
     }
 
-    private static IndexShard open(ShardStore store, ShardId id, ShardEngine engine, boolean primary) {
+    static IndexShard open(ShardStore store, ShardId id, ShardEngine engine, boolean primary, ShardObserver observer) {
         IndexMetadata index = IndexMetadata.newBuilder()
                 .setName(id.getIndexName())
                 .setUuid(id.getIndexUuid())
@@ -49,7 +49,7 @@ public final class OpenShards {
             }
             return engine;
         };
-        shard.open(index, primary, (of, needed) -> needed, source, ShardObserver.NONE);
+        shard.open(index, primary, (of, needed) -> needed, source, observer);
         return shard;
     }
 }

@@ -99,6 +99,7 @@ class CorruptionTest {
 
         Files.write(segment, good);
         Files.delete(files(node, "corrupted").getFirst());
+        rest.post("/_cluster/reroute?retry_failed=true", "");
         green("single");
         assertThat(rest.get("/single/_doc/1").at("/_source/a").asInt()).isEqualTo(1);
     }
