@@ -104,6 +104,7 @@ class SourceShape {
   // The first nested document at this path that belongs to `doc` or to a later document.
   uint32_t first_nested(const NestedDocuments& nested, uint32_t doc) const;
   void append_value(const Part& part, uint32_t doc, std::string& out) const;
+  void read_terms(size_t doc_count, Value* out, std::string& terms) const;
 
   const std::vector<NestedDocuments>& nested_;
   std::string text_;  // with the values of columns that have only one, and with padding
