@@ -367,18 +367,6 @@ differences:
     body: {"query": {"match": {"t": "a"}}}
     shows: {at: /hits/hits/0/_score, opensearch: 1.0, diagon: 2.0}
 
-  scored-prefixes-as-you-type:
-    case: A prefix on a `search_as_you_type` field, in `query_string` or with the rewrite `constant_score_blended`
-    opensearch: scores it as a term, unlike a `prefix` query and other fields
-    diagon: gives it a constant score
-    why: wrong
-    index:
-      mapping: {"s": {"type": "search_as_you_type"}}
-      documents: [{"s": "a"}]
-    request: POST /scored-prefixes-as-you-type/_search
-    body: {"min_score": 1, "query": {"query_string": {"query": "s:a*", "rewrite": "constant_score_blended"}}}
-    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
-
   patterns-in-prefixes:
     case: A `prefix` query with `*` on a `wildcard` field
     opensearch: reads the prefix as a pattern

@@ -182,8 +182,9 @@ WeightPtr prefix_weight(Compiler& compiler, const FieldDef& field, const std::st
   if (!has_indexed_prefix(field, prefix)) return scan();
   if (compiler.visitor() != nullptr) scan();  // highlights are in the field itself
   WeightPtr term = term_weight(compiler, *field.prefixes, prefix, boost);
-  return rewrite.method() == v1::Rewrite::CONSTANT_SCORE ? constant_score_weight(std::move(term), boost)
-                                                         : std::move(term);
+  const bool is_as_you_type = field.prefixes->parent->is_search_as_you_type;
+  if (rewrite.method() != v1::Rewrite::CONSTANT_SCORE || (rewrite.is_blended() && is_as_you_type)) return term;
+  return constant_score_weight(std::move(term), boost);
 }
 
 WeightPtr compile_prefix(Compiler& compiler, const v1::PrefixQuery& query, float boost) {

@@ -94,6 +94,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             // An older data node ignores them, and answers as it did before the upgrade.
             Map.entry("diagon.v1.ShardSearchRequest.alias_filter", 1),
             Map.entry("diagon.v1.GeoDistance.plane", 1),
+            Map.entry("diagon.v1.Rewrite.is_blended", 1),
             Map.entry("diagon.v1.ExistsQuery.reads_fielddata", 1),
             Map.entry("diagon.v1.MoreLikeThisQuery.Document.stored_fields", 1),
             Map.entry("diagon.v1.NodeStatsRequest.with_replicas", 1),

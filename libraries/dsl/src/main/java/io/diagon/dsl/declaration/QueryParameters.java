@@ -163,8 +163,9 @@ public final class QueryParameters {
                     .setSize(Integer.parseInt(top.group(2)));
         } else if (value.asText().equals("scoring_boolean")) {
             rewrite.setMethod(Rewrite.Method.SCORING_BOOLEAN);
-        } else if (!List.of("constant_score", "constant_score_blended", "constant_score_boolean")
-                .contains(value.asText())) {
+        } else if (value.asText().equals("constant_score_blended")) {
+            rewrite.setIsBlended(true);
+        } else if (!List.of("constant_score", "constant_score_boolean").contains(value.asText())) {
             throw value.invalid("Failed to parse rewrite_method [" + value.asText() + "]");
         }
         return rewrite.build();

@@ -50,9 +50,7 @@ final class FieldQueries {
     }
 
     Query prefix(@Nullable String field, String prefix) {
-        PrefixQuery.Builder query = PrefixQuery.newBuilder()
-                .setValue(prefix)
-                .setRewrite(options.newWildcard().getRewrite());
+        PrefixQuery.Builder query = PrefixQuery.newBuilder().setValue(prefix).setRewrite(options.prefixRewrite());
         return onEachField(field, Query.newBuilder().setPrefix(query));
     }
 

@@ -30,6 +30,7 @@ import io.diagon.protocol.query.MatchQuery;
 import io.diagon.protocol.query.MultiMatchQuery;
 import io.diagon.protocol.query.Operator;
 import io.diagon.protocol.query.RegexpQuery;
+import io.diagon.protocol.query.Rewrite;
 import io.diagon.protocol.query.WildcardQuery;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,6 +119,12 @@ final class QueryStringOptions {
     /** @param isSimple whether the query is a {@code simple_query_string} */
     QueryStringOptions(boolean isSimple) {
         this.isSimple = isSimple;
+    }
+
+    Rewrite prefixRewrite() {
+        return wildcard.hasRewrite()
+                ? wildcard.getRewrite()
+                : Rewrite.newBuilder().setIsBlended(!isSimple).build();
     }
 
     boolean hasFieldList() {

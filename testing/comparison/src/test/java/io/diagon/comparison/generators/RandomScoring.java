@@ -69,7 +69,7 @@ public final class RandomScoring extends RandomParts {
         String field = one(FIELDS);
         String start = text(3) + " " + one(WORDS).substring(0, 1 + random.nextInt(3));
         Map<String, Object> query =
-                switch (random.nextInt(8)) {
+                switch (random.nextInt(9)) {
                     case 0 ->
                         Map.of(
                                 one(List.of("term", "match")),
@@ -97,6 +97,10 @@ public final class RandomScoring extends RandomParts {
                                         "fields",
                                         List.of(field, one(FIELDS))));
                     case 5 -> Map.of("prefix", Map.of(field, one(WORDS).substring(0, 2)));
+                    case 6 ->
+                        Map.of(
+                                one(List.of("query_string", "simple_query_string")),
+                                Map.of("query", one(WORDS).substring(0, 2) + "*", "fields", List.of(field)));
                     default ->
                         field(
                                 "match",
